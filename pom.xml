@@ -71,6 +71,8 @@
     <logback.version>1.6.10</logback.version>
     <lz4.version>1.16.0</lz4.version>
     <netty.version>4.2.22.Final</netty.version>
+    <!-- The version that this Netty was built with. -->
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <micrometer.version>1.18.1</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- The runtime and the compiler of etcd's messages, which go together. -->
@@ -330,6 +332,31 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-handler</artifactId>
         <version>${netty.version}</version>
+      </dependency>
+      <!-- BoringSSL for the client ports, on the platforms of the package. Each jar would otherwise bring those of all platforms. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-x86_64</classifier>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-aarch_64</classifier>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>

@@ -88,14 +88,14 @@ groups:
           description: "Check the node's disk, CPU and network, and send clients to other nodes."
           runbook_url: docs/monitoring.md#synodreplicabehind
 
-      - alert: SynodOverloaded
-        expr: rate(synod_requests_refused_total{reason="overloaded"}[5m]) > 0
-        for: 5m
+      - alert: SynodRefusesClients
+        expr: sum without (reason) (rate(synod_client_refusals_total[2m])) > 0
+        for: 3m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} refuses requests because too many are in flight"
-          description: "Spread clients over all nodes, or reduce the load. Refused requests have no effect and are safe to retry."
-          runbook_url: docs/monitoring.md#synodoverloaded
+          summary: "{{ $labels.instance }} keeps refusing clients at its limit {{ $labels.limit }}"
+          description: "Run synod health, which says how to raise this limit. Refused requests have no effect and are safe to retry."
+          runbook_url: docs/monitoring.md#synodrefusesclients
 
       - alert: SynodQuotaExceeded
         expr: synod_quota_exceeded == 1

@@ -43,6 +43,7 @@
         <include>docs/alerts.yml</include>
         <include>docs/grafana-dashboard.json</include>
         <include>docs/capacity.md</include>
+        <include>docs/limits.md</include>
         <include>docs/commands.md</include>
         <include>docs/deployment.md</include>
         <include>docs/etcd.md</include>

@@ -29,6 +29,7 @@ nav:
       - docs/monitoring.md
       - docs/recovery.md
       - docs/capacity.md
+      - docs/limits.md
       - docs/versions.md
       - docs/embedding.md
       - docs/testing.md

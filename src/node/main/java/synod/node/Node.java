@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import com.typesafe.config.Config;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -20,14 +21,19 @@ import scala.concurrent.ExecutionContext;
 import synod.log.Log;
 import synod.membership.Membership;
 import synod.membership.MembershipEffect;
+import synod.model.Reason;
 import synod.model.internal.FormatVersion;
 import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigReader;
+import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.health.AkkaStatus;
 import synod.node.health.EventLogger;
+import synod.node.health.Limit;
+import synod.node.health.LimitUse;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
+import synod.node.health.Refusal;
 import synod.node.maintenance.CredentialRenewal;
 import synod.node.maintenance.ScheduledBackups;
 import synod.node.membership.DiskRepair;
@@ -40,6 +46,7 @@ import synod.node.peer.ChannelTransport;
 import synod.node.peer.NetworkFaults;
 import synod.node.peer.Peers;
 import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.channel.NodeLoops;
 import synod.node.peer.guard.PlainEngines;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
@@ -76,14 +83,14 @@ public final class Node {
   private final NodeServices services;
   private final CompletionStage<Done> terminated;
 
-  private Node(NodeContext node, DiskStorage storage, NodeLoop loop, Config akka) {
+  private Node(NodeContext node, DiskStorage storage, NodeLoops loops, Config akka) {
     this.node = node;
     roles = new LocalRoles(node);
-    observe(storage, loop);
+    observe(storage, loops);
     storage.whenDamaged().thenAccept(reason -> onDamage(node, roles, reason));
     CompletableFuture<NodeGuardian.Started> spawned = new CompletableFuture<>();
     Membership core = MembershipActor.core(node);
-    ChannelTransport transport = ChannelTransport.open(node, roles, loop);
+    ChannelTransport transport = ChannelTransport.open(node, roles, loops.roles());
     Config settings = akka;
     if (AkkaSettings.usesAkka(akka)) {
       settings =
@@ -92,21 +99,21 @@ public final class Node {
     } else {
       peers = new Peers(node, roles, transport);
     }
-    system = createSystem(settings, loop, core, spawned);
+    system = createSystem(settings, loops.roles(), core, spawned);
 
     storage.onFailure(cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
     NodeGuardian.Started started = spawned.join();
 
     addShutdownTasks();
     CredentialRenewal.begin(system, node.config().security());
-    services = startServices(loop);
+    services = startServices(loops);
     Runnable stopBackups = ScheduledBackups.begin(node.config(), node.state(), node.status());
     terminated =
         ended(started.rolesEnded())
             .whenComplete((done, error) -> stopBackups.run())
-            .whenComplete((done, error) -> close(loop, storage))
+            .whenComplete((done, error) -> close(loops, storage))
             // A restart in this process binds the same ports at once.
-            .thenCompose(done -> loop.whenStopped().thenApply(exited -> done))
+            .thenCompose(done -> loops.whenStopped().thenApply(exited -> done))
             .whenComplete((done, error) -> discardIfDue());
     node.state().stopReasons().whenDiscarded().thenRunAsync(this::stop, system.executionContext());
   }
@@ -137,8 +144,15 @@ public final class Node {
    */
   static Node start(
       NodeConfig config, Config akka, Consumer<NodeEvent> listener, int formatVersion) {
+    long heap = config.admission().heap();
+    if (heap < HeapBudget.MINIMUM_USABLE) {
+      LOG.warn(
+          "{}: this heap is too small, and the node may run out of memory under load: {}",
+          config.self().name(),
+          HeapBudget.advice(heap, size -> true));
+    }
     DiskStorage storage = DiskRepair.open(config);
-    NodeLoop loop = new NodeLoop("synod-" + config.self().name());
+    NodeLoops loops = NodeLoops.of(config.self().name());
     try {
       NodeContext node =
           new NodeContext(
@@ -150,9 +164,9 @@ public final class Node {
               formatVersion);
       node.events().listen(EventLogger::write);
       node.events().listen(listener);
-      return new Node(node, storage, loop, akka);
+      return new Node(node, storage, loops, akka);
     } catch (RuntimeException | Error e) {
-      FailedStart.close(e, loop::stop, storage::close);
+      FailedStart.close(e, loops::stop, storage::close);
       throw e;
     }
   }
@@ -172,8 +186,8 @@ public final class Node {
     return node.state().stopReasons().whenDiscarded().toCompletableFuture().isDone();
   }
 
-  private void close(NodeLoop loop, DiskStorage storage) {
-    loop.stop();
+  private void close(NodeLoops loops, DiskStorage storage) {
+    loops.stop();
     try {
       storage.close();
     } catch (StorageFailure | TransientStorageFailure lastFlush) {
@@ -185,11 +199,17 @@ public final class Node {
   }
 
   /**
-   * Reports the load on the disk and the event loop, and any stalls, in the node's events and
+   * Reports the load on the disk and the event loops, and any stalls, in the node's events and
    * status.
    */
-  private void observe(DiskStorage storage, NodeLoop loop) {
-    loop.onLongTurn(nanos -> node.events().publish(new NodeEvent.LongTurn(node.name(), nanos)));
+  private void observe(DiskStorage storage, NodeLoops loops) {
+    for (NodeLoop loop : List.of(loops.roles(), loops.clients())) {
+      boolean isClients = loop == loops.clients();
+      loop.onLongTurn(
+          nanos -> node.events().publish(new NodeEvent.LongTurn(node.name(), isClients, nanos)));
+    }
+    node.status().whyStuck(loops::whyStuck);
+    observeGateway();
     storage.onWrite(
         new AcceptorLogWriter.Listener() {
           @Override
@@ -212,6 +232,20 @@ public final class Node {
         });
     node.load().log(storage::writesQueued);
     showStorage(node);
+  }
+
+  private void observeGateway() {
+    LimitUse limits = node.status().limits();
+    limits.track(
+        Limit.GATEWAY, node.load()::requestsInFlight, node.config().limits().maxRequestsInFlight());
+    node.events()
+        .listen(
+            event -> {
+              if (event instanceof NodeEvent.RequestsUnserved unserved
+                  && unserved.refused().containsKey(Reason.OVERLOADED)) {
+                limits.refused(Refusal.OVERLOAD, unserved.refused().get(Reason.OVERLOADED));
+              }
+            });
   }
 
   /** Publishes what the disk holds, before any role has started. */
@@ -262,7 +296,7 @@ public final class Node {
         NodeGuardian.create(node, roles, core, peers, started), node.config().clusterName(), setup);
   }
 
-  private NodeServices startServices(NodeLoop loop) {
+  private NodeServices startServices(NodeLoops loops) {
     CompletableFuture<NodeServices> started = new CompletableFuture<>();
     system
         .getWhenTerminated()
@@ -270,7 +304,7 @@ public final class Node {
             () ->
                 started.completeExceptionally(
                     new IllegalStateException("the node has stopped during its start")));
-    system.tell(new NodeGuardian.StartServices(loop, started));
+    system.tell(new NodeGuardian.StartServices(loops, started));
     return started.join();
   }
 

@@ -30,7 +30,7 @@ import synod.node.peer.AkkaClusterActor;
 import synod.node.peer.AkkaRoutes;
 import synod.node.peer.Peers;
 import synod.node.peer.RelayActor;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.channel.NodeLoops;
 import synod.node.request.Requests;
 import synod.node.role.AcceptorActor;
 import synod.node.role.ChaosActor;
@@ -64,7 +64,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   record StorageFailed(RuntimeException cause) implements Command {}
 
   /** Spawns the actors that need the real network. */
-  record StartServices(NodeLoop loop, CompletableFuture<NodeServices> services)
+  record StartServices(NodeLoops loops, CompletableFuture<NodeServices> services)
       implements Command {}
 
   private record SpaceChecked(DiskUse use) implements Command {}
@@ -183,7 +183,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     }
     return new NodeServices(
         getContext().getSystem(),
-        start.loop(),
+        start.loops(),
         node.config(),
         node.membership()::members,
         node.state(),

@@ -13,7 +13,7 @@ import synod.node.message.LeaderMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
 import synod.node.message.RelayMessage;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.channel.NodeLoops;
 import synod.node.request.Requests;
 import synod.node.state.NodeState;
 import synod.store.ReadViews;
@@ -21,7 +21,7 @@ import synod.store.ReadViews;
 /**
  * The services that a running node provides to higher-level modules.
  *
- * @param loop the thread that runs the roles; its tasks must not block
+ * @param loops the threads of the roles and of the clients; their tasks must not block
  * @param members supplies the current members
  * @param requests the entrance for all reads and writes
  * @param learner answers a {@link LearnerMessage.DigestQuery}; null on a node without that role
@@ -31,7 +31,7 @@ import synod.store.ReadViews;
  */
 public record NodeServices(
     ActorSystem<?> system,
-    NodeLoop loop,
+    NodeLoops loops,
     NodeConfig config,
     Supplier<Members> members,
     NodeState state,

@@ -27,7 +27,6 @@ import synod.server.EventLoop;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.metrics.ClientTraffic;
-import synod.server.net.ClientLimits;
 import synod.server.net.Dispatcher;
 import synod.server.net.Exchange;
 import synod.server.net.Listener;
@@ -36,8 +35,8 @@ import synod.server.net.Server;
 
 /**
  * A node's server for all clients. Every port serves gRPC, etcd's JSON API, {@code /v1}, the probes
- * and the live page, as far as its {@link Listener} allows them. The server runs on the node's
- * event loop until the actor system terminates. No request can crash the node.
+ * and the live page, as far as its {@link Listener} allows them. The server runs on the clients'
+ * event loop until the actor system terminates.
  */
 public final class ClientServer {
   private static final Log LOG = Log.of(ClientServer.class);
@@ -51,19 +50,14 @@ public final class ClientServer {
 
   private ClientServer(NodeServices services, Metrics metrics, EtcdOptions options) {
     this.services = services;
-    EventLoop loop = new EventLoop(services.loop());
+    EventLoop loop = new EventLoop(services.loops());
     ClusterView view = new ClusterView(services, new LocalChaos(services)::receive);
     resources =
         SharedResources.create(
             services, loop, new AuditLog(loop::after), new ClientTraffic(view::answered));
     etcd = new EtcdApi(resources, options);
     http = new HttpApi(resources, metrics, view, etcd.watches());
-    server =
-        new Server(
-            loop,
-            ClientLimits.of(services.config()),
-            resources.requestMemory(),
-            options.maxStreams());
+    server = new Server(loop, resources.pools(), Server.maxConnections(), options.maxStreams());
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(services.system());
     CompletableFuture<Done> drained = new CompletableFuture<>();
     shutdown.addTask(
@@ -197,10 +191,10 @@ public final class ClientServer {
       boolean isKnown =
           caller.check(Requirement.READ_KEYS) == Caller.Decision.ALLOWED
               && resources.origins().whyForeign(caller, exchange::header, false) == null;
-      Exchange.Kind kind = isEtcd ? EtcdApi.kind(exchange) : HttpApi.kind(exchange);
-      boolean isStranger =
-          kind == Exchange.Kind.CLIENT && (!isKnown || served.contains(Service.MONITORING));
-      exchange.identify(caller, isKnown, isStranger ? Exchange.Kind.UNAUTHENTICATED : kind);
+      exchange.identify(
+          caller,
+          isKnown,
+          isEtcd ? EtcdApi.isForOperator(exchange) : HttpApi.isForOperator(exchange));
     }
 
     @Override

@@ -56,6 +56,13 @@ public final class EtcdApi {
   /** Matches the version prefix of a JSON path. Patroni and other clients still use /v3beta. */
   private static final Pattern JSON_PATH = Pattern.compile("/v3(?:beta)?/(.*)");
 
+  private static final Set<String> FOR_OPERATORS =
+      Set.of(
+          "/grpc.health.v1.Health/Check",
+          "/etcdserverpb.Maintenance/Status",
+          "/etcdserverpb.Maintenance/Alarm",
+          "/etcdserverpb.Cluster/MemberList");
+
   private final GrpcFormat grpcFormat;
   private final Format jsonFormat;
 
@@ -77,7 +84,7 @@ public final class EtcdApi {
     watches =
         new Watches(
             new ReplicaChanges(resources),
-            resources.watches(),
+            resources.pools().open(),
             resources.traffic().watches(),
             options.progressInterval());
     methods = Methods.create(resources, options, watches);
@@ -108,9 +115,9 @@ public final class EtcdApi {
     return access.caller(exchange, GrpcFormat.isUsedBy(exchange));
   }
 
-  /** The kind of a request whose caller is known. */
-  public static Exchange.Kind kind(Exchange exchange) {
-    return Probes.serves(exchange.path()) ? Exchange.Kind.PROBE : Exchange.Kind.CLIENT;
+  /** Whether a request is a probe, or inspects the node or its cluster. */
+  public static boolean isForOperator(Exchange exchange) {
+    return Probes.serves(exchange.path()) || FOR_OPERATORS.contains(exchange.path());
   }
 
   /** Answers a request that this API {@linkplain #serves serves}. */

@@ -30,7 +30,14 @@ public final class HttpApi {
       Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS", "TRACE", "CONNECT");
 
   private static final Set<String> FOR_OPERATORS =
-      Set.of("/metrics", "/v1/status", "/v1/log-level");
+      Set.of(
+          "/health/live",
+          "/health/ready",
+          "/metrics",
+          "/v1/status",
+          "/v1/health",
+          "/v1/members",
+          "/v1/log-level");
 
   private final EventLoop loop;
   private final Authorization authorization;
@@ -49,13 +56,9 @@ public final class HttpApi {
     return authorization.identify(exchange);
   }
 
-  /** The kind of a request whose caller is known. */
-  public static Exchange.Kind kind(Exchange exchange) {
-    String path = exchange.path();
-    if (path.startsWith("/health/")) {
-      return Exchange.Kind.PROBE;
-    }
-    return FOR_OPERATORS.contains(path) ? Exchange.Kind.OPERATOR : Exchange.Kind.CLIENT;
+  /** Whether a request is a probe, or inspects the node or its cluster. */
+  public static boolean isForOperator(Exchange exchange) {
+    return FOR_OPERATORS.contains(exchange.path());
   }
 
   /**

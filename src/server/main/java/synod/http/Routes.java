@@ -50,7 +50,6 @@ import synod.http.live.PageHandler;
 import synod.http.live.RecentSlots;
 import synod.http.live.StatusHandler;
 import synod.node.NodeServices;
-import synod.node.config.HeapBudget;
 import synod.server.MemoryBudget;
 import synod.server.PrefixWatches;
 import synod.server.Requirement;
@@ -137,17 +136,13 @@ final class Routes {
     options = new RequestOptions(services.config().timing());
     bodies = new Bodies(shared.loop(), Exchange.STALLED_AFTER, shared.limits());
     Reads reads = new Reads(shared, options);
-    Writes writes = new Writes(shared.requests(), memory(HeapBudget.PREVIOUS_VALUES));
+    Writes writes = new Writes(shared.requests(), shared.answers());
     keys = new KeyHandler(reads, writes, bodies, options);
     addStore(reads, writes, watches);
     addSessions(reads, writes);
     addAdministration(view);
     addLiveView(view, recent);
-    addMonitoring(metrics, memory(HeapBudget.METRICS));
-  }
-
-  private MemoryBudget memory(HeapBudget budget) {
-    return new MemoryBudget(shared.loop(), services.config().budget(budget));
+    addMonitoring(metrics, shared.pools().metrics());
   }
 
   private void addStore(Reads reads, Writes writes, PrefixWatches watches) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
@@ -83,7 +84,7 @@ public final class Authenticator {
       WELCOME,
       /** There is no such user, or the password is wrong. */
       WRONG,
-      /** Too many password checks are already queued, or the token key can't be stored yet. */
+      /** The client has stopped waiting, or the token key can't be stored yet. */
       BUSY,
       /** Authentication is not enabled. */
       NO_USERS
@@ -115,12 +116,14 @@ public final class Authenticator {
   }
 
   /**
-   * Checks a password against this node's current users. All APIs share the limits of {@link
+   * Checks a password against this node's current users. All APIs share the queue of {@link
    * Passwords}.
    *
    * @param client the client's IP address
+   * @param isAbandoned whether the client has stopped waiting
    */
-  public CompletionStage<Login> login(String name, String password, String client) {
+  public CompletionStage<Login> login(
+      String name, String password, String client, BooleanSupplier isAbandoned) {
     AccessControl before = knowledge.control();
     if (!before.isEnabled()) {
       return CompletableFuture.completedFuture(Login.failed(Login.Result.NO_USERS));
@@ -128,7 +131,7 @@ public final class Authenticator {
     AccessControl.User user = before.users().get(name);
     Principal claimed = new Principal(name, user == null ? -1 : user.since());
     return passwords
-        .matches(password, claimed, user == null ? "" : user.passwordHash(), client)
+        .matches(password, claimed, user == null ? "" : user.passwordHash(), client, isAbandoned)
         .thenCompose(
             matches ->
                 matches.orElse(false) && knowledge.control().tokenKey().length == 0
@@ -146,7 +149,7 @@ public final class Authenticator {
               audit.loginFailed(
                   user == null ? "an unknown user" : "user " + AuditLog.quoted(name),
                   client,
-                  matches.isEmpty() ? "too many logins are waiting" : "invalid credentials");
+                  matches.isEmpty() ? "the client left before its turn" : "invalid credentials");
               return Login.failed(matches.isEmpty() ? Login.Result.BUSY : Login.Result.WRONG);
             });
   }

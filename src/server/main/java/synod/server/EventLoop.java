@@ -5,13 +5,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import synod.log.Log;
+import synod.node.peer.channel.Handoff;
 import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.channel.NodeLoops;
 
 /**
- * The node's event loop, as the server uses it. The same thread serves all clients and runs the
- * Paxos roles. State that is confined to it needs no lock. Code that runs on it must not block.
+ * The clients' event loop, as the server uses it. One thread serves all client connections, so
+ * state that is confined to it needs no lock. Code that runs on it must not block. The Paxos roles
+ * have another thread.
  */
 public final class EventLoop implements Executor {
   /** The most that {@link #now} advances between two polls of the network. */
@@ -19,7 +21,9 @@ public final class EventLoop implements Executor {
 
   private final io.netty.channel.EventLoop thread;
 
-  private final TurnQuota quota = new TurnQuota(this);
+  /** Queues a task on the thread. */
+  private final Executor inbox;
+
   private boolean isTicking;
 
   /** The value of {@link #now} at the last tick. */
@@ -28,8 +32,16 @@ public final class EventLoop implements Executor {
   /** The {@link System#nanoTime} of the last tick. */
   private long tickedAt;
 
+  /** Uses the clients' loop of a node, to which the roles pass their tasks in batches. */
+  public EventLoop(NodeLoops loops) {
+    thread = loops.clients();
+    inbox = new Handoff(loops.roles(), loops.clients());
+  }
+
+  /** Uses a loop that does not belong to a node. */
   public EventLoop(io.netty.channel.EventLoop thread) {
     this.thread = thread;
+    inbox = thread;
   }
 
   public io.netty.channel.EventLoop thread() {
@@ -87,42 +99,18 @@ public final class EventLoop implements Executor {
 
   /** Runs a task after the tasks that are already queued. */
   public void next(Runnable task) {
-    try {
-      thread.execute(task);
-    } catch (RejectedExecutionException e) {
-      task.run();
-    }
-  }
-
-  /**
-   * Runs a small task like {@link #execute}, or in a later turn if many have run in this one. Use
-   * it for work that can become due for thousands of requests at once. The waiting tasks are not in
-   * the thread's own queue, so heartbeats overtake them. Thread-safe.
-   */
-  public void pace(Runnable task) {
-    execute(() -> quota.execute(1, reporting(task)));
+    inbox.execute(task);
   }
 
   /**
    * Runs a task on the event loop after the given delay, and never before the loop has polled the
-   * network again. The task does not run if the node stops first. Clients can make many timers
-   * expire together, so a task with a delay is {@linkplain #pace paced}.
+   * network again. The task does not run if the node stops first.
    */
   public Timer after(Duration delay, Runnable task) {
-    AtomicBoolean isCancelled = new AtomicBoolean();
-    Runnable unlessCancelled =
-        () -> {
-          if (!isCancelled.get()) {
-            task.run();
-          }
-        };
-    Runnable due = delay.isZero() ? reporting(task) : () -> pace(unlessCancelled);
+
     try {
-      Future<?> timer = thread.schedule(due, delay.toNanos(), TimeUnit.NANOSECONDS);
-      return () -> {
-        isCancelled.set(true);
-        timer.cancel(false);
-      };
+      Future<?> timer = thread.schedule(reporting(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      return () -> timer.cancel(false);
     } catch (RejectedExecutionException e) {
       return () -> {};
     }

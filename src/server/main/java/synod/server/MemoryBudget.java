@@ -7,14 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.node.health.Refusal;
 
 /**
- * Limits the memory of large responses. A response reserves memory before its data is read from the
- * store, and releases it once the data has been written to the socket. Any thread may reserve and
- * release memory; everything else is confined to the event loop.
+ * Memory for which large requests or responses wait. For example, a response reserves memory before
+ * its data is read from the store, and releases it once the data has been written to the socket.
+ * Any thread may reserve and release memory; everything else is confined to the event loop.
  *
  * <p>A client that reads nothing must not delay other clients. Therefore:
  *
@@ -26,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>While any request is waiting, the reservations of clients that have stopped reading are
  *       evicted.
  * </ul>
- *
- * <p>Each kind of response has its own budget, so that it cannot block the other kinds.
  */
 public final class MemoryBudget {
   /**
@@ -56,12 +56,13 @@ public final class MemoryBudget {
 
   private final EventLoop loop;
   private final long size;
+  private final Consumer<Refusal> refusals;
 
   /**
    * The sum of all reservations. Invariant: no reservation is granted beyond the limit, unless it
    * is the only one.
    */
-  private long inUse;
+  private volatile long inUse;
 
   private final Set<Reservation> reservations = new LinkedHashSet<>();
   private final Map<String, Long> heldBy = new HashMap<>();
@@ -81,7 +82,18 @@ public final class MemoryBudget {
 
   private record Waiting(String client, long bytes, CompletableFuture<Reservation> reservation) {}
 
-  public MemoryBudget(EventLoop loop, long size) {
+  /** Creates a budget whose reservations are neither evicted nor given a timeout. */
+  MemoryBudget(EventLoop loop, long size) {
+    this(loop, size, refusal -> {});
+  }
+
+  /**
+   * Creates a budget for responses.
+   *
+   * @param refusals receives evictions and timeouts
+   */
+  public MemoryBudget(EventLoop loop, long size, Consumer<Refusal> refusals) {
+    this.refusals = refusals;
     this.loop = loop;
     this.size = size;
   }
@@ -104,6 +116,16 @@ public final class MemoryBudget {
   /** The limit in bytes. */
   public long size() {
     return size;
+  }
+
+  /** The number of reserved bytes. Thread-safe. */
+  public long used() {
+    return inUse;
+  }
+
+  /** Reports that a response was aborted because its client did not read it. */
+  void reportEviction() {
+    refusals.accept(Refusal.UNREAD_RESPONSE);
   }
 
   /** Whether any request is waiting for memory. */
@@ -129,7 +151,8 @@ public final class MemoryBudget {
     }
 
     private void setBytes(long needed) {
-      inUse += needed - bytes;
+      long total = inUse + needed - bytes;
+      inUse = total;
       if (heldBy.merge(client, needed - bytes, Long::sum) == 0) {
         heldBy.remove(client);
       }
@@ -178,6 +201,7 @@ public final class MemoryBudget {
 
     private void evictIfStalled() {
       if (evict != null && reservations.contains(this) && isStalledFor.test(EVICTABLE_AFTER)) {
+        reportEviction();
         evict.run();
         release();
       }
@@ -207,6 +231,10 @@ public final class MemoryBudget {
     loop.execute(
         () -> {
           Waiting entry = new Waiting(client, bytes, reservation);
+          if (waiting.isEmpty() && fits(entry)) {
+            grant(entry);
+            return;
+          }
           waiting.add(new Lane(client, Long.numberOfLeadingZeros(bytes) / 2), entry);
           reservation.exceptionally(
               failure -> {
@@ -232,7 +260,12 @@ public final class MemoryBudget {
     CompletableFuture<Reservation> reservation = reserve(client, bytes);
     if (!reservation.isDone()) {
       EventLoop.Timer timer =
-          loop.after(timeout, () -> reservation.completeExceptionally(late.get()));
+          loop.after(
+              timeout,
+              () -> {
+                refusals.accept(Refusal.LATE_RESPONSE);
+                reservation.completeExceptionally(late.get());
+              });
       // Cancel the timer, which would otherwise keep the reservation and its request in memory.
       reservation.whenComplete((reserved, failure) -> timer.cancel());
     }
@@ -259,6 +292,9 @@ public final class MemoryBudget {
   }
 
   private void admit() {
+    if (waiting.isEmpty()) {
+      return;
+    }
     if (waiting.size() <= SHORT_QUEUE) {
       admitNow();
     } else if (!isAdmissionScheduled) {
@@ -273,13 +309,13 @@ public final class MemoryBudget {
   }
 
   private void admitNow() {
-    waiting.pollReady(
-        this::isDue,
-        next -> {
-          if (!next.reservation.isDone()) {
-            next.reservation.complete(add(next.client, next.bytes));
-          }
-        });
+    waiting.pollReady(this::isDue, this::grant);
+  }
+
+  private void grant(Waiting request) {
+    if (!request.reservation.isDone()) {
+      request.reservation.complete(add(request.client, request.bytes));
+    }
   }
 
   private boolean isDue(Waiting request) {
@@ -320,10 +356,10 @@ public final class MemoryBudget {
     }
     boolean isLastResort = areAllEvictedLast();
     for (Reservation reservation : List.copyOf(reservations)) {
-      if (reservation.evict != null && (isLastResort || !reservation.isEvictedLast)) {
-        loop.pace(reservation::evictIfStalled);
+      if (isLastResort || !reservation.isEvictedLast) {
+        reservation.evictIfStalled();
       }
     }
-    loop.pace(() -> loop.after(TICK, this::tick));
+    loop.after(TICK, this::tick);
   }
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -31,33 +31,16 @@ import synod.model.internal.Principal;
  * <p>The last correct password of each user is cached as a keyed hash, so that many clients can log
  * in at once. Invariant: a password is compared with the cache only when no other check for that
  * user is running, and every cache miss is followed by a bcrypt check. The cache therefore cannot
- * speed up password guessing, and whether a request is rejected as busy never depends on its
- * password.
+ * speed up password guessing, and no outcome but the result of the check depends on the password.
  *
  * <p>Checks are scheduled round-robin across client addresses, and across the users of each
  * address. After a wrong password, the worker sleeps for as long as the check took, so that
- * password guessing uses at most half a CPU core.
+ * password guessing uses at most half a CPU core. The queue needs no limit of its own, because a
+ * request counts against the memory for requests until its check has ended or was skipped.
  */
 public final class Passwords {
   /** Maximum password length in bytes. bcrypt ignores any further bytes. */
   public static final int MAX_BYTES = 72;
-
-  /** Maximum number of queued checks per client address and user. */
-  static final int MAX_OF_USER = 256;
-
-  /** Maximum number of queued checks per client address. */
-  private static final int MAX_OF_CLIENT = 512;
-
-  /**
-   * Maximum total number of queued checks. Three quarters of this capacity are reserved for
-   * addresses that have few queued checks.
-   */
-  private static final int MAX_WAITING = 4096;
-
-  private static final int FEW = 8;
-
-  /** A check that has waited this long is dropped, because its client has probably given up. */
-  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   /** The bcrypt cost, the same as etcd's default. */
   private static final int COST = 10;
@@ -82,11 +65,6 @@ public final class Passwords {
   private final Map<List<String>, Turns> byClientAndUser = new HashMap<>();
   private final Map<String, Turns> byClient = new HashMap<>();
   private final Map<String, Turns> byUser = new HashMap<>();
-
-  /** The number of queued checks per client address, and their sum. */
-  private final Map<String, Integer> ofClient = new HashMap<>();
-
-  private int waiting;
 
   private final SecretKeySpec quickKey;
 
@@ -114,26 +92,32 @@ public final class Passwords {
 
   /**
    * @param client the client's IP address
-   * @return empty if too many tasks are already queued
+   * @return empty if the task was abandoned before its turn
    */
-  public CompletionStage<Optional<String>> hash(String password, String client) {
-    return enqueue(client, "", () -> compute(() -> BCrypt.hashpw(password, BCrypt.gensalt(COST))));
+  public CompletionStage<Optional<String>> hash(
+      String password, String client, BooleanSupplier isAbandoned) {
+    return enqueue(
+        client,
+        "",
+        isAbandoned,
+        () -> compute(() -> BCrypt.hashpw(password, BCrypt.gensalt(COST))));
   }
 
   /**
    * Checks a user's password.
    *
    * @param hash the stored hash; empty if no password can match
-   * @return empty if too many checks are already queued
+   * @param isAbandoned whether the client has stopped waiting
+   * @return empty if the check was abandoned before its turn
    */
   public CompletionStage<Optional<Boolean>> matches(
-      String password, Principal user, String hash, String client) {
+      String password, Principal user, String hash, String client, BooleanSupplier isAbandoned) {
     byte[] all = password.getBytes(UTF_8);
     // Names and passwords may be megabytes long, and must not be kept while the check waits.
     byte[] bytes = Arrays.copyOf(all, Math.min(all.length, MAX_BYTES));
     Principal claimed =
         user.user().length() > AccessControl.MAX_NAME_LENGTH ? Principal.NOBODY : user;
-    return enqueue(client, claimed.user(), () -> check(bytes, claimed, hash));
+    return enqueue(client, claimed.user(), isAbandoned, () -> check(bytes, claimed, hash));
   }
 
   private CompletionStage<Boolean> check(byte[] password, Principal user, String hash) {
@@ -156,35 +140,20 @@ public final class Passwords {
   }
 
   /**
-   * Queues a task, which runs in round-robin order by client and user. The result is empty if too
-   * many tasks are queued.
+   * Queues a task, which runs in round-robin order by client and user. The result is empty if the
+   * task was abandoned.
    */
   private <T> CompletionStage<Optional<T>> enqueue(
-      String client, String user, Supplier<CompletionStage<T>> task) {
-    List<String> both = List.of(client, user);
-    int queued = ofClient.getOrDefault(client, 0);
-    if (waiting >= (queued < FEW ? MAX_WAITING : MAX_WAITING / 4)
-        || queued >= MAX_OF_CLIENT
-        || (byClientAndUser.containsKey(both) && byClientAndUser.get(both).size >= MAX_OF_USER)) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
-    waiting++;
-    ofClient.put(client, queued + 1);
-    long deadline = System.nanoTime() + MAX_WAIT.toNanos();
-    Supplier<CompletionStage<Optional<T>>> unlessLate =
+      String client, String user, BooleanSupplier isAbandoned, Supplier<CompletionStage<T>> task) {
+    Supplier<CompletionStage<Optional<T>>> unlessAbandoned =
         () ->
-            System.nanoTime() - deadline > 0
+            isAbandoned.getAsBoolean()
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : task.get().thenApply(Optional::of);
     return inTurn(
-            byClientAndUser,
-            both,
-            () -> inTurn(byClient, client, () -> inTurn(byUser, user, unlessLate)))
-        .whenComplete(
-            (result, failure) -> {
-              waiting--;
-              ofClient.compute(client, (same, count) -> count == 1 ? null : count - 1);
-            });
+        byClientAndUser,
+        List.of(client, user),
+        () -> inTurn(byClient, client, () -> inTurn(byUser, user, unlessAbandoned)));
   }
 
   /** Starts a task when the earlier tasks with the same key have completed. */

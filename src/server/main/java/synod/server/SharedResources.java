@@ -18,11 +18,9 @@ import synod.server.metrics.ClientTraffic;
  * @param requests the node's entrance, whose outcomes complete on the loop
  * @param authenticator identifies the sender of a request
  * @param origins decides which web pages may send requests
- * @param requestMemory the memory for requests
+ * @param pools the memory of the clients
  * @param parsers parses large and compressed requests
- * @param answers the memory for large responses
  * @param reader reads responses from views
- * @param watches the memory that open watches retain
  * @param readiness checks whether the node serves linearizable requests
  * @param traffic counts requests and watches
  */
@@ -32,19 +30,17 @@ public record SharedResources(
     Requests requests,
     Authenticator authenticator,
     Origins origins,
-    RequestMemory requestMemory,
+    Pools pools,
     ParserQueue parsers,
-    MemoryBudget answers,
     ViewReader reader,
-    RequestMemory watches,
     Readiness readiness,
     ClientTraffic traffic) {
 
   public static SharedResources create(
       NodeServices services, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
     NodeConfig config = services.config();
-    MemoryBudget answers = new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES));
-    Requests requests = services.requests().answeringOn(loop);
+    Pools pools = Pools.of(loop, config.admission().heap(), services.status().limits());
+    Requests requests = services.requests().forClients(services.loops(), loop);
     ReaderThreads threads = ReaderThreads.of(services.system());
     return new SharedResources(
         services,
@@ -52,22 +48,25 @@ public record SharedResources(
         requests,
         new Authenticator(services, requests, loop::next, audit),
         new Origins(config, services.members()),
-        new RequestMemory(config.budget(HeapBudget.REQUESTS)),
+        pools,
         new ParserQueue(loop::next, threads.longReads()),
-        answers,
         new ViewReader(
             loop,
             services.views(),
             requests::whyNotServing,
             threads,
-            answers,
+            pools.responses(),
             config.budget(HeapBudget.KEY_INDEX_COPY)),
-        new RequestMemory(config.budget(HeapBudget.WATCHES)),
         new Readiness(
             services.status(),
             (read, timeout) -> requests.submit(Principal.NODE, read, null, timeout),
             System::nanoTime),
         traffic);
+  }
+
+  /** The memory for large responses. */
+  public MemoryBudget answers() {
+    return pools.responses();
   }
 
   /** The limits on the size of a request. */

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,12 +65,6 @@ public final class ViewReader {
 
   private static final int MIN_PLACES = 32;
 
-  /** Maximum time for which a response waits to pin a view. */
-  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
-
-  /** Maximum number of waiting responses that continue or fail in one turn of the loop. */
-  private static final int ADMITTED_PER_TURN = 64;
-
   private static final Duration TICK = Duration.ofMillis(200);
 
   private final EventLoop loop;
@@ -86,10 +79,6 @@ public final class ViewReader {
 
   private final PinnedViews pinned;
 
-  /** Short reads have their own quota, so that they do not wait behind large transactions. */
-  private final TurnQuota shortReads;
-
-  private final TurnQuota transactions;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
   /** The long reads whose step is queued or running. */
@@ -102,7 +91,7 @@ public final class ViewReader {
   private boolean isTicking;
   private boolean isAdmitting;
 
-  private record Waiter(Receiver<?> receiver, long since, CompletableFuture<Void> place) {}
+  private record Waiter(Receiver<?> receiver, CompletableFuture<Void> place) {}
 
   /**
    * @param whyNotServing returns the reason why reads must end now, or null if they may continue
@@ -116,8 +105,7 @@ public final class ViewReader {
       long viewBytes) {
     pinned = new PinnedViews(places(viewBytes), viewBytes);
     this.loop = loop;
-    shortReads = new TurnQuota(loop);
-    transactions = new TurnQuota(loop);
+
     this.views = views;
     this.whyNotServing = whyNotServing;
     this.threads = threads;
@@ -183,7 +171,7 @@ public final class ViewReader {
         };
     Transfer<T> transfer = new Transfer<>(views::pin, pace(isShort), checked, receiver, loop.now());
     if (isShort) {
-      shortReads.execute(1, () -> start(transfer, views.pin(), isOneKey));
+      start(transfer, views.pin(), isOneKey);
     } else {
       schedule(transfer); // No limit counts the views of queued reads, so the first step pins one.
     }
@@ -224,13 +212,11 @@ public final class ViewReader {
       Function<Outcome, Result.Transacted> result,
       BiFunction<Result.Transacted, KeySpace, Slices<T>> open,
       Receiver<T> receiver) {
-    int units = 1 + transaction.size();
-    Executor paced = task -> transactions.execute(units, task);
+
     if (!TransactionAnalysis.mayRead(transaction)) {
       return submit
           .get()
-          .thenComposeAsync(
-              done -> sendFromLoop(open.apply(result.apply(done), null), receiver, paced), paced);
+          .thenCompose(done -> sendFromLoop(open.apply(result.apply(done), null), receiver));
     }
     return awaitPlace(receiver)
         .thenCompose(
@@ -238,36 +224,30 @@ public final class ViewReader {
               ReadViews.Reservation reservation = views.reserve();
               return CompletableFuture.completedFuture(submit)
                   .thenCompose(Supplier::get)
-                  .thenApplyAsync(
+                  .thenApply(
                       done -> {
                         Result.Transacted applied = result.apply(done);
                         List<Query.Range> reads = TransactionAnalysis.reads(transaction, applied);
                         long slot = ((Outcome.Written) done).slot();
                         ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
                         return view == null
-                            ? sendFromLoop(open.apply(applied, null), receiver, paced)
+                            ? sendFromLoop(open.apply(applied, null), receiver)
                             : send(view, reads, same -> open.apply(applied, same.keys()), receiver);
-                      },
-                      paced)
+                      })
                   .whenComplete((sending, failure) -> reservation.close())
                   .thenCompose(sending -> sending);
             });
   }
 
-  /**
-   * Sends a response that reads nothing from the store, without leaving the event loop.
-   *
-   * @param paced runs the work for each slice after the first
-   */
-  private static <T> CompletionStage<Void> sendFromLoop(
-      Slices<T> slices, Receiver<T> receiver, Executor paced) {
+  /** Sends a response that reads nothing from the store, without leaving the event loop. */
+  private <T> CompletionStage<Void> sendFromLoop(Slices<T> slices, Receiver<T> receiver) {
     while (true) {
       if (slices.plan() != Slices.UNPLANNED) {
         boolean isLast = slices.isLast();
         CompletionStage<Void> taken = receiver.take(slices.read(), null, isLast);
         return isLast
             ? taken
-            : taken.thenComposeAsync(ready -> sendFromLoop(slices, receiver, paced), paced);
+            : taken.thenComposeAsync(ready -> sendFromLoop(slices, receiver), loop::next);
       }
     }
   }
@@ -445,7 +425,7 @@ public final class ViewReader {
     if (pinned.hasPlaceFor(receiver.client())) {
       return CompletableFuture.completedFuture(null);
     }
-    Waiter waiter = new Waiter(receiver, loop.now(), new CompletableFuture<>());
+    Waiter waiter = new Waiter(receiver, new CompletableFuture<>());
     waiting.add(waiter);
     keepTicking();
     return waiter.place();
@@ -467,17 +447,11 @@ public final class ViewReader {
 
   private void admit() {
     isAdmitting = false;
-    int admitted = 0;
     for (Waiter waiter : List.copyOf(waiting)) {
-      if (admitted == ADMITTED_PER_TURN) {
-        admitSoon();
-        return;
-      } else if (pinned.hasPlaceFor(waiter.receiver().client())) {
-        admitted++;
+      if (pinned.hasPlaceFor(waiter.receiver().client())) {
         waiting.remove(waiter);
         waiter.place().complete(null);
-      } else if (waiter.receiver().isOver() || loop.hasPassed(MAX_WAIT, waiter.since())) {
-        admitted++;
+      } else if (waiter.receiver().isOver()) {
         waiting.remove(waiter);
         waiter.place().completeExceptionally(new ViewLostException("too many large responses"));
       }
@@ -509,6 +483,7 @@ public final class ViewReader {
         end(transfer, null);
       } else if (transfer.isTooOld
           || (transfer.state == WaitingFor.CLIENT && transfer.receiver.isStalledFor(timeout))) {
+        budget.reportEviction();
         end(transfer, new ViewLostException("the client read its response too slowly"));
       }
     }

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,10 +45,11 @@ import synod.model.internal.RequestLimits;
 import synod.node.Synod;
 import synod.node.config.HeapBudget;
 import synod.node.config.Ports;
+import synod.node.health.Limit;
+import synod.server.FullMemory;
 import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 import synod.server.SharedResources;
-import synod.server.net.ClientLimits;
 import synod.store.ReadView;
 
 /** No client of the etcd port can exhaust the node's memory or evict authenticated clients. */
@@ -63,7 +63,6 @@ class HostileClientsTest {
   private static Ports ports;
   private static Synod node;
   private static SharedResources resources;
-  private static ClientLimits limits;
 
   private final List<RawHttp2> connections = new ArrayList<>();
 
@@ -85,7 +84,7 @@ class HostileClientsTest {
                 .withFallback(EtcdServerTest.config(directory.resolve("n1"), ports)),
             () -> List.of(endpoint));
     resources = endpoint.server().resources();
-    limits = ClientLimits.of(resources.services().config());
+
     assertThat(node.awaitReady()).isTrue();
   }
 
@@ -150,11 +149,11 @@ class HostileClientsTest {
     RawHttp2 watcher = connect(WINDOW);
     watch(watcher);
     RawHttp2 stranger = connect(0);
-    for (int i = 0; i < limits.minorStreams() + 100; i++) {
+    for (int i = 0; i < 200; i++) {
       stranger.open("GET", path);
     }
 
-    assertThat(stranger.endings().values()).hasSize(100).containsOnly(RawHttp2.REFUSED);
+    assertThat(stranger.endings().values()).hasSize(100).containsOnly("reset 0");
     assertThat(call("Auth/Authenticate", "", AuthenticateRequest.getDefaultInstance()))
         .isEqualTo("9 etcdserver: authentication is not enabled");
     assertThat(read()).isEqualTo(OK);
@@ -162,42 +161,118 @@ class HostileClientsTest {
   }
 
   @Test
-  void streamsWithLargeHeadersCountSeveralTimes() throws Exception {
+  void streamsCountWithTheirHeaders() throws Exception {
     RawHttp2 stranger = connect(0);
-    for (int i = 0; i < limits.minorStreams(); i++) {
-      stranger.open("GET", "/version", "padding", "x".repeat(3_000));
+    for (int i = 0; i < 100; i++) {
+      stranger.open("GET", "/version", "padding", "x".repeat(10_000));
     }
-    assertThat(stranger.endings()).hasSize((limits.minorStreams() + 1) / 2);
+    assertThat(stranger.endings()).isEmpty();
+
+    assertThat(resources.pools().limits().gauges().get(Limit.STRANGERS).used().getAsLong())
+        .isGreaterThan(100 * 10_000);
   }
 
   @Test
-  void theBusiestConnectionGivesUpAStreamWithACodeThatClientsRetry() throws Exception {
-    RawHttp2 greedy = connect(1);
-    int oldest = watch(greedy);
-    greedy.awaitHeaders();
-    for (int i = 1; i < limits.streams(); i++) {
-      greedy.call("Watch/Watch", TOKEN);
+  void aFullNodeRefusesNewWatchesAndClientsButServesTheCallsOfThoseThatItHas() throws Exception {
+    RawHttp2 greedy = connect(WINDOW);
+    int first = watch(greedy);
+    while (greedy.endings().isEmpty()) {
+      for (int i = 0; i < 100; i++) {
+        greedy.call("Watch/Watch", TOKEN);
+      }
     }
-    assertThat(greedy.endings()).isEmpty();
+    assertThat(greedy.endings().values())
+        .containsOnly("14 etcdserver: the node is overloaded; try again");
 
-    assertThat(read()).isEqualTo(OK);
-    assertThat(greedy.endings()).containsExactly(Map.entry(oldest, RawHttp2.REFUSED));
+    assertThat(read()).startsWith("14 this node has reached its limit \"open\"");
+    int put = greedy.call("KV/Put", TOKEN);
+    greedy.send(put, PutRequest.newBuilder().setKey(KEY).build(), true);
+    assertThat(greedy.ending(put)).isEqualTo(OK);
+    int renewal = greedy.call("Lease/LeaseKeepAlive", TOKEN);
+    greedy.send(renewal, LeaseKeepAliveRequest.newBuilder().setID(7).build(), true);
+    assertThat(greedy.ending(renewal)).isEqualTo(OK);
+    assertThat(greedy.endings()).doesNotContainKey(first);
   }
 
   /** gRPC retries a refused call automatically, which would apply the write twice. */
   @Test
   void aWriteThatWasAppliedIsNeverResetAsRefused() throws Exception {
-    RawHttp2 greedy = connect(1);
-    int put = greedy.call("KV/Put", TOKEN);
-    greedy.send(put, PutRequest.newBuilder().setKey(KEY).build(), true);
-    greedy.awaitHeaders();
-    for (int i = 1; i < limits.streams(); i++) {
-      greedy.call("Watch/Watch", TOKEN);
-    }
-    assertThat(greedy.endings()).isEmpty();
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(KEY).setPrevKv(true);
+    assertThat(call("KV/Put", TOKEN, put.setValue(ByteString.copyFrom(new byte[12_000])).build()))
+        .isEqualTo(OK);
+    RawHttp2 paused = connect(1);
+    int stream = paused.call("KV/Put", TOKEN);
+    paused.send(stream, put.build(), true);
+    paused.awaitHeaders();
 
-    assertThat(read()).isEqualTo(OK);
-    assertThat(greedy.ending(put)).isEqualTo(RawHttp2.OUTCOME_UNKNOWN);
+    resources
+        .answers()
+        .reserve("a", resources.answers().size())
+        .get(20, TimeUnit.SECONDS)
+        .release();
+
+    assertThat(paused.ending(stream)).isEqualTo(RawHttp2.OUTCOME_UNKNOWN);
+  }
+
+  /** Holds all memory for executing requests until the returned task runs. */
+  private static Runnable blockExecutions() throws Exception {
+    RequestMemory memory = resources.pools().requests();
+    RequestMemory.Account account = memory.account("other", true);
+    onLoop(() -> account.beginExecution(memory.size(), () -> {}));
+    return () -> resources.loop().execute(account::close);
+  }
+
+  private static TxnRequest smallButExpensive() {
+    TxnRequest.Builder many = TxnRequest.newBuilder();
+    for (int i = 0; i < 128; i++) {
+      many.addCompare(Compare.newBuilder().setKey(KEY));
+    }
+    assertThat(many.build().getSerializedSize()).isLessThan(1_000);
+    return many.build();
+  }
+
+  @Test
+  void aRequestThatIsLargeWhenParsedWaitsUnlessItsDeadlineIsNear() throws Exception {
+    RawHttp2 client = connect(WINDOW);
+    int patient = client.call("KV/Txn", TOKEN);
+    int hurried =
+        client.open(
+            "POST",
+            "/etcdserverpb.KV/Txn",
+            "content-type",
+            "application/grpc",
+            "token",
+            TOKEN,
+            "grpc-timeout",
+            "1n");
+    Runnable undo = blockExecutions();
+    try {
+      client.send(patient, smallButExpensive(), true);
+      client.send(hurried, smallButExpensive(), true);
+      assertThat(client.endings()).isEmpty();
+      long sent = System.nanoTime();
+      assertThat(read()).isEqualTo(OK);
+      EtcdServerTest.await(() -> System.nanoTime() - sent > 1_000_000);
+      assertThat(client.endings()).isEmpty();
+    } finally {
+      undo.run();
+    }
+
+    assertThat(client.ending(patient)).isEqualTo(OK);
+    assertThat(client.ending(hurried)).isEqualTo("8 etcdserver: too many requests");
+  }
+
+  @Test
+  void anUnfinishedUploadLosesItsMemoryToOneThatWaits() throws Exception {
+    RawHttp2 stalled = connect(WINDOW);
+    int stream = stalled.call("KV/Put", TOKEN);
+    stalled.send(stream, GrpcFormat.prefix(1_500_000), false);
+    int next = stalled.call("KV/Put", TOKEN);
+    stalled.send(next, GrpcFormat.prefix(1_500_000), false);
+
+    assertThat(stalled.ending(stream)).isEqualTo(RawHttp2.REFUSED);
+    assertThat(stalled.endings()).doesNotContainKey(next);
+    assertThat(stalled.granted(next)).isPositive();
   }
 
   @Test
@@ -251,45 +326,9 @@ class HostileClientsTest {
     assertThat(sent).isBetween(256 << 10, 512 << 10);
   }
 
-  /**
-   * Reserves request memory until only the given number of bytes is available to this client
-   * address. Returns a task that releases the reservation.
-   */
-  private static Runnable leaveRequestMemory(long bytes) throws Exception {
-    RequestMemory memory = resources.requestMemory();
-    long taken =
-        onLoop(
-            () -> {
-              long held = 0;
-              for (long step = 1L << 40; step > 0; step /= 2) {
-                held += memory.hold("127.0.0.1", step) ? step : 0;
-              }
-              memory.release("127.0.0.1", bytes);
-              return held - bytes;
-            });
-    return () -> resources.loop().execute(() -> memory.release("127.0.0.1", taken));
-  }
-
-  @Test
-  void aRequestCountsWithTheSizeThatItHasWhenParsed() throws Exception {
-    TxnRequest.Builder many = TxnRequest.newBuilder();
-    for (int i = 0; i < 128; i++) {
-      many.addCompare(Compare.newBuilder().setKey(KEY));
-    }
-    assertThat(many.build().getSerializedSize()).isLessThan(1_000);
-    Runnable undo = leaveRequestMemory(10_000);
-    try {
-      assertThat(read()).isEqualTo(OK);
-      assertThat(call("KV/Txn", TOKEN, many.build())).isEqualTo("8 etcdserver: too many requests");
-    } finally {
-      undo.run();
-    }
-    assertThat(call("KV/Txn", TOKEN, many.build())).isEqualTo(OK);
-  }
-
   @Test
   void aWatchThatGetsNoMemoryCanResume() throws Exception {
-    Runnable undo = leaveRequestMemory(0);
+    Runnable undo = new FullMemory(resources)::close;
     try {
       RawHttp2 client = connect(WINDOW);
       assertThat(client.ending(watch(client))).startsWith("14 ");
@@ -301,39 +340,12 @@ class HostileClientsTest {
   @Test
   void leasesAreRenewedWhenOtherRequestsHaveTakenAllMemory() throws Exception {
     LeaseKeepAliveRequest renewal = LeaseKeepAliveRequest.newBuilder().setID(7).build();
-    Runnable undo = leaveRequestMemory(0);
+    Runnable undo = new FullMemory(resources)::close;
     try {
       assertThat(read()).isEqualTo("8 etcdserver: too many requests");
       assertThat(call("Lease/LeaseKeepAlive", TOKEN, renewal)).isEqualTo(OK);
     } finally {
       undo.run();
-    }
-  }
-
-  @Test
-  void anUnfinishedRequestLosesItsMemoryToOthers() throws Exception {
-    Runnable undo = leaveRequestMemory(1_000);
-    try {
-      RawHttp2 stalled = connect(WINDOW);
-      int stream = stalled.call("KV/Put", TOKEN);
-      stalled.send(stream, Arrays.copyOf(GrpcFormat.prefix(2_000), 1_000), false);
-      assertThat(stalled.endings()).isEmpty();
-
-      RawHttp2 client = connect(WINDOW);
-      EtcdServerTest.await(() -> isServed(client));
-      assertThat(stalled.ending(stream)).isEqualTo(RawHttp2.REFUSED);
-    } finally {
-      undo.run();
-    }
-  }
-
-  private static boolean isServed(RawHttp2 client) {
-    try {
-      int stream = client.call("KV/Range", TOKEN);
-      client.send(stream, RangeRequest.newBuilder().setKey(KEY).setCountOnly(true).build(), true);
-      return client.ending(stream).equals(OK);
-    } catch (Exception e) {
-      throw new AssertionError(e);
     }
   }
 
@@ -361,7 +373,7 @@ class HostileClientsTest {
             .header("Authorization", TOKEN)
             .POST(BodyPublishers.noBody())
             .build();
-    Runnable undo = leaveRequestMemory(0);
+    Runnable undo = new FullMemory(resources)::close;
     try {
       assertThat(HttpClient.newHttpClient().send(empty, BodyHandlers.ofString()).body())
           .contains("too many requests");
@@ -406,7 +418,8 @@ class HostileClientsTest {
   }
 
   private static long heldBytes() {
-    return CompletableFuture.supplyAsync(resources.requestMemory()::held, resources.loop()).join();
+    return CompletableFuture.supplyAsync(resources.pools().requests()::used, resources.loop())
+        .join();
   }
 
   @Test

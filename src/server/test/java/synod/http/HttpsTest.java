@@ -2,7 +2,6 @@ package synod.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
@@ -16,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.node.config.NodeConfig;
+import synod.node.health.Limit;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings.Identity;
 import synod.testkit.Certificates;
@@ -41,12 +40,71 @@ import synod.testkit.Certificates;
 /** TLS on the client ports, including certificate files that change while the server runs. */
 @Tag("slow")
 class HttpsTest {
+  /** BoringSSL lacks the second cipher suite, so a node with this list uses the JDK. */
+  private static final String JDK =
+      "cipher-suites = [TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384],";
+
+  private static final String BORINGSSL = " ";
+
   @TempDir private Path directory;
 
-  @Test
-  void newConnectionsGetTheRenewedCertificateAndOldOnesStay() throws Exception {
+  private static long used(ServerFixture server, Limit limit) {
+    return server.status.limits().gauges().get(limit).used().getAsLong();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BORINGSSL, JDK})
+  void aLargeUnfinishedHandshakeCountsWithWhatItsProviderKeeps(String provider) throws Exception {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    NodeConfig.Security security = TestCredentials.read(lab.settings());
+    try (ServerFixture server = serve(security(lab, provider));
+        Socket socket = server.connect()) {
+      socket.getOutputStream().write(hello(Tls.trusting(lab.ca()), 60));
+
+      long least = provider.equals(JDK) ? 600_000 : 70_000;
+      ServerFixture.await(() -> used(server, Limit.STRANGERS) > least);
+      assertThat(socket.getInputStream().read()).isNotNegative();
+      assertThat(used(server, Limit.STRANGERS)).isLessThan(2 * least);
+    }
+  }
+
+  @Test
+  void certificatesThatAreAppendedToAChainCountOnceForAllConnections() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1", "--user", "ann");
+    try (ServerFixture server = serve(security(lab, JDK + "require-certificate = on"));
+        SSLSocket first = connect(padded(lab, 0), server.port);
+        SSLSocket second = connect(padded(lab, 0), server.port)) {
+      assertThat(List.of(first, second)).allMatch(HttpsTest::isServed);
+      assertThat(used(server, Limit.OPEN)).isBetween(1_000_000L, 2_000_000L);
+
+      try (SSLSocket other = connect(padded(lab, 1), server.port)) {
+        assertThat(isServed(other)).isTrue();
+        assertThat(used(server, Limit.OPEN)).isGreaterThan(2_000_000L);
+      }
+    }
+  }
+
+  @Test
+  void theServerNamesOfAnEstablishedConnectionCount() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    try (ServerFixture server = serve(security(lab, JDK + "max-version = TLS1.2"));
+        SSLSocket socket =
+            (SSLSocket)
+                Tls.trusting(lab.ca()).getSocketFactory().createSocket("127.0.0.1", server.port)) {
+      socket.setSoTimeout(20_000);
+      SSLParameters parameters = socket.getSSLParameters();
+      parameters.setServerNames(List.of(new SNIServerName(1, new byte[30_000]) {}));
+      socket.setSSLParameters(parameters);
+
+      assertThat(isServed(socket)).isTrue();
+      assertThat(used(server, Limit.OPEN)).isGreaterThan(75_000);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BORINGSSL, JDK})
+  void newConnectionsGetTheRenewedCertificateAndOldOnesStay(String provider) throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    NodeConfig.Security security = security(lab, provider);
     try (ServerFixture server = serve(security)) {
       SSLContext trusting = Tls.trusting(lab.ca());
       try (SSLSocket first = connect(trusting, server.port)) {
@@ -69,64 +127,15 @@ class HttpsTest {
     }
   }
 
-  @Test
-  void largeUnfinishedHandshakesShareOneBudget() throws Exception {
-    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    SSLContext trusting = Tls.trusting(lab.ca());
-    List<Socket> sockets = new ArrayList<>();
-    try (ServerFixture server = serve(security(lab, ""))) {
-      for (int i = 0; i < 12; i++) {
-        Socket socket = new Socket("127.0.0.1", server.port);
-        sockets.add(socket);
-        socket.setSoTimeout(20_000);
-        // The first hello is the largest, so its connection is the first to be closed.
-        socket.getOutputStream().write(hello(trusting, i == 0 ? 120 : 100));
-        socket.getInputStream().read(); // Waits until the node has answered or closed it.
-      }
-
-      // The deadline for handshakes would close the connection too, but only after 10 s.
-      sockets.get(0).setSoTimeout(5_000);
-      assertThatNoException().isThrownBy(() -> sockets.get(0).getInputStream().readAllBytes());
-      try (SSLSocket ordinary = connect(trusting, server.port)) {
-        assertThat(status(ordinary)).startsWith("HTTP/1.1 200 ");
-      }
-    } finally {
-      for (Socket socket : sockets) {
-        socket.close();
-      }
-    }
-  }
-
-  @Test
-  void certificatesThatAreAppendedToAChainCountOnceForAllConnections() throws Exception {
-    Certificates lab = Certificates.make(directory, "n1=127.0.0.1", "--user", "ann");
-    List<SSLSocket> sockets = new ArrayList<>();
-    try (ServerFixture server = serve(security(lab, "require-certificate = on"))) {
-      for (int i = 0; i < 12; i++) {
-        sockets.add(connect(padded(lab, 0), server.port));
-      }
-      assertThat(sockets).allMatch(HttpsTest::isServed);
-
-      for (int i = 1; i <= 12; i++) {
-        sockets.add(connect(padded(lab, i), server.port));
-        isServed(sockets.get(sockets.size() - 1));
-      }
-      assertThat(sockets).anyMatch(socket -> !isServed(socket));
-    } finally {
-      for (Socket socket : sockets) {
-        socket.close();
-      }
-    }
-  }
-
   /** The JDK returns the same object for a certificate as long as it is cached. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void theCertificatesOfClosedConnectionsDoNotStayInTheJdksCache(boolean isRefused)
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void theCertificatesOfClosedConnectionsDoNotStayInTheJdksCache(boolean isRefused, boolean usesJdk)
       throws Exception {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1", "--user", "ann");
     Path revoked = isRefused ? lab.revoke("ann") : lab.revoke();
-    String settings = "require-certificate = on, crl = \"" + revoked + "\"";
+    String settings =
+        (usesJdk ? JDK : BORINGSSL) + "require-certificate = on, crl = \"" + revoked + "\"";
     try (ServerFixture server = serve(security(lab, settings))) {
       Certificate cached = parse(lab.ca());
       // Six connections exceed the limit, but the server may notice their ends later.
@@ -175,38 +184,10 @@ class HttpsTest {
   }
 
   @Test
-  void theServerNamesOfEstablishedConnectionsShareOneBudget() throws Exception {
-    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    SSLContext trusting = Tls.trusting(lab.ca());
-    List<SSLSocket> sockets = new ArrayList<>();
-    try (ServerFixture server = serve(security(lab, "max-version = TLS1.2"))) {
-      for (int i = 0; i < 180; i++) {
-        SSLSocket socket =
-            (SSLSocket) trusting.getSocketFactory().createSocket("127.0.0.1", server.port);
-        sockets.add(socket);
-        socket.setSoTimeout(20_000);
-        socket.setTcpNoDelay(true);
-        SSLParameters parameters = socket.getSSLParameters();
-        parameters.setServerNames(List.of(new SNIServerName(1, new byte[30_000]) {}));
-        socket.setSSLParameters(parameters);
-        if (!isServed(socket)) {
-          break;
-        }
-        socket.getSession().invalidate();
-      }
-      assertThat(sockets).hasSizeGreaterThan(100).anyMatch(socket -> !isServed(socket));
-    } finally {
-      for (Socket socket : sockets) {
-        socket.close();
-      }
-    }
-  }
-
-  @Test
   void onlyTheLatestSessionsOfClientsWithoutTicketsAreKept() throws Exception {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
     SSLContext first = withoutTickets(lab);
-    try (ServerFixture server = serve(security(lab, "max-version = TLS1.2"))) {
+    try (ServerFixture server = serve(security(lab, JDK + "max-version = TLS1.2"))) {
       byte[] id = sessionId(first, server.port);
       assertThat(sessionId(first, server.port)).isEqualTo(id);
       for (int i = 0; i < 64; i++) {
@@ -251,10 +232,11 @@ class HttpsTest {
     return Arrays.copyOf(records.array(), records.position());
   }
 
-  @Test
-  void aClientCannotRenegotiate() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {BORINGSSL, JDK})
+  void aClientCannotRenegotiate(String provider) throws Exception {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    try (ServerFixture server = serve(security(lab, "max-version = TLS1.2"));
+    try (ServerFixture server = serve(security(lab, provider + "max-version = TLS1.2"));
         SSLSocket socket = connect(Tls.trusting(lab.ca()), server.port)) {
       assertThat(status(socket)).startsWith("HTTP/1.1 200 ");
 
@@ -269,10 +251,12 @@ class HttpsTest {
   }
 
   /** In TLS 1.3, starting a handshake sends a key update, which is a record without data. */
-  @Test
-  void aClientCanUpdateItsKeysButCannotSendManyRecordsWithoutData() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {BORINGSSL, JDK})
+  void aClientCanUpdateItsKeysButCannotSendManyRecordsWithoutData(String provider)
+      throws Exception {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    try (ServerFixture server = serve(security(lab, ""));
+    try (ServerFixture server = serve(security(lab, provider));
         SSLSocket socket = connect(Tls.trusting(lab.ca()), server.port)) {
       for (int round = 0; round < 4; round++) {
         updateKeys(socket, 10);
@@ -319,15 +303,17 @@ class HttpsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"TLS1.2", "TLS1.3"})
-  void aRevokedClientLosesItsConnectionAndCannotResumeItsSession(String version) throws Exception {
+  @CsvSource({"TLS1.2, true", "TLS1.2, false", "TLS1.3, true", "TLS1.3, false"})
+  void aRevokedClientLosesItsConnectionAndCannotResumeItsSession(String version, boolean usesJdk)
+      throws Exception {
     Certificates lab =
         Certificates.make(directory, "n1=127.0.0.1", "--user", "good", "--user", "stolen");
     NodeConfig.Security security =
         security(
             lab,
-            "require-certificate = on, max-version = %s, crl = \"%s\""
-                .formatted(version, lab.revoke()));
+            (usesJdk ? JDK : BORINGSSL)
+                + "require-certificate = on, max-version = %s, crl = \"%s\""
+                    .formatted(version, lab.revoke()));
     SSLContext stolen = user(lab, "stolen");
     try (ServerFixture server = serve(security);
         SSLSocket good = connect(user(lab, "good"), server.port);
@@ -351,8 +337,9 @@ class HttpsTest {
     }
   }
 
-  @Test
-  void aReplacedCaLocksItsClientsOutAndLetsThoseOfTheNewCaIn() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {BORINGSSL, JDK})
+  void aReplacedCaLocksItsClientsOutAndLetsThoseOfTheNewCaIn(String provider) throws Exception {
     Certificates lab = Certificates.make(directory.resolve("lab"), "n1=127.0.0.1", "--user", "ann");
     Certificates next = Certificates.make(directory.resolve("next"), "--user", "bob");
     Path clients = Files.copy(lab.ca(), directory.resolve("clients.crt"));
@@ -363,7 +350,7 @@ class HttpsTest {
     SSLContext bob =
         Tls.trusting(both, Optional.of(new Identity(next.certificate("bob"), next.key("bob"))));
     NodeConfig.Security security =
-        security(lab, "require-certificate = on, ca = \"" + clients + "\"");
+        security(lab, provider + "require-certificate = on, ca = \"" + clients + "\"");
     try (ServerFixture server = serve(security);
         SSLSocket ann = connect(user(lab, "ann"), server.port)) {
       assertThat(status(ann)).startsWith("HTTP/1.1 200 ");

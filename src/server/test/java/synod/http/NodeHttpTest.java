@@ -176,7 +176,7 @@ class NodeHttpTest {
     NodeServices bare =
         new NodeServices(
             server.system,
-            server.services.loop(),
+            server.services.loops(),
             acceptor,
             server.services.members(),
             server.state,
@@ -323,7 +323,7 @@ class NodeHttpTest {
     NodeServices taken =
         new NodeServices(
             server.system,
-            server.services.loop(),
+            server.services.loops(),
             ServerFixture.config(server.port),
             server.services.members(),
             server.state,

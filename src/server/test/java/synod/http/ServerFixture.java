@@ -45,7 +45,7 @@ import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.RelayMessage;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.channel.NodeLoops;
 import synod.node.state.NodeState;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -102,7 +102,7 @@ public final class ServerFixture implements AutoCloseable {
     services =
         new NodeServices(
             system,
-            new NodeLoop("http-test"),
+            NodeLoops.of("http-test"),
             config,
             () -> NodeControls.members(config),
             state,
@@ -316,7 +316,7 @@ public final class ServerFixture implements AutoCloseable {
   public void close() {
     system.terminate();
     system.getWhenTerminated().toCompletableFuture().join();
-    services.loop().stop();
+    services.loops().stop();
   }
 
   /** A response, with accessors for tests. */

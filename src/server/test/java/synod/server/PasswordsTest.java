@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,6 +32,9 @@ class PasswordsTest {
   /** A hash of "annpw" with the lowest bcrypt cost. */
   private static final String QUICK = BCrypt.hashpw("annpw", BCrypt.gensalt(4));
 
+  /** Says that a check is not abandoned. */
+  private static final BooleanSupplier WAITS = () -> false;
+
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
   private final Passwords passwords = new Passwords(loop);
 
@@ -45,7 +49,8 @@ class PasswordsTest {
 
   private Optional<Boolean> matches(String password, String hash) {
     return get(
-        onLoop(() -> passwords.matches(password, ANN, hash, "client")).toCompletableFuture());
+        onLoop(() -> passwords.matches(password, ANN, hash, "client", WAITS))
+            .toCompletableFuture());
   }
 
   /** Starts several password checks concurrently. */
@@ -74,20 +79,22 @@ class PasswordsTest {
   @Test
   void aPasswordMatchesOnlyItsOwnHash() {
     String hash =
-        get(onLoop(() -> passwords.hash("secret", "client")).toCompletableFuture()).orElseThrow();
+        get(onLoop(() -> passwords.hash("secret", "client", WAITS)).toCompletableFuture())
+            .orElseThrow();
     assertThat(AccessControl.isPasswordHash(hash)).isTrue();
     assertThat(matches("secret", hash)).hasValue(true);
     assertThat(matches("", "")).as("a user without a password").hasValue(false);
   }
 
   @Test
-  void aCachedPasswordIsRejectedLikeAnyOtherGuessBeyondTheLimit() {
+  void anAbandonedCheckIsSkippedWhateverItsPassword() {
     assertThat(matches("annpw", QUICK)).hasValue(true);
-    int last = Passwords.MAX_OF_USER;
-    List<CompletableFuture<Optional<Boolean>>> guesses =
-        together(
-            last + 1, i -> passwords.matches(i == last ? "annpw" : "guess" + i, ANN, QUICK, "bad"));
-    assertThat(get(guesses.get(last))).isEmpty();
+
+    assertThat(
+            together(
+                2,
+                i -> passwords.matches(i == 0 ? "annpw" : "guess", ANN, QUICK, "bad", () -> true)))
+        .allSatisfy(login -> assertThat(get(login)).isEmpty());
   }
 
   @Test
@@ -95,7 +102,8 @@ class PasswordsTest {
     assertThat(matches("annpw", QUICK)).hasValue(true);
     List<CompletableFuture<Optional<Boolean>>> guesses =
         together(
-            20, i -> passwords.matches(i == 19 ? "annpw" : "guess" + i, ANN, QUICK, "bad" + i));
+            20,
+            i -> passwords.matches(i == 19 ? "annpw" : "guess" + i, ANN, QUICK, "bad" + i, WAITS));
     assertThat(get(guesses.get(19))).hasValue(true);
     assertThat(guesses.subList(0, 18)).allMatch(CompletableFuture::isDone);
   }
@@ -106,10 +114,10 @@ class PasswordsTest {
   void clientsThatConnectTogetherAllGetIn(int users) {
     assertThat(
             together(
-                200,
+                1_000,
                 i ->
                     passwords.matches(
-                        "annpw", new Principal("user" + i % users, 1), QUICK, "host")))
+                        "annpw", new Principal("user" + i % users, 1), QUICK, "host", WAITS)))
         .allSatisfy(login -> assertThat(get(login)).hasValue(true));
   }
 
@@ -118,7 +126,8 @@ class PasswordsTest {
   void aLoginOvertakesTheGuessesOfAnotherAddressOrForAnotherUser(String user, String address) {
     List<CompletableFuture<Optional<Boolean>>> guesses =
         together(
-            200, i -> passwords.matches("guess" + i, new Principal(user, 1), BY_ETCD, address));
+            200,
+            i -> passwords.matches("guess" + i, new Principal(user, 1), BY_ETCD, address, WAITS));
     assertThat(matches("annpw", BY_ETCD)).hasValue(true);
     assertThat(guesses.get(199)).isNotDone();
   }

@@ -2,79 +2,109 @@ package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import synod.server.RequestMemory.Account;
+import synod.server.RequestMemory.Turn;
+import synod.server.net.FakeNetwork;
 
 class RequestMemoryTest {
-  private final RequestMemory memory = new RequestMemory(1_600);
-  private final List<RequestMemory.Account> granted = new ArrayList<>();
-  private int refused;
+  private static final int SIZE = 1 << 20;
+  private static final int LARGE = 100_000;
 
-  @Test
-  void largeRequestsWaitInOrderAndLeaveRoomForOtherRequests() {
-    List<RequestMemory.Account> all = new ArrayList<>();
-    for (int i = 0; i < 64; i++) {
-      all.add(reserve("a", 100));
+  private final FakeNetwork network = new FakeNetwork(SIZE);
+  private final RequestMemory memory = network.memory;
+  private final List<Account> continued = new ArrayList<>();
+
+  private List<Account> accounts(int count) {
+    return Stream.generate(() -> memory.account("a", true)).limit(count).toList();
+  }
+
+  private void closeInOrder(List<Account> accounts) {
+    for (Account account : accounts) {
+      assertThat(memory.used()).isLessThanOrEqualTo(SIZE);
+      account.close();
+      network.advance(Duration.ZERO);
     }
-    assertThat(granted).hasSize(5);
-    assertThat(memory.hold("a", 100)).isTrue();
-    RequestMemory.Account other = reserve("b", 100);
-    assertThat(granted.remove(other)).isTrue();
-    other.close();
-
-    all.forEach(RequestMemory.Account::close);
-
-    assertThat(granted).isEqualTo(all);
-    assertThat(refused).isZero();
-    assertThat(memory.held()).isEqualTo(100);
+    assertThat(memory.used()).isZero();
   }
 
   @Test
-  void aReservationCoversWhatItsRequestUses() {
-    RequestMemory.Account account = reserve("a", 100);
-    assertThat(account.hold(90)).isTrue();
-    assertThat(memory.held()).isEqualTo(100);
+  void largeRequestsWaitForTheirUploadInOrder() {
+    List<Account> all = accounts(64);
+    for (Account account : all) {
+      assertThat(account.hold(5)).isTrue();
+      account.reserveUpload(LARGE, () -> continued.add(account));
+    }
+    assertThat(continued).hasSize(1);
+
+    closeInOrder(all);
+
+    assertThat(continued).isEqualTo(all);
+  }
+
+  @Test
+  void anUploadCoversWhatItsRequestHolds() {
+    Account account = memory.account("a", true);
+    account.hold(5);
+    account.reserveUpload(LARGE, () -> {});
+
+    assertThat(account.hold(LARGE - 5)).isTrue();
+    assertThat(memory.used()).isEqualTo(LARGE);
     assertThat(account.hold(30)).isTrue();
-    assertThat(memory.held()).isEqualTo(125);
-    account.close();
-    assertThat(memory.held()).isZero();
+    assertThat(memory.used()).isEqualTo(LARGE + 30);
+    closeInOrder(List.of(account));
   }
 
   @Test
-  void aRequestIsRefusedIfThereIsNoReservationToWaitFor() {
-    memory.hold("a", 1_150);
-    assertThat(reserve("a", 100).isWaiting()).isFalse();
-    assertThat(refused).isOne();
+  void expensiveRequestsWaitForTheirExecutionWhileShortOnesPass() {
+    List<Account> all = accounts(64);
+    for (Account account : all) {
+      if (account.beginExecution(LARGE, () -> continued.add(account)) == Turn.NOW) {
+        continued.add(account);
+      }
+    }
+    Account shortOne = memory.account("a", true);
+
+    assertThat(continued).hasSize(1);
+    assertThat(shortOne.beginExecution(RequestMemory.SHORT_BYTES, () -> {})).isEqualTo(Turn.NOW);
+    shortOne.close();
+    closeInOrder(all);
+    assertThat(continued).isEqualTo(all);
   }
 
   @Test
-  void clientsWaitInOrderWhileNoClientHasRoomForTheFirstRequest() {
-    RequestMemory.Account large = reserve("a", 1_000);
-    RequestMemory.Account small = reserve("b", 400);
-    RequestMemory.Account first = reserve("c", 1_000);
-    RequestMemory.Account second = reserve("d", 200);
+  void aRequestThatEndsJustAfterItsGrantReleasesItAndDoesNotContinue() {
+    List<Account> all = accounts(2);
+    all.forEach(account -> account.beginExecution(SIZE, () -> continued.add(account)));
 
-    small.close();
-    assertThat(second.isWaiting()).isTrue();
+    all.forEach(Account::close);
+    network.advance(Duration.ZERO);
 
-    large.close();
-    assertThat(granted).containsExactly(large, small, first, second);
+    assertThat(continued).isEmpty();
+    assertThat(memory.used()).isZero();
   }
 
-  /** Reserves memory for a request whose first bytes have arrived. */
-  private RequestMemory.Account reserve(String client, long bytes) {
-    RequestMemory.Account account = memory.account(client);
-    assertThat(account.hold(5)).isTrue();
-    account.reserve(
-        bytes,
-        isGranted -> {
-          if (isGranted) {
-            granted.add(account);
-          } else {
-            refused++;
-          }
-        });
-    return account;
+  @Test
+  void eachReserveOutlastsTheRequestsThatAreLessImportant() {
+    fill("a", 5_000);
+    assertThat(memory.account("b", true).hold(5_000)).as("another address").isTrue();
+
+    Stream.of("b", "c", "d", "e").forEach(address -> fill(address, 5_000));
+    assertThat(memory.account("a", true).hold(1_000)).as("a short request").isTrue();
+
+    fill("a", 1_000);
+    Account renewal = memory.account("a", true);
+    renewal.setUrgent(true);
+    assertThat(renewal.hold(1_000)).isTrue();
+  }
+
+  private void fill(String address, int bytes) {
+    while (memory.account(address, true).hold(bytes)) {
+      assertThat(memory.used()).isLessThanOrEqualTo(SIZE);
+    }
   }
 }

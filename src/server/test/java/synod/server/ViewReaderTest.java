@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,8 +20,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
@@ -95,50 +92,6 @@ class ViewReaderTest {
     writer.put("k", "new");
     assertThat(onLoop(() -> get("k"))).isCompletedWithValue("new");
     assertThat(tasks).hasValue(1);
-  }
-
-  @Test
-  void readsThatAreReadyTogetherAreAnsweredInSeveralTurns() {
-    replica.client().put("k", "v");
-    assertThat(onLoop(() -> get("k"))).succeedsWithin(SOON);
-    List<CompletableFuture<String>> reads = new ArrayList<>();
-    long inOneTurn =
-        onLoop(
-            () -> {
-              Stream.generate(() -> get("k")).limit(1_000).forEach(reads::add);
-              return reads.stream().filter(CompletableFuture::isDone).count();
-            });
-    assertThat(inOneTurn).isBetween(1L, 256L);
-    reads.forEach(read -> assertThat(read).succeedsWithin(SOON));
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void largeTransactionsThatAreAppliedTogetherAreAnsweredOnePerTurn(boolean mayRead) {
-    Transaction.Step delete = new Transaction.Delete(KeyRange.ALL, mayRead);
-    Transaction large = new Transaction(List.of(), List.of(), Collections.nCopies(1_000, delete));
-    Result.Transacted result = new Result.Transacted(1, 0, List.of(true), List.of());
-    CompletableFuture<Outcome> applied = new CompletableFuture<>();
-    List<CompletableFuture<Void>> responses = new ArrayList<>();
-    long inOneTurn =
-        onLoop(
-            () -> {
-              for (int i = 0; i < 10; i++) {
-                responses.add(
-                    reader
-                        .transact(
-                            large,
-                            () -> applied,
-                            outcome -> result,
-                            (done, keys) -> Slices.single(0, () -> "done"),
-                            new Collector<>("a", () -> false))
-                        .toCompletableFuture());
-              }
-              applied.complete(new Outcome.Written(result, 0));
-              return responses.stream().filter(CompletableFuture::isDone).count();
-            });
-    assertThat(inOneTurn).isOne();
-    responses.forEach(response -> assertThat(response).succeedsWithin(SOON));
   }
 
   @Test

@@ -63,9 +63,7 @@ final class HostedNode implements NodeHandle {
       return Optional.of(
           requireNonNullElse(NotReady.reason(view), "the replica has not caught up"));
     }
-    return node.services().loop().isTurning()
-        ? Optional.empty()
-        : Optional.of("the replica's thread is stuck");
+    return Optional.of(node.services().status().whyStuck()).filter(reason -> !reason.isEmpty());
   }
 
   private Optional<String> failure(NodeFacts.View view) {

@@ -19,8 +19,8 @@ import synod.model.internal.RequestLimits;
  */
 public final class ClientCodec {
   /**
-   * Maximum number of requests in a list. A node admits a whole list in one step on the thread that
-   * runs Paxos, so a longer list would delay heartbeats and other clients.
+   * Maximum number of requests in a list. A node admits a whole list in one step, so a longer list
+   * would delay other clients.
    */
   public static final int MAX_REQUESTS = 512;
 

@@ -6,8 +6,9 @@ import synod.paxos.PaxosSettings;
 
 /**
  * The budgets into which a node divides its heap. Everything that grows with the load or with the
- * stored data is limited by one budget. The budgets leave at least 28 MiB of every supported heap
- * for the copies that one request makes, and for the space that G1 wastes.
+ * stored data is limited by one budget. The budgets leave a sixth of every supported heap
+ * unassigned, for the copies that one request makes, the space that G1 wastes, and estimates that
+ * are too low.
  *
  * <p>Each budget consists of a fixed part, which is its size at the minimum heap, and a percentage
  * of any additional heap. A heap beyond 1 GiB is usually chosen to hold more keys, so the index
@@ -42,35 +43,17 @@ public enum HeapBudget {
   /** Applied changes that RocksDB has not received yet. */
   WRITE_QUEUE(1, 0),
 
-  /** Idle client connections and unfinished handshakes, on all ports. */
-  CONNECTIONS(12, 18, 6),
+  /** The connections, streams and watches of clients. Strangers may borrow what is free. */
+  OPEN(32, 18, 12),
 
-  /** Buffers of client connections: incomplete headers, pipelined requests and queued writes. */
-  SOCKETS(8, 0),
+  /** The requests of authenticated clients, until they are answered. */
+  REQUESTS(20, 6, 5),
 
-  /** Open gRPC streams and HTTP requests, without their messages. */
-  STREAMS(10, 4, 3),
+  /** Responses, until the client has read them. */
+  RESPONSES(16, 4, 5),
 
-  /** Open watches. */
-  WATCHES(10, 14, 6),
-
-  /** Requests of authenticated clients, until they are answered. */
-  REQUESTS(14, 4),
-
-  /** Unauthenticated requests. */
-  UNAUTHENTICATED(3, 0),
-
-  /** Large responses, until the client has read them. */
-  RESPONSES(9, 3, 4),
-
-  /** Small responses that clients have not read. */
-  UNSENT(3, 1),
-
-  /** The previous values of keys, as returned by writes. */
-  PREVIOUS_VALUES(3, 1),
-
-  /** Metrics that are being sent. */
-  METRICS(2, 0),
+  /** The requests of clients without valid credentials, such as logins. */
+  STRANGERS(3, 0),
 
   /** Log lines that have not been written yet. */
   LOG(1, 0);
@@ -79,7 +62,7 @@ public enum HeapBudget {
   public static final long MINIMUM_HEAP = 192L << 20;
 
   /** The part of {@link #MINIMUM_HEAP} that is usable for objects with any garbage collector. */
-  static final long MINIMUM_USABLE = 184L << 20;
+  public static final long MINIMUM_USABLE = 184L << 20;
 
   private static final long LARGE_HEAP = 1L << 30;
 
@@ -135,10 +118,10 @@ public enum HeapBudget {
 
   /** The size in bytes of the largest request that a node with this heap can admit or replicate. */
   public static long largestRequest(long heap) {
-    // A request is held in memory twice, as raw bytes and as a command, and one client may use only
-    // part of the budget. The fixed part of REPLICATION is needed for entries of the default size.
+    // A request is held in memory up to three times: as raw bytes, as a message and as a command.
+    // The fixed part of REPLICATION is needed for entries of the default size.
     long replicable = RequestLimits.DEFAULT_BYTES + (REPLICATION.of(heap) - REPLICATION.fixed) / 6;
-    return Math.max(RequestLimits.DEFAULT_BYTES, Math.min(REQUESTS.of(heap) / 3, replicable));
+    return Math.max(RequestLimits.DEFAULT_BYTES, Math.min(REQUESTS.of(heap) / 5, replicable));
   }
 
   /**

@@ -30,7 +30,10 @@ public final class EventLogger {
           changed.unreachable());
     } else if (event instanceof NodeEvent.LongTurn turn) {
       LOG.debug(
-          "{}: the event loop was busy or paused for {} ms", turn.node(), turn.nanos() / 1_000_000);
+          "{}: the loop of the {} was busy or paused for {} ms",
+          turn.node(),
+          turn.isClients() ? "clients" : "roles",
+          turn.nanos() / 1_000_000);
     } else if (event instanceof NodeEvent.EpochBegan began) {
       LOG.info(
           "{}: epoch {} begins, with the acceptors {}",

@@ -111,6 +111,9 @@ final class HealthChecks {
     }
     checkService(condition, isAvailable);
     checkSpace(condition.space());
+    for (NodeCondition.Refusing each : condition.refusing()) {
+      add("limit", "refuses clients at its limit \"" + each.limit() + "\"", each.remedy());
+    }
     if (!condition.differing().isEmpty()) {
       add(
           "replica",

@@ -33,9 +33,10 @@ public final class NodeConditions {
         config.has(Role.GATEWAY)
             && state.access().isKnown()
             && view.membership().kind().isSettled();
+    String stuck = status.whyStuck();
     return new NodeCondition(
         NotReady.failure(view),
-        trouble(view),
+        stuck.isEmpty() ? trouble(view) : stuck,
         new NodeCondition.Space(
             disk.low() || disk.nearlyFull(),
             state.space().exceedsQuota(),
@@ -55,7 +56,10 @@ public final class NodeConditions {
             .map(end -> Duration.between(now, end).toSeconds())
             .orElse(null),
         config.housekeeping().backups().map(backups -> backup(backups, status, now)).orElse(null),
-        status.akka().map(AkkaStatus::condition).orElse(null));
+        status.akka().map(AkkaStatus::condition).orElse(null),
+        status.limits().lasting().stream()
+            .map(limit -> new NodeCondition.Refusing(limit.label(), limit.remedy()))
+            .toList());
   }
 
   private static NodeCondition.Backup backup(

@@ -44,10 +44,12 @@ public sealed interface NodeEvent {
   record MessageRefused(String node, String from) implements Tally {}
 
   /**
-   * One event loop iteration took long enough to delay heartbeats, because the roles were
-   * overloaded or the process was paused.
+   * One iteration of an event loop took 100 ms or more, because the loop was overloaded or the
+   * process was paused.
+   *
+   * @param isClients whether the loop serves the clients instead of the roles
    */
-  record LongTurn(String node, long nanos) implements Tally {}
+  record LongTurn(String node, boolean isClients, long nanos) implements Tally {}
 
   /** A role has stopped, failed or resumed. */
   sealed interface RoleChange extends NodeEvent {

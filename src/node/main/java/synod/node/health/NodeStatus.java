@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.membership.Address;
 import synod.membership.Member;
@@ -29,11 +30,13 @@ import synod.storage.file.DiskUse;
 public final class NodeStatus {
   private final NodeState state;
   private final NodeLoad load = new NodeLoad();
+  private final LimitUse limits = new LimitUse(System::nanoTime);
   private volatile @Nullable AkkaStatus akka;
 
   private volatile @Nullable Instant lastBackup;
   private volatile @Nullable String backupProblem;
   private volatile Map<Address, String> refusals = Map.of();
+  private volatile Supplier<String> whyStuck = () -> "";
 
   public NodeStatus(NodeState state) {
     this.state = state;
@@ -41,6 +44,25 @@ public final class NodeStatus {
 
   public NodeFacts.View view() {
     return state.facts().view();
+  }
+
+  /**
+   * Says which of the node's threads is stuck; empty if none is. The {@link #view} is not updated
+   * while the roles' thread is stuck, so it cannot show this.
+   */
+  public String whyStuck() {
+    return whyStuck.get();
+  }
+
+  /** Sets the thread-safe source of {@link #whyStuck()}. */
+  public void whyStuck(Supplier<String> source) {
+    whyStuck = source;
+  }
+
+  /** Returns why only a restart can make the node serve; empty if the node is live. */
+  public String whyNotLive() {
+    String stuck = whyStuck();
+    return stuck.isEmpty() ? NotReady.failure(view()) : stuck;
   }
 
   /** See {@link MembershipFacts#members}. */
@@ -165,5 +187,9 @@ public final class NodeStatus {
 
   public NodeLoad load() {
     return load;
+  }
+
+  public LimitUse limits() {
+    return limits;
   }
 }

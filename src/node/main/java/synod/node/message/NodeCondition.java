@@ -18,6 +18,7 @@ import synod.membership.PeerReport;
  * @param certificateSeconds the time until the certificate expires; null without TLS
  * @param backup null if the node takes no scheduled backups
  * @param akka null if the node does not use the Akka cluster
+ * @param refusing the limits that have been refusing clients for some time
  */
 public record NodeCondition(
     String failure,
@@ -29,7 +30,8 @@ public record NodeCondition(
     @Nullable Users users,
     @Nullable Long certificateSeconds,
     @Nullable Backup backup,
-    @Nullable Akka akka) {
+    @Nullable Akka akka,
+    List<Refusing> refusing) {
 
   /** How long before its expiry a certificate should be renewed. */
   public static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
@@ -82,6 +84,9 @@ public record NodeCondition(
     public static final Akka STARTING = new Akka(0, false, false, "");
   }
 
+  /** The name of a limit that refuses clients, and a sentence that says what to do about it. */
+  public record Refusing(String limit, String remedy) {}
+
   public byte[] encode() {
     ByteWriter to = new ByteWriter().string(failure).string(trouble);
     to.bool(space.nearlyFull)
@@ -109,6 +114,7 @@ public record NodeCondition(
                     .bool(each.isPortFixed)
                     .bool(each.hasJoined)
                     .string(each.fallback))
+        .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
         .toBytes();
   }
 
@@ -129,6 +135,10 @@ public record NodeCondition(
         from.optional(in -> new Users(in.varint(), in.bool())),
         from.optional(ByteReader::varint),
         from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string())),
-        from.optional(in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string())));
+        from.optional(in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string())),
+        // The reports of 0.11.0 end here.
+        from.remaining() == 0
+            ? List.of()
+            : from.list(in -> new Refusing(in.string(), in.string())));
   }
 }

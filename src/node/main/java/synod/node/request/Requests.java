@@ -25,6 +25,7 @@ import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
+import synod.node.peer.channel.NodeLoops;
 import synod.node.state.NodeFacts;
 import synod.node.state.NodeState;
 import synod.node.state.RequestQueue;
@@ -64,6 +65,10 @@ public final class Requests {
   private final Executor readers;
   private final ClusterAnswers cluster;
   private final Executor answers;
+
+  /** Null unless this is the entrance for the clients' loop. */
+  private final @Nullable Crossing crossing;
+
   private final Admission admission;
   private final AnswerPermissions permissions;
 
@@ -88,6 +93,7 @@ public final class Requests {
         readers,
         cluster,
         Runnable::run,
+        null,
         new Admission(config, state));
   }
 
@@ -99,6 +105,7 @@ public final class Requests {
       Executor readers,
       ClusterAnswers cluster,
       Executor answers,
+      @Nullable Crossing crossing,
       Admission admission) {
     this.config = config;
     this.state = state;
@@ -107,16 +114,21 @@ public final class Requests {
     this.readers = readers;
     this.cluster = cluster;
     this.answers = answers;
+    this.crossing = crossing;
     this.admission = admission;
     permissions = new AnswerPermissions(state);
   }
 
   /**
-   * Returns the same entrance, with outcomes that complete on the executor unless they are known at
-   * once.
+   * Returns the same entrance for the clients' loop. Its outcomes complete on that loop, unless
+   * they are known at once.
+   *
+   * @param clients runs a task on the clients' loop, and at once if it is called there
    */
-  public Requests answeringOn(Executor executor) {
-    return new Requests(config, state, events, nanoClock, readers, cluster, executor, admission);
+  public Requests forClients(NodeLoops loops, Executor clients) {
+    Crossing across = new Crossing(loops, clients);
+    return new Requests(
+        config, state, events, nanoClock, readers, cluster, clients, across, admission);
   }
 
   /**
@@ -320,7 +332,9 @@ public final class Requests {
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     long growth = Admission.possibleGrowth(operation);
     Optional<Outcome.Refused> refusal =
-        ResultLimit.refusal(state, operation, session)
+        Optional.ofNullable(crossing)
+            .flatMap(Crossing::refusal)
+            .or(() -> ResultLimit.refusal(state, operation, session))
             .or(() -> admission.admit(operation, growth, this::submitBarrier));
     if (refusal.isPresent()) {
       events.publish(
@@ -328,21 +342,14 @@ public final class Requests {
               config.self().name(), Map.of(refusal.get().reason(), 1), 0));
       return CompletableFuture.completedFuture(refusal.get());
     }
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     long millis = Math.min(timeout.toMillis(), config.timing().requestTimeoutMax().toMillis());
     Request request = new Request(0, operation, session, millis);
-    Consumer<Outcome> caller =
-        done -> {
-          admission.ended(growth, done);
-          answers.execute(() -> outcome.complete(done));
-        };
-    if (!state.queue().offer(new RequestQueue.Call(request, caller))) {
-      NodeFacts.View view = state.facts().view();
-      String why =
-          !view.membership().kind().hasCluster() && view.live()
-              ? view.membership().problem()
-              : "the gateway of this node is down; nothing was sent";
-      return refused(why).whenComplete((unsent, failure) -> admission.ended(growth, unsent));
+    CompletableFuture<Outcome> outcome;
+    if (crossing == null) {
+      outcome = new CompletableFuture<>();
+      enqueue(request, growth, outcome::complete);
+    } else {
+      outcome = crossing.send(request, caller -> enqueue(request, growth, caller));
     }
     // A retried command in a client session may be answered by a lagging replica.
     if (state.access().hasBeenCurrent() || session != null) {
@@ -355,6 +362,22 @@ public final class Requests {
           }
           return done;
         });
+  }
+
+  private void enqueue(Request request, long growth, Consumer<Outcome> caller) {
+    Consumer<Outcome> ended =
+        done -> {
+          admission.ended(growth, done);
+          caller.accept(done);
+        };
+    if (!state.queue().offer(new RequestQueue.Call(request, ended))) {
+      NodeFacts.View view = state.facts().view();
+      String why =
+          !view.membership().kind().hasCluster() && view.live()
+              ? view.membership().problem()
+              : "the gateway of this node is down; nothing was sent";
+      ended.accept(new Outcome.Refused(Reason.UNAVAILABLE, why));
+    }
   }
 
   /** Submits a command that follows this node's earlier writes, and reports if it was applied. */

@@ -1,8 +1,10 @@
 package synod.node.security;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -10,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * TLS on the client ports. The certificate, the CAs and the revocation list are reloaded
@@ -37,6 +39,11 @@ public final class ClientTls implements X509TrustManager {
   private final Supplier<OwnCertificate> own;
   private final Supplier<List<X509Certificate>> cas;
   private final Supplier<List<X509CRL>> revocations;
+
+  /** The latest validator, which is expensive to create. Null before the first check. */
+  private volatile @Nullable Validator validator;
+
+  private record Validator(List<X509Certificate> cas, X509TrustManager trust) {}
 
   /** Paths of the client TLS files; null for a file that is not configured. */
   public record Sources(Path certificate, Path key, Path ca, Path crl, boolean keyMayBeOpen) {}
@@ -78,11 +85,6 @@ public final class ClientTls implements X509TrustManager {
     return policy;
   }
 
-  /** Presents the current certificate in each new handshake. */
-  public X509KeyManager keys() {
-    return new ReloadingKeys(own);
-  }
-
   /** Whether a CA is available for verifying client certificates. */
   public boolean hasCa() {
     return !cas.get().isEmpty();
@@ -94,11 +96,31 @@ public final class ClientTls implements X509TrustManager {
   }
 
   @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+  public void checkClientTrusted(X509Certificate[] received, String type)
+      throws CertificateException {
+    // BoringSSL's sessions keep certificates as bytes until they are read. Reading copies instead
+    // keeps them that way, because a stranger's certificate can take 2 MiB when it is parsed.
+    CertificateFactory parser = CertificateFactory.getInstance("X.509");
+    X509Certificate[] chain = new X509Certificate[received.length];
+    for (int i = 0; i < chain.length; i++) {
+      chain[i] =
+          (X509Certificate)
+              parser.generateCertificate(new ByteArrayInputStream(received[i].getEncoded()));
+    }
     KnownAlgorithms.require(chain);
-    Tls.trust(cas.get()).checkClientTrusted(chain, type);
+    trust().checkClientTrusted(chain, type);
     Tls.requireNotRevoked(chain, revocations.get());
     policy.names().check(chain[0]);
+  }
+
+  private X509TrustManager trust() {
+    List<X509Certificate> now = cas.get();
+    Validator latest = validator;
+    if (latest == null || !latest.cas().equals(now)) {
+      latest = new Validator(now, Tls.trust(now));
+      validator = latest;
+    }
+    return latest.trust();
   }
 
   @Override

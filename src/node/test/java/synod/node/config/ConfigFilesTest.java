@@ -23,7 +23,7 @@ class ConfigFilesTest {
     Config config = new ConfigFiles(file, null, Map.of()).load();
 
     assertThat(config.getInt("synod.limits.pipeline-depth")).isEqualTo(7);
-    assertThat(config.getInt("synod.limits.max-requests-in-flight")).isEqualTo(1000);
+    assertThat(config.getInt("synod.limits.max-requests-in-flight")).isEqualTo(10_000);
     assertThat(config.getConfigList("synod.cluster.nodes")).hasSize(5);
   }
 

@@ -58,9 +58,9 @@ class HeapBudgetTest {
   }
 
   @Test
-  void everySupportedHeapHasRoomForCopiesAndForTheCollector() {
+  void aSixthOfEverySupportedHeapIsUnassigned() {
     for (long heap = HeapBudget.MINIMUM_USABLE; heap < 1L << 40; heap += heap / 50) {
-      assertThat(heap - sumOfBudgets(heap)).isGreaterThanOrEqualTo(28L << 20);
+      assertThat(heap - sumOfBudgets(heap)).isGreaterThanOrEqualTo(heap / 6);
     }
   }
 

@@ -51,6 +51,7 @@ class ClusterHealthTest {
     Long certificateSeconds;
     Backup backup;
     NodeCondition.Akka akka;
+    List<NodeCondition.Refusing> refusing = List.of();
 
     PeerReport report(Member self) {
       NodeCondition condition =
@@ -64,7 +65,8 @@ class ClusterHealthTest {
               null,
               certificateSeconds,
               backup,
-              akka);
+              akka,
+              refusing);
       Progress progress =
           new Progress(
               0, applied, applied, applied, 1, Ballot.NONE, leads, true, accepts, true, null);
@@ -158,6 +160,16 @@ class ClusterHealthTest {
 
     assertThat(findings()).containsExactly("refused n5");
     assertThat(health().findings().get(0).problem()).isEqualTo("n5 refuses connections: too old.");
+  }
+
+  @Test
+  void lastingRefusalsOfClientsAreAFinding() {
+    node("n2").refusing = List.of(new NodeCondition.Refusing("open", "Buy memory."));
+
+    assertThat(health().verdict()).isEqualTo(Verdict.DEGRADED);
+    assertThat(findings()).containsExactly("limit n2");
+    assertThat(health().findings().get(0).problem())
+        .isEqualTo("n2 refuses clients at its limit \"open\".");
   }
 
   @Test

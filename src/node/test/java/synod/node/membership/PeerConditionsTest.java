@@ -98,6 +98,7 @@ class PeerConditionsTest {
             null,
             null,
             null,
-            null));
+            null,
+            List.of()));
   }
 }

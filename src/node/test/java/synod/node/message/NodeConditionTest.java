@@ -32,15 +32,25 @@ class NodeConditionTest {
           new NodeCondition.Users(7, true),
           -8L,
           new NodeCondition.Backup(9, -10L, "problem"),
-          new NodeCondition.Akka(11, false, true, "fallback"));
+          new NodeCondition.Akka(11, false, true, "fallback"),
+          List.of(new NodeCondition.Refusing("limit", "remedy")));
+
+  private static final NodeCondition BARE =
+      new NodeCondition(
+          "", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null, null, List.of());
+
+  @Test
+  void theConditionOfANodeThatReportsNoRefusalsIsRead() {
+    byte[] whole = BARE.encode();
+
+    assertThat(decode(Arrays.copyOf(whole, whole.length - 1))).isEqualTo(BARE);
+  }
 
   @Test
   void aConditionArrivesAsItWasSent() {
-    NodeCondition bare =
-        new NodeCondition("", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null, null);
 
     assertThat(decode(FULL.encode())).isEqualTo(FULL);
-    assertThat(decode(bare.encode())).isEqualTo(bare);
+    assertThat(decode(BARE.encode())).isEqualTo(BARE);
   }
 
   @Test
@@ -50,8 +60,8 @@ class NodeConditionTest {
 
   @Test
   void aTruncatedConditionIsRefused() {
-    byte[] whole = FULL.encode();
-    for (int length = 0; length < whole.length; length++) {
+    byte[] whole = BARE.encode();
+    for (int length = 0; length < whole.length - 1; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);
     }

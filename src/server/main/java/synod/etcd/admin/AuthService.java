@@ -229,7 +229,7 @@ public final class AuthService {
             access ->
                 resources
                     .authenticator()
-                    .login(request.getName(), request.getPassword(), call.client()))
+                    .login(request.getName(), request.getPassword(), call.client(), call::isOver))
         .thenApply(
             login ->
                 switch (login.result()) {
@@ -258,7 +258,7 @@ public final class AuthService {
             "a password has at most " + Passwords.MAX_BYTES + " bytes");
       }
       return administered(call)
-          .thenCompose(access -> passwords.hash(password, call.client()))
+          .thenCompose(access -> passwords.hash(password, call.client(), call::isOver))
           .thenApply(hash -> hash.orElseThrow(() -> EtcdError.TOO_MANY_REQUESTS));
     }
     String hash = AccessControl.isPasswordHash(given) ? given : decoded(given);

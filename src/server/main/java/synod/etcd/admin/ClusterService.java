@@ -92,7 +92,7 @@ public final class ClusterService {
                     .setHeader(ids.header(0))
                     .addAllMembers(members(services.members().get()))
                     .build(),
-            loop::pace);
+            loop);
   }
 
   private boolean knowsVoters() {

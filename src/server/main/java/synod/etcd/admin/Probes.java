@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import synod.etcd.rpc.JsonFormat;
 import synod.node.health.NodeStatus;
-import synod.node.health.NotReady;
 import synod.node.state.AccessKnowledge;
 import synod.node.state.NodeFacts;
 import synod.paxos.Role;
@@ -107,7 +106,7 @@ public final class Probes {
     StringBuilder lines = new StringBuilder();
     boolean isHealthy = true;
     for (Check check : checks) {
-      String problem = isLiveness ? NotReady.failure(status.view()) : problem(check, isReadServed);
+      String problem = isLiveness ? status.whyNotLive() : problem(check, isReadServed);
       isHealthy &= problem.isEmpty();
       lines.append(
           problem.isEmpty()
@@ -144,8 +143,9 @@ public final class Probes {
 
   private String whyNoLocalReads() {
     NodeFacts.View view = status.view();
-    if (!view.live()) {
-      return NotReady.failure(view);
+    String failure = status.whyNotLive();
+    if (!failure.isEmpty()) {
+      return failure;
     }
     if (view.stopping()) {
       return "the node is stopping";
@@ -169,8 +169,8 @@ public final class Probes {
     } else if (isCorrupt() && !excluded.contains("CORRUPT")) {
       health(exchange, "ALARM CORRUPT");
     } else if (isSerializable || status.view().membership().kind().isIsolated()) {
-      health(
-          exchange, status.view().live() ? "" : "RANGE ERROR:" + NotReady.failure(status.view()));
+      String failure = status.whyNotLive();
+      health(exchange, failure.isEmpty() ? "" : "RANGE ERROR:" + failure);
     } else {
       read(
           exchange,

@@ -60,9 +60,7 @@ public final class LeaseService {
     Duration timeout = resources.services().config().timing().requestTimeout();
     renewals =
         new Renewals(
-            command -> keys.write(command, Principal.NODE, timeout),
-            resources.loop()::after,
-            resources.loop()::pace);
+            command -> keys.write(command, Principal.NODE, timeout), resources.loop()::after);
   }
 
   public CompletionStage<LeaseGrantResponse> grant(LeaseGrantRequest request, Answers<?> call) {

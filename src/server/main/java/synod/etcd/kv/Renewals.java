@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import synod.etcd.rpc.EtcdError;
@@ -26,7 +25,6 @@ final class Renewals {
 
   private final Function<Command, CompletionStage<Result>> store;
   private final BiConsumer<Duration, Runnable> timer;
-  private final Executor paced;
 
   /** The renewals of the next batch, by lease ID. */
   private Map<Long, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
@@ -36,13 +34,8 @@ final class Renewals {
   /**
    * @param store submits a command, and reports failure as an {@link EtcdError}
    * @param timer runs a task on the event loop after a delay
-   * @param paced completes each renewal. After an election, those of all streams end together
    */
-  Renewals(
-      Function<Command, CompletionStage<Result>> store,
-      BiConsumer<Duration, Runnable> timer,
-      Executor paced) {
-    this.paced = paced;
+  Renewals(Function<Command, CompletionStage<Result>> store, BiConsumer<Duration, Runnable> timer) {
     this.store = store;
     this.timer = timer;
   }
@@ -60,7 +53,7 @@ final class Renewals {
     } else if (waiting.size() == KvLimits.MAX_RENEWALS) {
       send();
     }
-    return renewed.whenCompleteAsync((ttlMillis, failure) -> {}, paced);
+    return renewed;
   }
 
   private void sendAndGather() {

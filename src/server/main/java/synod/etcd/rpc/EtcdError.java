@@ -97,6 +97,9 @@ public final class EtcdError extends RuntimeException {
    */
   static final EtcdError OVERLOADED = of(Code.UNAVAILABLE, "the node is overloaded; try again");
 
+  public static final EtcdError WATCHES_FAILED =
+      of(Code.UNAVAILABLE, "the watch has failed and must be resumed; the node's log says why");
+
   public static final EtcdError TIMED_OUT = of(Code.UNAVAILABLE, "request timed out");
   static final EtcdError NO_USER = of(Code.INVALID_ARGUMENT, "user name is empty");
   static final EtcdError OLD_AUTH = of(Code.INVALID_ARGUMENT, "revision of auth store is old");

@@ -68,12 +68,6 @@ final class ParseBudget {
     }
   }
 
-  /** The number of bytes to reserve for receiving and executing a request of the given length. */
-  static long expected(int length, RequestLimits limits) {
-    // JSON is longer than the message that it encodes, and is discarded once it has been parsed.
-    return Math.max(length, 2 * heapOf(Math.min(length, limits.maxBytes())));
-  }
-
   /**
    * The bytes that a parsed request retains until it is answered. Every request is retained twice:
    * as a message for the response and the log of slow requests, and as a command or query.

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.Principal;
+import synod.node.health.Refusal;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.RequestMemory;
@@ -52,7 +53,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   private boolean isReading;
   private boolean hasEndedRequests;
 
-  /** Whether a request is still being parsed or executed. */
+  /** Whether a request is being parsed or executed, or waits for memory. */
   private boolean isBusy;
 
   /** Whether some, but not all, slices of a message have been queued. */
@@ -95,7 +96,9 @@ public final class RpcCall<Q extends Message, A extends Message>
       }
       access.require(method.least(), exchange);
       if (requests.renewsLeases()) {
-        exchange.account().allowOverflow();
+        exchange.account().setUrgent(true);
+      } else if (isOpenEnded() && !exchange.holdOpen(0)) {
+        throw EtcdError.TOO_MANY_REQUESTS; // The rest of the pool is reserved for short calls.
       }
       body.read(exchange.isKnown() ? Integer.MAX_VALUE : MAX_UNAUTHENTICATED_BYTES, this);
     } catch (RuntimeException e) {
@@ -111,7 +114,7 @@ public final class RpcCall<Q extends Message, A extends Message>
     if (exchange.isKnown() && isFirst && !isOver && !method.isStream()) {
       int length = format.announced(body.view(), exchange);
       if (length > RequestMemory.LARGE_BYTES) {
-        body.expect(length, ParseBudget.expected(length, resources.limits()));
+        body.expect(length);
       }
     }
   }
@@ -152,11 +155,7 @@ public final class RpcCall<Q extends Message, A extends Message>
           break;
         }
         isFirst = false;
-        if (format.parsedBytes(bytes, length) > RequestMemory.LARGE_BYTES) {
-          parseElsewhere(length);
-        } else {
-          execute(format.read(bytes, length, method.example()), length);
-        }
+        parse(length);
       }
       if (method.isStream() && body.length() > MAX_WAITING_BYTES) {
         body.setPaused(true);
@@ -165,6 +164,14 @@ public final class RpcCall<Q extends Message, A extends Message>
       fail(e);
     } finally {
       isReading = false;
+    }
+  }
+
+  private void parse(int length) {
+    if (format.parsedBytes(body.view(), length) > RequestMemory.LARGE_BYTES) {
+      parseElsewhere(length);
+    } else {
+      execute(format.read(body.view(), length, method.example()), length);
     }
   }
 
@@ -205,41 +212,73 @@ public final class RpcCall<Q extends Message, A extends Message>
     requests.end();
   }
 
-  private void execute(Q request, int length) {
-    resources.traffic().rpcBytesReceived().addAndGet(length);
-    if (method.isStream()) {
-      body.skip(length);
+  /** Acquires the memory of a parsed request, or returns false if the request has to wait. */
+  private boolean mayExecute(Q request, int length) {
+    long retained = ParseBudget.retainedBy(request);
+    RequestMemory.Turn turn;
+    if (method.kind() == Method.Kind.WAITING) {
+      turn = exchange.holdOpen(retained) ? RequestMemory.Turn.NOW : RequestMemory.Turn.REFUSED;
     } else {
-      body.discard();
+      turn = exchange.account().beginExecution(retained, () -> parseAgain(length));
     }
+    if (turn == RequestMemory.Turn.REFUSED) {
+      throw EtcdError.TOO_MANY_REQUESTS;
+    }
+    return turn == RequestMemory.Turn.NOW;
+  }
+
+  /**
+   * Continues a request that has waited for memory. If the client's deadline is near, the request
+   * is refused. An overloaded node would otherwise begin every request just before its client gives
+   * up.
+   */
+  private void parseAgain(int length) {
+    try {
+      if (method.kind() == Method.Kind.UNARY
+          && exchange.header("grpc-timeout") != null
+          && System.nanoTime() - startedAt > timeout.toNanos() / 4 * 3) {
+        resources.pools().limits().refused(Refusal.LATE_REQUEST);
+        throw EtcdError.TOO_MANY_REQUESTS;
+      } else if (!isOver) {
+        parse(length);
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  private void execute(Q request, int length) {
     if (hasLostPermission()) {
       throw EtcdError.RECONNECT;
     }
     Requirement needed = method.needed().apply(request);
     access.require(needed, exchange);
-    // Count at least one byte, so that even an empty request is refused when cancelled calls have
-    // used up the memory.
-    long retained = Math.max(1, ParseBudget.retainedBy(request));
-    if (!exchange.hold(retained)) {
-      throw EtcdError.TOO_MANY_REQUESTS;
+    isBusy = true;
+    if (!mayExecute(request, length)) {
+      return;
+    }
+    resources.traffic().rpcBytesReceived().addAndGet(length);
+    if (method.isStream()) {
+      body.skip(length);
+    } else {
+      body.discard();
+      exchange.account().endUpload();
     }
     exchange.setRepeatable(method.isStream() || needed.isReadOnly());
     exchange.beginWork();
-    isBusy = true;
     CompletionStage<?> done;
     try {
       done = requests.take(request);
     } catch (RuntimeException e) {
       done = CompletableFuture.failedFuture(e);
     }
-    done.whenComplete(
-        (nothing, failure) -> resources.loop().execute(() -> executed(retained, failure)));
+    done.whenComplete((nothing, failure) -> resources.loop().execute(() -> executed(failure)));
   }
 
-  private void executed(long retained, @Nullable Throwable failure) {
+  private void executed(@Nullable Throwable failure) {
     isBusy = false;
     if (method.isStream()) {
-      exchange.release(retained);
+      exchange.account().endExecution();
     } else {
       exchange.releaseAll();
     }
@@ -423,7 +462,7 @@ public final class RpcCall<Q extends Message, A extends Message>
       fail(EtcdError.RECONNECT);
     } else if (leaderlessTicks >= LEADERLESS_TICKS || isAbandoned()) {
       fail(EtcdError.NO_LEADER); // Pending writes may still be applied.
-    } else if (awaitsRequest && exchange.isSilentFor(Exchange.STALLED_AFTER)) {
+    } else if (awaitsRequest && exchange.hasSentNothingFor(Exchange.STALLED_AFTER)) {
       exchange.abort();
     }
   }
@@ -463,6 +502,9 @@ public final class RpcCall<Q extends Message, A extends Message>
     isOver = true;
     exchange.removeHandler();
     body.discard();
+    if (!exchange.isWorking()) {
+      exchange.account().endExecution(); // The request may have been waiting for memory.
+    }
     requests.close();
     CompletableFuture<?> background = requests.background().toCompletableFuture();
     if (!background.isDone()) {

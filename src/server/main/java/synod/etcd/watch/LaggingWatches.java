@@ -185,7 +185,7 @@ final class LaggingWatches {
       watcher.advance(page.next());
       watcher
           .usedBy(call.catchUp(watcher, events, page.next() - 1, reserved))
-          .thenRun(() -> watches.proceed(watcher));
+          .thenRun(() -> proceed(watcher));
       share(watcher.filter(), events, page);
       return;
     }
@@ -213,11 +213,16 @@ final class LaggingWatches {
             isSent -> {
               if (isSent) {
                 watcher.advance(revision + 1);
-                watches.proceed(watcher);
+                proceed(watcher);
               } else if (!watcher.isClosed()) {
-                source.after(Watches.RETRY, () -> watches.proceed(watcher));
+                source.after(Watches.RETRY, () -> proceed(watcher));
               }
             });
+  }
+
+  /** Continues in a step, because a callback's exception would leave the watch stale unnoticed. */
+  private void proceed(Watcher watcher) {
+    steps.add(() -> watches.proceed(watcher));
   }
 
   /**

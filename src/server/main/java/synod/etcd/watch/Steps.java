@@ -23,6 +23,7 @@ final class Steps {
   static final long SHARE_NANOS = Duration.ofMillis(2).toNanos();
 
   private final ChangeSource source;
+  private final Runnable onFailure;
   private final Deque<Runnable> jobs = new ArrayDeque<>();
 
   /** The unfinished loops of the current job, innermost first. */
@@ -36,7 +37,11 @@ final class Steps {
 
   private record Loop(BooleanSupplier hasNext, Runnable step) {}
 
-  Steps(ChangeSource source) {
+  /**
+   * @param onFailure runs when a step has thrown an exception, before any other step
+   */
+  Steps(ChangeSource source, Runnable onFailure) {
+    this.onFailure = onFailure;
     this.source = source;
   }
 
@@ -74,7 +79,10 @@ final class Steps {
       try {
         step();
       } catch (RuntimeException e) {
-        LOG.error("a step of serving watches failed, so a watch may have missed events", e);
+        LOG.error(
+            "a step of serving watches failed, so all watches end and their clients resume them",
+            e);
+        onFailure.run();
       }
       spentNanos = source.nanoTime() - since;
     }

@@ -221,9 +221,15 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   public void close() {
     if (!isClosed()) {
       outbox.close();
-      watches.removeAll(List.copyOf(watchers.values()));
+      watches.removeAll(this, List.copyOf(watchers.values()));
       watchers.clear();
     }
+  }
+
+  /** Ends the call with an error. No further event is sent. */
+  void fail(EtcdError error) {
+    answers.fail(error);
+    close();
   }
 
   // Responses

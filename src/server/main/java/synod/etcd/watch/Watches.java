@@ -2,9 +2,11 @@ package synod.etcd.watch;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,9 +14,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.rpc.CallHandler;
+import synod.etcd.rpc.EtcdError;
 import synod.model.internal.Query;
 import synod.server.Collector;
-import synod.server.RequestMemory;
+import synod.server.OpenPool;
 
 /**
  * Delivers key changes to all watches of a node. Up-to-date watches share one reader of the
@@ -65,7 +68,10 @@ public final class Watches {
   /** The store's revision as of the last read. */
   private long revision;
 
-  private final RequestMemory retained;
+  private final OpenPool retained;
+
+  /** The calls that have had a watch and are still open. */
+  private final Set<WatchCall> calls = new HashSet<>();
 
   /** The number of open watches on this node, for metrics. */
   private final AtomicLong open;
@@ -76,11 +82,11 @@ public final class Watches {
    *     request them
    */
   public Watches(
-      ChangeSource source, RequestMemory retained, AtomicLong open, Duration progressInterval) {
+      ChangeSource source, OpenPool retained, AtomicLong open, Duration progressInterval) {
     this.open = open;
     this.source = source;
     this.retained = retained;
-    steps = new Steps(source);
+    steps = new Steps(source, this::failAll);
     lagging = new LaggingWatches(this, source, steps);
     progress = new WatchProgress(source, steps, () -> next - 1, progressInterval);
   }
@@ -132,23 +138,18 @@ public final class Watches {
             });
   }
 
-  /**
-   * Reserves memory for a watch until the watch is removed. Returns false if the client has reached
-   * its memory limit.
-   */
+  /** Reserves memory for a watch until the watch is removed. Returns false if there is no room. */
   boolean reserve(Watcher watcher) {
-    boolean isHeld = retained.hold(watcher.call().client(), watcher.bytes());
+    boolean isHeld = retained.hold(watcher.bytes());
     if (isHeld) {
+      calls.add(watcher.call());
       open.incrementAndGet();
     }
     return isHeld;
   }
 
   void remove(Watcher watcher) {
-    watcher
-        .whenUnused()
-        .whenComplete(
-            (done, failure) -> retained.release(watcher.call().client(), watcher.bytes()));
+    watcher.whenUnused().whenComplete((done, failure) -> retained.count(-watcher.bytes()));
     open.decrementAndGet();
     watcher.close();
     lagging.remove(watcher);
@@ -156,10 +157,19 @@ public final class Watches {
   }
 
   /** Removes the watches of a closed call. */
-  void removeAll(List<Watcher> watchers) {
+  void removeAll(WatchCall call, List<Watcher> watchers) {
+    calls.remove(call);
     if (!watchers.isEmpty()) {
       steps.add(() -> steps.forEach(watchers, this::remove));
     }
+  }
+
+  /**
+   * Ends all calls after a step has failed, because any of their watches may have missed an event.
+   * Clients resume a watch after the last revision that they have received.
+   */
+  private void failAll() {
+    List.copyOf(calls).forEach(call -> call.fail(EtcdError.WATCHES_FAILED));
   }
 
   // Watches that are up to date

@@ -38,6 +38,11 @@ final class EventMetrics {
   private final Map<Reason, AtomicLong> refused;
   private final Map<NodeEvent.Repair, AtomicLong> repairs;
   private final AtomicLong unknown;
+  private final AtomicLong longRoleTurns =
+      counter("synod_turns_long", "Times that the roles' thread was busy for 100 ms or more");
+  private final AtomicLong longClientTurns =
+      counter(
+          "synod_client_turns_long", "Times that the clients' thread was busy for 100 ms or more");
   private final Histogram writes = batches();
   private final Histogram reads = batches();
   private final LatencyHistogram chosen = new LatencyHistogram();
@@ -90,10 +95,7 @@ final class EventMetrics {
         NodeEvent.MessageRefused.class,
         "synod_messages_refused",
         "Messages from nodes of another cluster or with a different configuration");
-    countEach(
-        NodeEvent.LongTurn.class,
-        "synod_turns_long",
-        "Times that the roles' thread was busy for 100 ms or more");
+
     countEach(
         NodeEvent.SnapshotFailed.class,
         "synod_snapshots_failed",
@@ -160,6 +162,8 @@ final class EventMetrics {
     } else if (event instanceof NodeEvent.LogFlushed flush) {
       flushes.record(flush.nanos());
       flushRecords.record(flush.records());
+    } else if (event instanceof NodeEvent.LongTurn turn) {
+      (turn.isClients() ? longClientTurns : longRoleTurns).incrementAndGet();
     } else if (event instanceof NodeEvent.BatchSent batch) {
       (batch.writes() ? writes : reads).record(batch.requests());
     } else if (event instanceof NodeEvent.RequestsUnserved unserved) {

@@ -45,6 +45,7 @@ public final class Metrics implements AutoCloseable {
     StatusMetrics.addTo(scrape, services, ready);
     events.addTo(scrape, services.status().view().leader());
     TrafficMetrics.addClients(scrape, shared.traffic());
+    TrafficMetrics.addLimits(scrape, services.status().limits());
     TrafficMetrics.addPeers(scrape, services.status().members(), services.status().load().peers());
     TrafficMetrics.addRoutes(scrape, services.status());
     ProcessMetrics.addTo(scrape);

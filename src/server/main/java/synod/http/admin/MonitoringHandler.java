@@ -15,7 +15,6 @@ import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.node.NodeServices;
-import synod.node.health.NotReady;
 import synod.server.MemoryBudget;
 import synod.server.Readiness;
 import synod.server.SharedResources;
@@ -46,7 +45,7 @@ public final class MonitoringHandler {
   }
 
   public CompletionStage<HttpResponse> live(HttpRequest request, RequestTarget target) {
-    String fault = NotReady.failure(services.status().view());
+    String fault = services.status().whyNotLive();
     if (!fault.isEmpty()) {
       throw new Problem(Problem.Type.NOT_LIVE, fault);
     }

@@ -9,7 +9,9 @@ import java.util.function.Function;
 import synod.concurrent.LatencyHistogram;
 import synod.membership.Members;
 import synod.node.health.AkkaStatus;
+import synod.node.health.LimitUse;
 import synod.node.health.NodeStatus;
+import synod.node.health.Refusal;
 import synod.node.peer.channel.PeerTraffic;
 import synod.server.members.EtcdMembers;
 import synod.server.metrics.ClientTraffic;
@@ -58,6 +60,32 @@ final class TrafficMetrics {
         "Size of the responses to gRPC and JSON clients",
         traffic.rpcBytesSent().get());
     addRpcs(scrape, traffic.rpcs());
+  }
+
+  static void addLimits(Scrape scrape, LimitUse limits) {
+    Map<Labels, Long> used = new HashMap<>();
+    Map<Labels, Long> sizes = new HashMap<>();
+    limits
+        .gauges()
+        .forEach(
+            (limit, gauge) -> {
+              used.put(Labels.of("limit", limit.label()), gauge.used().getAsLong());
+              sizes.put(Labels.of("limit", limit.label()), gauge.size());
+            });
+    Map<Labels, Long> refusals = new HashMap<>();
+    for (Refusal each : Refusal.values()) {
+      refusals.put(
+          Labels.of("limit", each.limit().label(), "reason", each.reason()), limits.count(each));
+    }
+    scrape.gauge(
+        "synod_client_limit_used",
+        "Use of each limit on clients: a count for connections and gateway, and otherwise bytes",
+        used);
+    scrape.gauge("synod_client_limit_size", "Size of each limit on clients", sizes);
+    scrape.counter(
+        "synod_client_refusals",
+        "Refusals and evictions of clients, by limit and reason",
+        refusals);
   }
 
   /**

@@ -10,7 +10,7 @@ import synod.server.net.Exchange;
 import synod.server.net.RequestBody;
 
 /**
- * Reads whole request bodies. Limits the size of each body and the time to receive it. Confined to
+ * Reads whole request bodies. Limits the size of each body and the pauses within it. Confined to
  * the event loop.
  */
 public final class Bodies {
@@ -25,7 +25,7 @@ public final class Bodies {
   private final RequestLimits limits;
 
   /**
-   * @param readWithin the timeout for receiving a body
+   * @param readWithin the time for which a client may send nothing of a body
    */
   public Bodies(EventLoop loop, Duration readWithin, RequestLimits limits) {
     this.limits = limits;
@@ -74,9 +74,9 @@ public final class Bodies {
           ? problem.withHeader("Connection", "close")
           : problem;
     }
-    Incoming body = new Incoming(exchange.body(), limit, what);
+    Incoming body = new Incoming(exchange, limit, what);
     exchange.body().read(limit, body);
-    exchange.body().expect((int) length, length);
+    exchange.body().expect((int) length);
     return body.whole.thenCompose(
         arrived -> {
           request.checkAccess();
@@ -87,7 +87,7 @@ public final class Bodies {
   /** The refusal of a request for which there is no memory. */
   public static Problem noRoom() {
     return new Problem(
-        Problem.Type.OVERLOADED, "this node has no room for more requests of this client now");
+        Problem.Type.OVERLOADED, "this node has no memory for more requests now; try again later");
   }
 
   private static Problem tooLarge(String what, int limit) {
@@ -99,14 +99,16 @@ public final class Bodies {
 
   /** A body that is being received. */
   private final class Incoming implements RequestBody.Reader {
+    private final Exchange exchange;
     private final RequestBody body;
     private final int limit;
     private final String what;
     private final CompletableFuture<Void> whole = new CompletableFuture<>();
-    private final EventLoop.Timer deadline = loop.after(readWithin, this::late);
+    private EventLoop.Timer deadline = loop.after(readWithin, this::late);
 
-    Incoming(RequestBody body, int limit, String what) {
-      this.body = body;
+    Incoming(Exchange exchange, int limit, String what) {
+      this.exchange = exchange;
+      body = exchange.body();
       this.limit = limit;
       this.what = what;
     }
@@ -131,13 +133,15 @@ public final class Bodies {
     }
 
     private void late() {
+      if (!exchange.hasSentNothingFor(readWithin)) {
+        deadline = loop.after(readWithin.dividedBy(8), this::late);
+        return;
+      }
       Problem problem =
-          body.isWaiting()
-              ? noRoom()
-              : new Problem(
-                      Problem.Type.REQUEST_TIMEOUT,
-                      "the body did not arrive within " + readWithin.toMillis() + " ms")
-                  .withHeader("Connection", "close");
+          new Problem(
+                  Problem.Type.REQUEST_TIMEOUT,
+                  "no more of the body arrived within " + readWithin.toMillis() + " ms")
+              .withHeader("Connection", "close");
       body.discard();
       whole.completeExceptionally(problem);
     }

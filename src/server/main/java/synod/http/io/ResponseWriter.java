@@ -17,8 +17,6 @@ import synod.server.net.Exchange;
  * previous piece has been written. Confined to the event loop.
  */
 public final class ResponseWriter implements Exchange.Handler {
-  /** Approximate heap size of a handler's futures. */
-  private static final int HANDLER_BYTES = 1 << 10;
 
   private final EventLoop loop;
   private final HttpRequest request;
@@ -45,10 +43,10 @@ public final class ResponseWriter implements Exchange.Handler {
   /** Sends the handler's response, or 503 if there is no memory for the request. */
   public void serve(Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     if (mayRenewLeases()) {
-      exchange.account().allowOverflow();
+      exchange.account().setUrgent(true);
     }
-    // The keys that are decoded from the target are as long as the target at most.
-    if (exchange.hold(HANDLER_BYTES + exchange.target().length())) {
+    // Every request is refused when cancelled requests have used up the memory.
+    if (exchange.hold(1)) {
       exchange.beginWork();
       await(handler.apply(request), this::send);
       exchange.endWork();

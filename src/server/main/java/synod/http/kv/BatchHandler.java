@@ -71,7 +71,6 @@ public final class BatchHandler {
   private final Bodies bodies;
   private final Authorization authorization;
   private final Duration maxTimeout;
-  private final BatchQueue queue;
 
   public BatchHandler(
       SharedResources shared,
@@ -85,7 +84,7 @@ public final class BatchHandler {
     this.bodies = bodies;
     this.authorization = authorization;
     services = shared.services();
-    queue = new BatchQueue(task -> shared.loop().after(Duration.ZERO, task));
+
     maxTimeout = services.config().timing().requestTimeoutMax();
   }
 
@@ -99,17 +98,42 @@ public final class BatchHandler {
     RequestLimits limits = shared.limits();
     int largest = bodies.largestValue() + limits.maxSteps() * ClientCodec.STEP_BYTES;
     return bodies.read(
-        request,
-        largest,
-        "the batch",
-        body ->
-            body.length > RequestMemory.LARGE_BYTES
-                ? decodeElsewhere(request, body)
-                : answer(request, decode(body)));
+        request, largest, "the batch", body -> decodeAndAnswer(request, body, false));
+  }
+
+  /**
+   * @param hasWaited whether the batch has been decoded before, and then had to wait for memory
+   */
+  private CompletionStage<HttpResponse> decodeAndAnswer(
+      HttpRequest request, byte[] body, boolean hasWaited) {
+    CompletionStage<List<Request>> decoded =
+        body.length > RequestMemory.LARGE_BYTES
+            ? decodeElsewhere(request, body)
+            : CompletableFuture.completedFuture(decode(body));
+    return decoded.thenCompose(
+        requests -> {
+          RequestMemory.Account account = request.exchange().account();
+          account.setUrgent(areRenewals(requests));
+          long ofWatches = hasWaited ? 0 : memory(requests, true);
+          if (ofWatches > 0 && !request.exchange().holdOpen(ofWatches)) {
+            throw Bodies.noRoom();
+          }
+          CompletableFuture<Void> turn = new CompletableFuture<>();
+          return switch (account.beginExecution(
+              memory(requests, false), () -> turn.complete(null))) {
+            case NOW -> answer(request, requests);
+            case REFUSED -> throw Bodies.noRoom();
+            case LATER -> {
+              request.onDisconnect(() -> turn.completeExceptionally(Bodies.noRoom()));
+              yield turn.thenRun(request::checkAccess)
+                  .thenCompose(now -> decodeAndAnswer(request, body, true));
+            }
+          };
+        });
   }
 
   /** The body's memory remains counted while it waits for the parser. */
-  private CompletionStage<HttpResponse> decodeElsewhere(HttpRequest request, byte[] body) {
+  private CompletionStage<List<Request>> decodeElsewhere(HttpRequest request, byte[] body) {
     CompletableFuture<List<Request>> decoded = new CompletableFuture<>();
     shared
         .parsers()
@@ -123,10 +147,10 @@ public final class BatchHandler {
                 decoded.completeExceptionally(failure);
               }
             });
-    return decoded.thenCompose(
+    return decoded.thenApply(
         requests -> {
           request.checkAccess();
-          return answer(request, requests);
+          return requests;
         });
   }
 
@@ -138,8 +162,15 @@ public final class BatchHandler {
                     && write.command() instanceof Command.RenewLeases);
   }
 
-  private static long memory(List<Request> requests) {
+  /** The client's watches are stale reads that wait for the next revision. */
+  private static boolean isWatch(Operation operation) {
+    return operation instanceof Operation.StaleRead stale && stale.minRevision() > 0;
+  }
+
+  /** The memory of a batch's watches, or of its other requests. */
+  private static long memory(List<Request> requests, boolean ofWatches) {
     return requests.stream()
+        .filter(each -> isWatch(each.operation()) == ofWatches)
         .mapToLong(
             each ->
                 REQUEST_MEMORY
@@ -157,11 +188,7 @@ public final class BatchHandler {
   }
 
   private CompletionStage<HttpResponse> answer(HttpRequest request, List<Request> requests) {
-    // Only renewals may stay in the reserve that a small batch can use until it is decoded.
-    long moved = areRenewals(requests) ? 0 : request.exchange().account().endOverflow();
-    if (!request.exchange().hold(memory(requests) + moved)) {
-      throw Bodies.noRoom();
-    }
+
     if (requests.stream().anyMatch(each -> each.operation() instanceof Operation.Write)) {
       authorization.require(Requirement.WRITE_KEYS, request);
     }
@@ -205,8 +232,8 @@ public final class BatchHandler {
                                 () -> later.add(each))));
           }
         };
-    return queue
-        .start(request.client(), requests, begin)
+    return CompletableFuture.completedFuture(requests)
+        .thenAccept(all -> all.forEach(begin))
         .thenCompose(begun -> CompletableFuture.allOf(soon.toArray(CompletableFuture[]::new)))
         .whenComplete(
             (done, failure) -> {
@@ -240,8 +267,7 @@ public final class BatchHandler {
   }
 
   private static void logIfSlow(HttpRequest request, Operation operation, long start) {
-    // The client's watches are stale reads that wait for the next revision.
-    if (!(operation instanceof Operation.StaleRead stale && stale.minRevision() > 0)) {
+    if (!isWatch(operation)) {
       SlowRequests.record(
           System.nanoTime() - start,
           request::principal,

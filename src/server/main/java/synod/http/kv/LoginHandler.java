@@ -43,7 +43,10 @@ public final class LoginHandler {
         .thenApply(outcome -> Problems.answer(outcome, Query.Answer.class))
         .thenCompose(
             upToDate ->
-                shared.authenticator().login(shown.user(), shown.password(), request.client()))
+                shared
+                    .authenticator()
+                    .login(
+                        shown.user(), shown.password(), request.client(), request::isDisconnected))
         .thenApply(LoginHandler::answer);
   }
 
@@ -57,7 +60,7 @@ public final class LoginHandler {
           throw Authorization.wrongPassword("there is no such user, or the password is wrong");
       case BUSY ->
           throw new Problem(
-              Problem.Type.OVERLOADED, "too many password checks are queued on this node");
+              Problem.Type.OVERLOADED, "this node cannot issue a token now; try again");
       case NO_USERS ->
           throw new Problem(
               Problem.Type.CONFLICT, "users and roles are not enabled: see etcdctl auth");

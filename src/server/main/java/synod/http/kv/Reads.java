@@ -185,7 +185,7 @@ public final class Reads {
                           Reason.UNAVAILABLE,
                           "this replica has not reached revision " + read.minRevision() + " yet"));
             },
-            loop::pace);
+            loop);
   }
 
   private boolean isServing() {

@@ -16,7 +16,6 @@ import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.server.PrefixWatches;
 import synod.server.SharedResources;
-import synod.server.net.ClientLimits;
 
 /**
  * Streams key changes as server-sent events, as this node applies them: {@code GET /v1/watch}. A
@@ -33,18 +32,9 @@ public final class WatchHandler {
   private final SharedResources shared;
   private final PrefixWatches watches;
 
-  /**
-   * Number of watches that are protected from eviction. Additional watches are evicted when their
-   * connections are needed, so that watches cannot lock out other requests.
-   */
-  private final int maxProtected;
-
-  private int protectedWatches;
-
   public WatchHandler(SharedResources shared, PrefixWatches watches) {
     this.watches = watches;
     this.shared = shared;
-    maxProtected = ClientLimits.of(shared.services().config()).connections() / 4;
   }
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
@@ -88,18 +78,10 @@ public final class WatchHandler {
   }
 
   private HttpResponse stream(HttpRequest request, byte[] prefix, long from) {
-    if (!shared.watches().hold(request.client(), QUEUE_BYTES)) {
-      throw new Problem(
-          Problem.Type.OVERLOADED, "this node has no memory for more watches of this client");
+    if (!request.exchange().holdOpen(QUEUE_BYTES)) {
+      throw new Problem(Problem.Type.OVERLOADED, "this node has no memory for  more watches");
     }
-    int share = protectedWatches < maxProtected ? 1 : 0;
-    protectedWatches += share;
-    request.setWaiting(share == 0);
-    Runnable release =
-        () -> {
-          protectedWatches -= share;
-          shared.watches().release(request.client(), QUEUE_BYTES);
-        };
-    return EventStreams.respond(new WatchStream(shared, watches, request, prefix, from, release));
+
+    return EventStreams.respond(new WatchStream(shared, watches, request, prefix, from));
   }
 }

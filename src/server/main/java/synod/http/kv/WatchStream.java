@@ -55,7 +55,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   private final PrefixWatches watches;
   private final HttpRequest request;
   private final byte[] prefix;
-  private final Runnable whenClosed;
+
   private EventLoop.Timer keepAliveTimer;
   private final Deque<Queued> queue = new ArrayDeque<>();
 
@@ -114,13 +114,12 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
       PrefixWatches watches,
       HttpRequest request,
       byte[] prefix,
-      long from,
-      Runnable whenClosed) {
+      long from) {
     this.shared = shared;
     this.watches = watches;
     this.request = request;
     this.prefix = prefix;
-    this.whenClosed = whenClosed;
+
     position = from - 1;
     keepAliveTimer = shared.loop().after(KEEP_ALIVE.dividedBy(2), this::askForProgress);
   }
@@ -300,7 +299,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
     end();
     cancelWatch();
     keepAliveTimer.cancel();
-    whenClosed.run();
+
     resume.run(); // A closed connection gets no more turns.
   }
 

@@ -27,8 +27,7 @@ public final class Writes {
   private final MemoryBudget previous;
 
   /**
-   * @param previous the memory budget for the previous values that writes return. It is separate
-   *     from the budget for reads, because these values cannot be evicted and read again
+   * @param previous the memory for the previous values that writes return
    */
   public Writes(Requests requests, MemoryBudget previous) {
     this.requests = requests;

@@ -33,8 +33,20 @@ import synod.log.Log;
 final class Connection extends ChannelDuplexHandler {
   private static final Log LOG = Log.of(Connection.class);
 
-  /** Factor by which heap bytes are weighted, because the heap is scarcer than off-heap memory. */
-  static final int HEAP = 4;
+  /**
+   * The heap of an admitted connection without requests. Half of it is for the table of HTTP/2's
+   * header compression, as a gRPC client fills it.
+   */
+  static final int BYTES = 14 << 10;
+
+  /** The additional heap for a connection's TLS session. */
+  static final int TLS_BYTES = 8 << 10;
+
+  /** The number of streams whose entries in a connection's tables count as part of it. */
+  private static final int TYPICAL_STREAMS = 32;
+
+  /** The heap that a connection's tables keep for each further stream that was open at once. */
+  private static final int TABLE_ENTRY_BYTES = 64;
 
   /** Heap overhead of one header, excluding its name and value, or of one queued write. */
   static final int ENTRY_BYTES = 160;
@@ -50,8 +62,11 @@ final class Connection extends ChannelDuplexHandler {
 
   /** The version of HTTP that a connection speaks. */
   interface Protocol {
-    /** The memory for input that is not a whole request yet, with heap bytes weighted. */
-    long bufferedBytes();
+    /** The heap for input that is not a whole request yet. */
+    long bufferedHeap();
+
+    /** The size of the buffer for undecoded input, which is outside the heap. */
+    int inputCapacity();
 
     /** The number of bytes that have been read, but not decoded. */
     int undecodedBytes();
@@ -69,26 +84,26 @@ final class Connection extends ChannelDuplexHandler {
 
   final boolean isMonitoring;
 
-  /** The event loop's time at which the connection was accepted. */
-  final long acceptedAt;
-
   /** The admitted requests, oldest first. */
   final Set<Exchange> exchanges = new LinkedHashSet<>(2);
 
-  /** Whether any request on this connection had valid credentials, or needed none. */
-  boolean isKnown;
+  /** Whether the connection counts against the pool for open things, and not as a stranger's. */
+  boolean isAdmitted;
 
-  /** Whether the connection was accepted beyond the limit, for probes and operators only. */
-  boolean isExtra;
+  /** The {@link #bytes} with which {@link Connections} has last counted this connection. */
+  long charged;
 
-  /**
-   * The most {@link #exchanges} that were open at once, or {@link ClientLimits#TYPICAL_STREAMS} if
-   * that is more. The connection's tables, including Netty's, never shrink below that size.
-   */
-  int tableSize = ClientLimits.TYPICAL_STREAMS;
+  /** The event loop's time at which the connection was accepted, or its last request ended. */
+  long idleSince;
 
-  /** The bytes that this connection contributes to the total in {@link Connections}. */
-  long counted;
+  /** Whether the first message has begun, after which the connection may be idle forever. */
+  private boolean isEstablished;
+
+  /** The heap of the {@link #exchanges}. */
+  private long exchangeBytes;
+
+  /** The most exchanges that were open at once. The tables, including Netty's, never shrink. */
+  private int tableSize = TYPICAL_STREAMS;
 
   private final @Nullable ServerTls encryption;
 
@@ -98,7 +113,7 @@ final class Connection extends ChannelDuplexHandler {
   private @Nullable ChannelHandlerContext context;
   private @Nullable Protocol protocol;
 
-  /** Bytes that were read before the protocol was known. TLS buffers a handshake on the heap. */
+  /** Bytes that were read before the protocol was known. */
   private long early;
 
   /** The exchanges that have something to write. */
@@ -108,6 +123,7 @@ final class Connection extends ChannelDuplexHandler {
   private final Set<Runnable> postponed = new LinkedHashSet<>(2);
 
   private final Runnable readSocket = this::readSocket;
+  private final Runnable checkCertificateSoon = this::checkCertificateSoon;
 
   /** The number of consecutive time slices that have left input unprocessed. */
   private int fullSlices;
@@ -133,7 +149,7 @@ final class Connection extends ChannelDuplexHandler {
     this.dispatcher = dispatcher;
     this.encryption = encryption;
     this.isMonitoring = isMonitoring;
-    acceptedAt = table.loop.now();
+    idleSince = table.loop.now();
     address = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
   }
 
@@ -161,7 +177,7 @@ final class Connection extends ChannelDuplexHandler {
     if (!hasBacklog()) {
       fullSlices = 0;
     }
-    table.limitBuffers(this);
+    table.measure(this);
   }
 
   /**
@@ -214,7 +230,7 @@ final class Connection extends ChannelDuplexHandler {
       table.turns.readLater(this);
     }
     updateReading();
-    table.limitBuffers(this);
+    table.measure(this);
   }
 
   private void readSocket() {
@@ -299,7 +315,7 @@ final class Connection extends ChannelDuplexHandler {
   void handshakeAdvanced(ServerTls.Kept kept) {
     if (tls != null) {
       tls.parsed(kept);
-      table.limitBuffers(this);
+      table.measure(this);
     }
   }
 
@@ -317,15 +333,73 @@ final class Connection extends ChannelDuplexHandler {
     return false;
   }
 
-  /** The memory that Netty holds for this connection, with heap bytes weighted. */
-  long bufferedBytes() {
+  /** Checks the certificate in a time slice, because a new CA affects all connections at once. */
+  void checkCertificateSoon() {
+    if (tls != null && !tls.isChecked() && mayStep(checkCertificateSoon)) {
+      checkCertificate();
+    }
+  }
+
+  /** Called when the first message has begun. */
+  void established() {
+    isEstablished = true;
+  }
+
+  boolean isEstablished() {
+    return isEstablished;
+  }
+
+  /** Whether the client's input waits for a time slice or for the thread of the handshakes. */
+  boolean isQueued() {
+    return !postponed.isEmpty() || (tls != null && tls.isQueued());
+  }
+
+  /** Whether it is the node's turn to continue the handshake, or to answer a request. */
+  boolean waitsForNode() {
+    return isQueued() || exchanges.stream().anyMatch(Exchange::isWorking);
+  }
+
+  void add(Exchange exchange) {
+    exchanges.add(exchange);
+    exchangeBytes += exchange.bytes;
+    tableSize = Math.max(tableSize, exchanges.size());
+  }
+
+  /** Returns whether the exchange had been added. */
+  boolean remove(Exchange exchange) {
+    boolean wasOpen = exchanges.remove(exchange);
+    exchangeBytes -= wasOpen ? exchange.bytes : 0;
+    return wasOpen;
+  }
+
+  /**
+   * The memory with which the connection counts. A stranger must be expected to make its connection
+   * as large as it can, and its buffers outside the heap count too.
+   */
+  long bytes() {
+    if (isAdmitted) {
+      return admittedBytes();
+    }
     ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
-    return output == null
-        ? 0
-        : output.totalPendingWriteBytes()
-            + (long) HEAP * ENTRY_BYTES * output.size()
-            + (tls == null ? 0 : tls.bufferedBytes())
-            + (protocol == null ? HEAP * early : protocol.bufferedBytes());
+    return admittedBytes()
+        + (Strangers.CONNECTION_BYTES - BYTES)
+        + (output == null ? 0 : output.totalPendingWriteBytes())
+        + (tls == null ? 0 : tls.inputCapacity())
+        + (protocol == null ? early : protocol.inputCapacity());
+  }
+
+  /** The heap of the connection and its exchanges. */
+  long admittedBytes() {
+    return BYTES + (encryption == null ? 0 : TLS_BYTES) + exchangeBytes + bufferedHeap();
+  }
+
+  /** The heap for unfinished input, unread output, and tables that are larger than needed. */
+  long bufferedHeap() {
+    ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
+    return (long) TABLE_ENTRY_BYTES * (tableSize - Math.max(TYPICAL_STREAMS, exchanges.size()))
+        + (output == null ? 0 : (long) ENTRY_BYTES * output.size())
+        + (tls == null ? 0 : tls.bufferedHeap())
+        + (protocol == null ? 0 : protocol.bufferedHeap());
   }
 
   void writeSoon(Exchange exchange) {
@@ -355,7 +429,7 @@ final class Connection extends ChannelDuplexHandler {
         socket.writeNow();
       }
     }
-    table.limitBuffers(this);
+    table.measure(this);
   }
 
   /**

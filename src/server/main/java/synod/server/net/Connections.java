@@ -1,257 +1,152 @@
 package synod.server.net;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import synod.node.config.HeapBudget;
+import synod.node.health.Limit;
+import synod.node.health.LimitUse;
+import synod.node.health.Refusal;
 import synod.server.EventLoop;
-import synod.server.RequestMemory;
-import synod.server.net.Exchange.Kind;
+import synod.server.OpenPool;
+import synod.server.OpenPool.Purpose;
+import synod.server.Pools;
 
 /**
- * Admits the connections and requests of all ports, and decides which client loses its place when a
- * limit is reached. Confined to the event loop.
+ * Admits the connections and requests of all ports. Confined to the event loop.
+ *
+ * <p>A connection belongs to the {@link Strangers} until it sends a request with valid credentials,
+ * or one that needs none. It is then <em>admitted</em> to the {@link OpenPool}. If that pool is
+ * full, the newcomer is refused, but its probes and the operator's requests are still answered.
+ *
+ * <p>Invariant: an admitted client loses a connection or a request only if it has stalled, or if it
+ * holds far more memory than its requests explain.
  */
 final class Connections {
   /** Maximum time for a new connection to complete its handshake and begin its first message. */
   private static final Duration FIRST_MESSAGE_WITHIN = Duration.ofSeconds(10);
 
-  /** Time after which an incomplete request can be evicted to free memory for other requests. */
-  private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
+  /** Time after which a client that has stalled loses the memory that other clients need. */
+  static final Duration EVICTABLE_AFTER = Duration.ofSeconds(3);
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** How often a stopping server looks for connections that it can close. */
   private static final Duration DRAIN_TICK = Duration.ofMillis(25);
 
-  /**
-   * Maximum total of the memory that Netty holds for all connections: unfinished headers and
-   * frames, and unread output such as the replies to a flood of pings. Netty limits this memory
-   * only per connection, if at all.
-   */
-  private static final long MAX_BUFFERED_BYTES =
-      Connection.HEAP * HeapBudget.SOCKETS.of(HeapBudget.MINIMUM_HEAP);
-
-  /**
-   * An authenticated connection may hold this many times as much memory as an unauthenticated one
-   * before it is closed.
-   */
-  private static final int PRIVILEGE = 32;
-
-  /**
-   * Maximum number of connections or requests that one step ends of its own accord. Closing one
-   * takes tens of microseconds, and a large heap admits tens of thousands.
-   */
-  private static final int ENDED_PER_STEP = 256;
-
   final EventLoop loop;
-  final ClientLimits limits;
   final Turns turns;
+  final Pools pools;
   final long maxStreamsPerConnection;
 
+  private final int maxConnections;
+  private final OpenPool open;
+  private final LimitUse limits;
+  private final Strangers strangers = new Strangers();
   private final Set<Connection> all = new HashSet<>();
 
-  /** Connections that are not established yet, oldest first. */
-  private final Set<Connection> fresh = new LinkedHashSet<>();
+  /** The admitted connections without a request, in the order in which they became idle. */
+  private final Set<Connection> idle = new LinkedHashSet<>();
 
-  private final Shares<String> freshOfAddresses = new Shares<>();
-
-  private final Group clients;
-
-  /** Monitoring connections are counted separately, so that they cannot evict other clients. */
-  private final Group monitors;
-
-  private final Map<Kind, Pool> pools = new EnumMap<>(Kind.class);
-
-  private long buffered;
-
-  /** See {@link ClientLimits#tableGrowth}. */
-  private long tableGrowth;
+  /** The size of {@link #all}, for other threads. */
+  private volatile int count;
 
   /** The total size of the small responses that have not been written yet. */
-  private long unsent;
+  private volatile long unsent;
 
   private boolean isTicking;
   private boolean isDraining;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  /**
-   * @param requests the memory for the requests of authenticated clients
-   */
-  Connections(
-      EventLoop loop, ClientLimits limits, RequestMemory requests, long maxStreamsPerConnection) {
+  Connections(EventLoop loop, Pools pools, int maxConnections, long maxStreamsPerConnection) {
     this.loop = loop;
-    this.limits = limits;
-    this.maxStreamsPerConnection = Math.min(maxStreamsPerConnection, limits.streams());
+    this.pools = pools;
+    this.maxConnections = maxConnections;
+    this.maxStreamsPerConnection = maxStreamsPerConnection;
+    open = pools.open();
+    limits = pools.limits();
     turns = new Turns(loop, this::limitUnsent);
-    clients = new Group(limits.connections(), limits.monitoringConnections());
-    monitors = new Group(limits.monitoringConnections(), 0);
-    int few = limits.minorStreams();
-    pools.put(Kind.CLIENT, new Pool(limits.streams(), requests));
-    pools.put(Kind.UNAUTHENTICATED, new Pool(few, new RequestMemory(limits.strangerBytes())));
-    pools.put(Kind.OPERATOR, new Pool(few, new RequestMemory(limits.minorBytes())));
-    pools.put(Kind.PROBE, new Pool(few, new RequestMemory(limits.minorBytes())));
+    limits.track(Limit.OPEN, open::used, open.limit(Purpose.CONNECTION));
+    limits.track(Limit.STRANGERS, strangers::bytes, Math.min(Strangers.MAX_BYTES, open.size()));
+    limits.track(Limit.CONNECTIONS, () -> count, maxAdmitted());
+    limits.track(Limit.REQUESTS, pools.requests()::used, pools.requests().size());
+    limits.track(
+        Limit.RESPONSES,
+        () -> pools.responses().used() + pools.metrics().used() + unsent,
+        pools.responseBytes());
+  }
+
+  /** As in the {@link OpenPool}, a sixteenth of the file descriptors is left to strangers. */
+  private int maxAdmitted() {
+    return maxConnections - maxConnections / 16;
   }
 
   // Connections
 
-  /** The established connections that share one limit. */
-  private static final class Group {
-    private final int limit;
-
-    /** The number of extra connections for probes and operators while all others are busy. */
-    private final int reserve;
-
-    /** Least recently used first. */
-    private final Set<Connection> members = new LinkedHashSet<>();
-
-    /** The members that never had valid credentials, least recently used first. */
-    private final Set<Connection> strangers = new LinkedHashSet<>();
-
-    /** The members without a request, in the order in which they became idle. */
-    private final Set<Connection> idle = new LinkedHashSet<>();
-
-    private final Shares<String> ofAddresses = new Shares<>();
-
-    Group(int limit, int reserve) {
-      this.limit = limit;
-      this.reserve = reserve;
-    }
-
-    void add(Connection connection) {
-      while (members.size() >= limit) {
-        Optional<Connection> leaving = leavingFor(connection);
-        if (leaving.isEmpty()) {
-          break;
-        }
-        leaving.get().abort();
-      }
-      connection.isExtra = members.size() >= limit;
-      members.add(connection);
-      strangers.add(connection);
-      idle.add(connection);
-      ofAddresses.add(connection.address, 1);
-      if (members.size() > limit + reserve) {
-        first(members, other -> other.isExtra).orElse(connection).abort();
-      }
-    }
-
-    /**
-     * Chooses the connection to evict for a new one. Prefers a connection that never had valid
-     * credentials, then an idle or waiting connection, then a connection from the busiest address.
-     */
-    private Optional<Connection> leavingFor(Connection connection) {
-      if (!strangers.isEmpty()) {
-        Connection oldest = strangers.iterator().next();
-        return Optional.of(
-            strangers.size() == 1 ? oldest : ofGiver(strangers, connection).orElse(oldest));
-      }
-      return first(idle, any -> true)
-          .or(() -> first(members, Group::isOnlyWaiting))
-          .or(() -> ofGiver(members, connection));
-    }
-
-    private static boolean isOnlyWaiting(Connection connection) {
-      for (Exchange exchange : connection.exchanges) {
-        if (!exchange.isEvictable()) {
-          return false;
-        }
-      }
-      return true;
-    }
-
-    private Optional<Connection> ofGiver(Set<Connection> candidates, Connection taker) {
-      return ofAddresses
-          .giverTo(taker.address)
-          .flatMap(giver -> first(candidates, other -> other.address.equals(giver)));
-    }
-
-    private static Optional<Connection> first(Set<Connection> all, Predicate<Connection> fits) {
-      return all.stream().filter(fits).findFirst();
-    }
-
-    void remove(Connection connection) {
-      if (members.remove(connection)) {
-        strangers.remove(connection);
-        idle.remove(connection);
-        ofAddresses.add(connection.address, -1);
-      }
-    }
-  }
-
-  private Group group(Connection connection) {
-    return connection.isMonitoring ? monitors : clients;
-  }
-
-  /**
-   * Accepting is faster than reading. The rest of a burst therefore stays in the kernel's backlog,
-   * so that it does not evict connections whose first request only waits for its turn.
-   */
-  boolean mayAccept() {
-    return turns.newcomers() <= limits.newConnections() / 2;
-  }
-
   void accepted(Connection connection) {
     all.add(connection);
-    fresh.add(connection);
-    freshOfAddresses.add(connection.address, 1);
-    if (fresh.size() > limits.newConnections()) {
-      String busiest = freshOfAddresses.largest(any -> true).orElseThrow();
-      fresh.stream().filter(each -> each.address.equals(busiest)).findFirst().orElseThrow().abort();
-    }
+    count = all.size();
+    strangers.touch(connection);
+    measure(connection);
     if (!isTicking) {
       isTicking = true;
       loop.after(TICK, this::tick);
     }
   }
 
-  /** From now on, the connection counts against the connection limit, and may be idle forever. */
-  void established(Connection connection) {
-    if (removeFresh(connection)) {
-      group(connection).add(connection);
-      // Otherwise, the next tick would check the certificates of all new connections in one turn.
-      connection.checkCertificate();
+  /** Counts a connection's current memory, and makes room if it has grown beyond the limits. */
+  void measure(Connection connection) {
+    if (connection.isClosed()) {
+      return;
+    }
+    charge(connection, connection.bytes());
+    long room = Math.min(Strangers.MAX_BYTES, open.size() - open.used());
+    while (!strangers.isEmpty() && (strangers.bytes() > room || all.size() > maxConnections)) {
+      limits.refused(Refusal.STRANGER_EVICTED);
+      strangers.leastDeserving().abort();
+    }
+    if (open.used() > open.size()) {
+      closeLargestBuffers();
     }
   }
 
-  private boolean removeFresh(Connection connection) {
-    boolean wasFresh = fresh.remove(connection);
-    if (wasFresh) {
-      freshOfAddresses.add(connection.address, -1);
+  private void charge(Connection connection, long bytes) {
+    if (connection.isAdmitted) {
+      open.count(bytes - connection.charged);
+    } else {
+      strangers.count(connection.address, bytes - connection.charged);
     }
-    return wasFresh;
+    connection.charged = bytes;
+  }
+
+  /** Only buffers can grow beyond the pool, such as the replies to a flood of unread pings. */
+  private void closeLargestBuffers() {
+    all.forEach(each -> charge(each, each.bytes()));
+    List<Connection> largestFirst =
+        all.stream().sorted(Comparator.comparingLong(each -> -each.bufferedHeap())).toList();
+    for (Connection connection : largestFirst) {
+      if (open.hasRoom(0, Purpose.SHORT) || connection.bufferedHeap() == 0) {
+        return;
+      }
+      limits.refused(Refusal.LARGE_BUFFERS);
+      connection.abort();
+    }
   }
 
   void closed(Connection connection) {
     if (!all.remove(connection)) {
       return;
     }
+    count = all.size();
     connection.closed();
-    removeFresh(connection);
-    group(connection).remove(connection);
-    buffered -= connection.counted;
-    tableGrowth -= connection.tableSize - ClientLimits.TYPICAL_STREAMS;
-    List<Exchange> open = List.copyOf(connection.exchanges);
-    if (open.size() == 1) {
-      open.get(0).closed();
-    } else {
-      // The requests count against their limits until their turn comes.
-      open.forEach(exchange -> loop.pace(exchange::closed));
-    }
+    charge(connection, 0);
+    strangers.remove(connection);
+    idle.remove(connection);
+    List.copyOf(connection.exchanges).forEach(Exchange::closed);
     if (isDraining && all.isEmpty()) {
       drained.complete(null);
     }
@@ -259,124 +154,89 @@ final class Connections {
 
   // Requests
 
-  /**
-   * The requests of one kind. A request counts until its exchange is closed, which can be long
-   * after the response was queued.
-   */
-  private static final class Pool {
-    private final int limit;
-    private final RequestMemory memory;
-    private final Shares<String> ofAddresses = new Shares<>();
-    private final Shares<Connection> ofConnections = new Shares<>();
-
-    Pool(int limit, RequestMemory memory) {
-      this.limit = limit;
-      this.memory = memory;
-    }
-
-    void add(Connection connection, int weight) {
-      ofAddresses.add(connection.address, weight);
-      ofConnections.add(connection, weight);
-    }
-
-    /**
-     * Makes room for a new request by evicting the oldest requests. They are taken from the busiest
-     * connection of the busiest client address.
-     */
-    boolean makeRoom(Exchange exchange) {
-      Connection own = exchange.connection;
-      while (ofConnections.total() + exchange.weight > limit) {
-        String address = ofAddresses.giverTo(own.address).orElse(own.address);
-        Connection victim = ofConnections.largest(each -> each.address.equals(address)).orElse(own);
-        if (victim == own) {
-          return false;
-        }
-        victim.exchanges.stream()
-            .filter(other -> other.kind() == exchange.kind())
-            .findFirst()
-            .orElseThrow()
-            .abort();
-      }
-      return true;
-    }
-  }
-
   /** Passes a new request to its API, or refuses it. */
   void admit(Exchange exchange) {
     Connection connection = exchange.connection;
-    Group group = group(connection);
-    if (!connection.checkCertificate() || !group.members.remove(connection)) {
+    if (connection.isClosed() || !connection.checkCertificate()) {
       exchange.closed(); // The connection was closed after the request had been read.
       return;
     }
-    group.members.add(connection);
     boolean hasFewHeaders = exchange.weigh();
     connection.dispatcher.identify(exchange);
-    connection.isKnown |= exchange.isKnown();
-    if (group.strangers.remove(connection) && !connection.isKnown) {
-      group.strangers.add(connection);
+    boolean isClient = exchange.isKnown() && !connection.isMonitoring;
+    if (!hasRoomFor(exchange, isClient)) {
+      return;
     }
-    Kind kind = exchange.kind();
-    Pool pool = pool(exchange);
-    boolean isForReserve = kind == Kind.OPERATOR || kind == Kind.PROBE;
-    if (connection.isExtra && group.members.size() > group.limit && !isForReserve) {
-      overloaded(exchange, "all " + group.limit + " connections to this node are busy");
-      connection.drain();
-    } else if (!pool.makeRoom(exchange)) {
-      overloaded(exchange, "this node has no room for more requests of this client now");
+    connection.add(exchange);
+    idle.remove(connection);
+    exchange.admitted(isClient ? pools.requests() : pools.strangerRequests(), isClient);
+    measure(connection);
+    if (connection.isClosed()) {
+      return;
+    }
+    if (hasFewHeaders) {
+      connection.dispatcher.handle(exchange);
     } else {
-      pool.add(connection, exchange.weight);
-      connection.exchanges.add(exchange);
-      group.idle.remove(connection);
-      limitTables(connection);
-      exchange.admitted(pool.memory);
-      if (hasFewHeaders) {
-        connection.dispatcher.handle(exchange);
-      } else {
-        exchange.refuse(431, Exchange.TOO_MANY_HEADERS);
+      exchange.refuse(431, Exchange.TOO_MANY_HEADERS);
+    }
+  }
+
+  /** Refuses the request if the result is false. */
+  private boolean hasRoomFor(Exchange exchange, boolean isClient) {
+    Connection connection = exchange.connection;
+    if (connection.isAdmitted) {
+      return open.hasRoom(exchange.bytes, Purpose.SHORT) || refuse(exchange, Refusal.NEW_STREAM);
+    } else if (isClient && tryAdmit(connection, exchange.bytes)) {
+      return true;
+    } else if (isClient && !exchange.isForOperator()) {
+      return refuse(exchange, hasDescriptor() ? Refusal.NEW_CLIENT : Refusal.NO_DESCRIPTOR);
+    }
+    strangers.touch(connection);
+    return connection.exchanges.size() < Strangers.MAX_STREAMS
+        || refuse(exchange, Refusal.STRANGER_REQUEST);
+  }
+
+  private boolean refuse(Exchange exchange, Refusal refusal) {
+    limits.refused(refusal);
+    exchange.refuseAsOverloaded(
+        "this node has reached its limit \""
+            + refusal.limit().label()
+            + "\" on clients; try another member, or try again later");
+    return false;
+  }
+
+  /** Moves a connection from the strangers to the pool, in place of idle ones if necessary. */
+  private boolean tryAdmit(Connection connection, long requestBytes) {
+    long bytes = connection.admittedBytes() + requestBytes;
+    while (!hasDescriptor() || !open.hasRoom(bytes, Purpose.CONNECTION)) {
+      Connection oldest = idle.isEmpty() ? null : idle.iterator().next();
+      if (oldest == null || !loop.hasPassed(Exchange.STALLED_AFTER, oldest.idleSince)) {
+        return false;
       }
+      limits.refused(Refusal.IDLE_CLIENT);
+      oldest.abort();
     }
+    charge(connection, 0);
+    strangers.remove(connection);
+    connection.isAdmitted = true;
+    return true;
   }
 
-  /**
-   * Counts a connection's new request. If the tables have grown too much, closes the connection
-   * with the most unused room, which is never the given one, because its tables are full.
-   */
-  private void limitTables(Connection grown) {
-    if (grown.exchanges.size() > grown.tableSize) {
-      grown.tableSize++;
-      tableGrowth++;
-      while (tableGrowth > limits.tableGrowth()) {
-        Collections.max(all, Comparator.comparingInt(Connections::unusedGrowth)).abort();
-      }
-    }
-  }
-
-  private static int unusedGrowth(Connection connection) {
-    return connection.tableSize
-        - Math.max(ClientLimits.TYPICAL_STREAMS, connection.exchanges.size());
-  }
-
-  private Pool pool(Exchange exchange) {
-    return Objects.requireNonNull(pools.get(exchange.kind()));
-  }
-
-  /** A stream of HTTP/2 gets no response, because the client could leave any number unread. */
-  private static void overloaded(Exchange exchange, String detail) {
-    if (exchange.version() == Exchange.Version.HTTP_2) {
-      exchange.abort();
-    } else {
-      exchange.refuse(503, detail);
-    }
+  private boolean hasDescriptor() {
+    return all.size() - strangers.size() < maxAdmitted();
   }
 
   void closed(Exchange exchange) {
     Connection connection = exchange.connection;
-    if (connection.exchanges.remove(exchange)) {
-      pool(exchange).add(connection, -exchange.weight);
-      if (connection.exchanges.isEmpty() && all.contains(connection)) {
-        group(connection).idle.add(connection);
-      }
+    if (!connection.remove(exchange) || connection.isClosed()) {
+      return;
+    }
+    charge(connection, connection.charged - exchange.bytes);
+    if (!connection.isAdmitted) {
+      strangers.touch(connection);
+    } else if (connection.exchanges.isEmpty()) {
+      connection.idleSince = loop.now();
+      idle.add(connection);
     }
   }
 
@@ -384,115 +244,86 @@ final class Connections {
     return all.stream().flatMap(connection -> connection.exchanges.stream());
   }
 
-  /** The largest other requests of the same kind whose clients hold memory and send nothing. */
-  List<Exchange> stalledBeside(Exchange requester) {
-    return exchanges()
-        .filter(other -> other != requester && other.kind() == requester.kind())
-        .filter(other -> other.body().length() > 0 && !other.body().isWaiting())
-        // A complete request waits only for the node, unless its responses are unread.
-        .filter(other -> !other.body().isComplete() || other.isWriting())
-        .filter(other -> other.isSilentFor(EVICTABLE_AFTER))
-        .sorted(Comparator.comparingInt(other -> -other.body().length()))
-        .limit(ENDED_PER_STEP)
-        .toList();
-  }
-
-  // Output and buffers
+  // Small responses
 
   void countUnsent(long bytes) {
-    unsent += bytes;
+    long total = unsent + bytes;
+    unsent = total;
   }
 
   /**
-   * Aborts the exchanges whose clients have not read for the longest time, until the unsent bytes
-   * are within the limit. A response that only waits for its turn is no reason to abort.
+   * Small responses reserve no memory, so clients that read nothing could fill the heap before the
+   * next tick finds them. At the size of the whole pool, this method aborts the responses of
+   * strangers, and then those that have been blocked for the longest time.
    */
   private void limitUnsent() {
-    if (unsent > limits.unsentBytes()) {
-      List<Exchange> unread =
-          exchanges()
-              .filter(exchange -> exchange.unsent() > 0 && exchange.isWriting())
-              .sorted(
-                  Comparator.comparing(Exchange::maxPause).thenComparingLong(Exchange::progressAt))
-              .toList();
-      long blocked = unread.stream().mapToLong(Exchange::unsent).sum();
-      // Later rounds abort the rest, so that this turn stays short.
-      int most = Math.min(unread.size(), 4 * ENDED_PER_STEP);
-      for (int i = 0; i < most && blocked > limits.unsentBytes(); i++) {
-        blocked -= unread.get(i).unsent();
-        unread.get(i).abort();
-      }
+    if (unsent <= pools.responseBytes()) {
+      return;
+    }
+    List<Exchange> blocked =
+        exchanges()
+            .filter(exchange -> exchange.unsent() > 0 && exchange.isWriting())
+            .sorted(
+                Comparator.comparing((Exchange each) -> each.connection.isAdmitted)
+                    .thenComparing(Exchange::maxPause)
+                    .thenComparingLong(Exchange::progressAt))
+            .toList();
+    long bytes = blocked.stream().mapToLong(Exchange::unsent).sum();
+    for (int i = 0; i < blocked.size() && bytes > pools.responseBytes() / 2; i++) {
+      bytes -= blocked.get(i).unsent();
+      evict(blocked.get(i), Refusal.UNREAD_RESPONSE);
     }
   }
 
-  /** Measures a connection, and closes the connections that hold the most if the total is high. */
-  void limitBuffers(Connection changed) {
-    if (all.contains(changed) && measure(changed) > MAX_BUFFERED_BYTES) {
-      // Measure all connections again, because their output may have been sent by now.
-      all.forEach(this::measure);
-      List<Connection> largestFirst = new ArrayList<>(all);
-      largestFirst.sort(
-          Comparator.comparingLong(each -> -each.counted / (each.isKnown ? PRIVILEGE : 1)));
-      for (int i = 0; i < largestFirst.size(); i++) {
-        // Close more connections than strictly necessary, so that this is rarely repeated.
-        long spare = i < ENDED_PER_STEP ? MAX_BUFFERED_BYTES / 16 : 0;
-        if (buffered <= MAX_BUFFERED_BYTES - spare) {
-          return;
-        }
-        largestFirst.get(i).abort();
-      }
-    }
-  }
-
-  private long measure(Connection connection) {
-    long bytes = connection.bufferedBytes();
-    buffered += bytes - connection.counted;
-    connection.counted = bytes;
-    return buffered;
+  private void evict(Exchange exchange, Refusal refusal) {
+    limits.refused(exchange.connection.isAdmitted ? refusal : Refusal.STRANGER_REQUEST);
+    exchange.abort();
   }
 
   // Time
 
   private void tick() {
-    tick(new ArrayDeque<>(all), new ArrayDeque<>());
-  }
-
-  /** Checks the next connections and requests, and leaves the rest to later turns. */
-  private void tick(Queue<Connection> connections, Queue<Exchange> exchanges) {
     try {
-      for (int i = 0; i < ENDED_PER_STEP; i++) {
-        if (!exchanges.isEmpty()) {
-          check(exchanges.remove());
-        } else if (!connections.isEmpty()) {
-          Connection connection = connections.remove();
-          check(connection);
-          exchanges.addAll(connection.exchanges);
+      boolean lacksForClients = pools.requests().pollShortage();
+      boolean lacksForStrangers = pools.strangerRequests().pollShortage();
+      for (Connection connection : List.copyOf(all)) {
+        check(connection);
+        for (Exchange exchange : List.copyOf(connection.exchanges)) {
+          check(exchange, exchange.isKnown() ? lacksForClients : lacksForStrangers);
         }
       }
     } finally {
       isTicking = !all.isEmpty();
-      if (isTicking && connections.isEmpty() && exchanges.isEmpty()) {
+      if (isTicking) {
         loop.after(TICK, this::tick);
-      } else if (isTicking) {
-        loop.after(Duration.ZERO, () -> tick(connections, exchanges));
       }
     }
   }
 
   private void check(Connection connection) {
-    if (fresh.contains(connection)) {
-      if (loop.hasPassed(FIRST_MESSAGE_WITHIN, connection.acceptedAt)) {
-        connection.abort();
-      }
-    } else if (all.contains(connection)) {
-      connection.checkCertificate();
+    if (connection.isEstablished()) {
+      connection.checkCertificateSoon();
+    } else if (connection.isQueued()) {
+      connection.idleSince += TICK.toNanos(); // The client is not to blame for this time.
+    } else if (loop.hasPassed(FIRST_MESSAGE_WITHIN, connection.idleSince)) {
+      connection.abort();
     }
   }
 
-  private static void check(Exchange exchange) {
+  /**
+   * @param isMemoryShort whether other requests need the memory that the request holds
+   */
+  private void check(Exchange exchange, boolean isMemoryShort) {
+    if (!exchange.connection.exchanges.contains(exchange)) {
+      return;
+    }
     if (exchange.isOverdue()) {
       exchange.abort();
-    } else if (exchange.connection.exchanges.contains(exchange)) {
+    } else if (isMemoryShort && exchange.hasStalledWithMemory(EVICTABLE_AFTER)) {
+      evict(exchange, Refusal.STALLED_REQUEST);
+    } else if (unsent > pools.unsentBytes() && exchange.hasUnreadSmallResponse(EVICTABLE_AFTER)) {
+      evict(exchange, Refusal.UNREAD_RESPONSE);
+    } else {
       exchange.handler().tick();
     }
   }

@@ -39,10 +39,11 @@ public abstract class Exchange {
 
   static final String TOO_MANY_HEADERS = "a request may have at most " + MAX_HEADERS + " headers";
 
-  /**
-   * A request counts as one more stream for each multiple of this many heap bytes in its headers.
-   */
-  private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
+  /** The heap of an open request with typical headers. */
+  static final int BYTES = 7 << 9;
+
+  /** The heap of typical headers. A request with larger headers counts with the difference. */
+  private static final int TYPICAL_HEADER_BYTES = 2 << 10;
 
   /** The stages of the response. An exchange only moves forward, but it may skip stages. */
   private enum Stage {
@@ -63,18 +64,6 @@ public abstract class Exchange {
     HTTP_1_0,
     HTTP_1_1,
     HTTP_2
-  }
-
-  /** The kinds of requests. Each kind has its own limits, so that it cannot starve another kind. */
-  public enum Kind {
-    /** A request that has valid credentials, or needs none. */
-    CLIENT,
-    /** Any other request that an API serves or refuses, such as a login. */
-    UNAUTHENTICATED,
-    /** A request for metrics, the status or the log levels. */
-    OPERATOR,
-    /** A health probe. */
-    PROBE
   }
 
   /** The API's side of an exchange. */
@@ -110,12 +99,15 @@ public abstract class Exchange {
   private Handler handler = NO_HANDLER;
 
   private @Nullable Caller caller;
-  private Kind kind = Kind.UNAUTHENTICATED;
+  private boolean isForOperator;
   private boolean isKnown;
   private RequestMemory.@Nullable Account account;
 
-  /** The number of streams that this exchange counts as. */
-  int weight;
+  /** The heap of this exchange without its messages. */
+  long bytes;
+
+  /** The memory that the request holds in the pool for open things, besides {@link #bytes}. */
+  private long heldOpen;
 
   /** The number of unfinished tasks that refer to this exchange. */
   private int work;
@@ -224,11 +216,13 @@ public abstract class Exchange {
    * Records who has sent the request.
    *
    * @param isKnown whether the caller has valid credentials, or needs none
+   * @param isForOperator whether the request is a probe or inspects the node. It is then answered
+   *     even if the node refuses new clients
    */
-  public void identify(Caller caller, boolean isKnown, Kind kind) {
+  public void identify(Caller caller, boolean isKnown, boolean isForOperator) {
     this.caller = caller;
     this.isKnown = isKnown;
-    this.kind = kind;
+    this.isForOperator = isForOperator;
   }
 
   public Caller caller() {
@@ -240,19 +234,20 @@ public abstract class Exchange {
     return isKnown;
   }
 
-  Kind kind() {
-    return kind;
+  boolean isForOperator() {
+    return isForOperator;
   }
 
-  /** Sets {@link #weight}. Returns false if the request has too many headers. */
+  /** Sets {@link #bytes}. Returns false if the request has too many headers. */
   boolean weigh() {
     int count = 0;
-    int bytes = version() == Version.HTTP_2 ? 0 : target.length();
+    // The target is kept once more as the keys that are decoded from it.
+    int size = (version() == Version.HTTP_2 ? 1 : 2) * target.length();
     for (Map.Entry<CharSequence, CharSequence> header : headers()) {
       count++;
-      bytes += Connection.ENTRY_BYTES + sizeOf(header.getKey()) + sizeOf(header.getValue());
+      size += Connection.ENTRY_BYTES + sizeOf(header.getKey()) + sizeOf(header.getValue());
     }
-    weight = 1 + bytes / HEADER_BYTES_PER_STREAM;
+    bytes = BYTES + 2L * Math.max(0, size - TYPICAL_HEADER_BYTES);
     return count <= MAX_HEADERS;
   }
 
@@ -265,8 +260,9 @@ public abstract class Exchange {
         text.length(), text instanceof AsciiString ascii ? ascii.array().length / 2 : 0);
   }
 
-  void admitted(RequestMemory memory) {
-    account = memory.account(client());
+  void admitted(RequestMemory memory, boolean isClient) {
+    account = memory.account(client(), isClient);
+    account.setUrgent(isForOperator);
     isRepeatable = false;
   }
 
@@ -274,6 +270,9 @@ public abstract class Exchange {
     closeAfterResponse();
     connection.dispatcher.refuse(this, status, detail);
   }
+
+  /** Answers a request that is not admitted, without keeping anything until the client reads. */
+  abstract void refuseAsOverloaded(String detail);
 
   public void setHandler(Handler handler) {
     this.handler = handler;
@@ -296,10 +295,7 @@ public abstract class Exchange {
     this.isRepeatable = isRepeatable;
   }
 
-  /**
-   * Sets whether the request only waits for an event. Its connection may then be evicted.
-   * Thread-safe.
-   */
+  /** Sets whether the request waits for an event, which may take long. Thread-safe. */
   public void setWaiting(boolean isWaiting) {
     this.isWaiting = isWaiting;
   }
@@ -313,35 +309,25 @@ public abstract class Exchange {
     return false;
   }
 
-  /**
-   * Whether the server only waits for an event or for the body of an HTTP/1 request, or the client
-   * may have left.
-   */
-  boolean isEvictable() {
-    return isWaiting || mayBeAbandoned() || (version() != Version.HTTP_2 && !body.isComplete());
-  }
-
   // The memory of the request
 
   public RequestMemory.Account account() {
     return Objects.requireNonNull(account, "the request has not been admitted");
   }
 
-  /**
-   * Acquires memory until it is released or the exchange is done. Evicts stalled requests if
-   * necessary. Returns false if there is no room.
-   */
+  /** Acquires memory until it is released or the exchange is done, or returns false. */
   public boolean hold(long bytes) {
-    if (account().hold(bytes)) {
-      return true;
-    }
-    for (Exchange stalled : connection.table.stalledBeside(this)) {
-      stalled.abort();
-      if (account().hold(bytes)) {
-        return true;
-      }
-    }
-    return false;
+    return account().hold(bytes);
+  }
+
+  /**
+   * Like {@link #hold}, for a request that may wait indefinitely. It counts as an open thing, so
+   * that no other request has to wait for its memory.
+   */
+  public boolean holdOpen(long bytes) {
+    boolean isHeld = connection.table.pools.open().hold(bytes);
+    heldOpen += isHeld ? bytes : 0;
+    return isHeld;
   }
 
   public void release(long bytes) {
@@ -353,12 +339,19 @@ public abstract class Exchange {
     if (account != null) {
       body.discard();
       account.close();
+      connection.table.pools.open().count(-heldOpen);
+      heldOpen = 0;
     }
   }
 
   /** Keeps the request's memory counted until {@link #endWork}, even if the client disconnects. */
   public void beginWork() {
     work++;
+  }
+
+  /** Whether work that {@link #beginWork} has announced is unfinished. */
+  public boolean isWorking() {
+    return work > 0;
   }
 
   public void endWork() {
@@ -600,8 +593,24 @@ public abstract class Exchange {
   }
 
   /** Whether the client has neither sent nor received data for the given time. */
-  public boolean isSilentFor(Duration time) {
+  boolean isSilentFor(Duration time) {
     return connection.table.loop.hasPassed(time, progressAt);
+  }
+
+  /** Whether the client could have sent more of its request for the given time, and has not. */
+  public boolean hasSentNothingFor(Duration time) {
+    return !account().isWaiting() && !connection.isQueued() && isSilentFor(time);
+  }
+
+  /** Whether the request holds memory, while its client neither finishes it nor reads. */
+  boolean hasStalledWithMemory(Duration time) {
+    return account().isEvictable()
+        && (isStalledFor(time) || (work == 0 && !body.isComplete() && hasSentNothingFor(time)));
+  }
+
+  /** A backup, which may pause for longer, is not evicted for its few small messages. */
+  boolean hasUnreadSmallResponse(Duration time) {
+    return unsent() > 0 && maxPause.compareTo(STALLED_AFTER) <= 0 && isStalledFor(time);
   }
 
   /**
@@ -662,7 +671,7 @@ public abstract class Exchange {
       releaseAll();
     } else if (account != null) {
       // The unfinished work still refers to this exchange and to its connection.
-      account.count((long) ClientLimits.STREAM_BYTES * weight + ClientLimits.CONNECTION_BYTES);
+      account.count(bytes + (connection.isClosed() ? Connection.BYTES : 0));
     }
   }
 }

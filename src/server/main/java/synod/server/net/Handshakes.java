@@ -26,6 +26,7 @@ final class Handshakes {
   final class Client implements Executor {
     private final String address;
     private @Nullable Runnable latest;
+    private volatile boolean isQueued;
 
     private Client(String address) {
       this.address = address;
@@ -34,14 +35,21 @@ final class Handshakes {
     @Override
     public void execute(Runnable task) {
       Lane lane = new Lane(address, latest != null);
+      isQueued = true;
       latest =
           () -> {
+            isQueued = false;
             task.run();
             endTurn(lane);
           };
       if (add(lane, latest)) {
         thread.execute(Handshakes.this::runAll);
       }
+    }
+
+    /** Whether the connection's task waits for the thread. */
+    boolean isQueued() {
+      return isQueued;
     }
 
     /** Drops the connection's task, unless it has started. */
@@ -54,6 +62,11 @@ final class Handshakes {
 
   Client client(String address) {
     return new Client(address);
+  }
+
+  /** The number of tasks that wait for the thread. */
+  synchronized int queued() {
+    return tasks.size();
   }
 
   /** Returns whether the thread must be started. */

@@ -100,11 +100,16 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
   }
 
   @Override
-  public long bufferedBytes() {
+  public long bufferedHeap() {
     long headers =
         unfinishedHeaders == 0 ? 0 : MAX_HEADER_BYTES + Connection.ENTRY_BYTES * unfinishedHeaders;
     long lines = 2L * Math.max(0, longestLines - ORDINARY_LINES_BYTES);
-    return Connection.HEAP * (lines + headers) + decoder.input().capacity();
+    return lines + headers;
+  }
+
+  @Override
+  public int inputCapacity() {
+    return decoder.input().capacity();
   }
 
   @Override
@@ -137,7 +142,7 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
   private void begin(HttpRequest request) {
     Call call = new Call(request);
     current = call;
-    connection.table.established(connection);
+    connection.established();
     Throwable failure = request.decoderResult().cause();
     HttpVersion version = request.protocolVersion();
     if (failure != null) {
@@ -321,6 +326,11 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
     @Override
     public void closeAfterResponse() {
       isOutOfStep = true;
+    }
+
+    @Override
+    void refuseAsOverloaded(String detail) {
+      refuse(503, detail);
     }
 
     void breakOff() {

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -23,16 +24,13 @@ import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.AsciiString;
-import io.netty.util.concurrent.Future;
-import io.netty.util.concurrent.Promise;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import synod.server.EventLoop;
 
 /** HTTP/2, in which each stream is one exchange. Confined to the event loop. */
 final class Http2Protocol extends Http2ConnectionHandler implements Connection.Protocol {
@@ -45,9 +43,18 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
   /** Maximum size of a request's headers, which allows for a percent-encoded key of 4 KiB. */
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  static final int PART_BYTES = 64 << 10;
+  /**
+   * Maximum number of streams that each side may reset in {@link #RESET_WINDOW_SECONDS}. Netty's
+   * default of 200 is too low, because an API server may cancel all of its calls at once.
+   */
+  static final int MAX_RESETS = 50_000;
+
+  private static final int RESET_WINDOW_SECONDS = 10;
+
+  private static final int PART_BYTES = 64 << 10;
 
   private static final int PREFACE_BYTES = 24;
+  private static final String GRPC_UNAVAILABLE = "14";
 
   /** The payload of the ping that follows the first GOAWAY. */
   private static final long LAST_PING = 0x676f61776179L;
@@ -81,31 +88,8 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
     Http2Protocol protocol = new Builder(connection).build();
     before.pipeline().addAfter(before.name(), null, protocol);
     protocol.setWindow(protocol.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
-    connection.table.established(connection);
+    connection.established();
     return protocol;
-  }
-
-  /** Netty would close all streams of a lost connection, and fail their writes, in one turn. */
-  private static final class Streams extends DefaultHttp2Connection {
-    private final EventLoop loop;
-
-    Streams(EventLoop loop) {
-      super(true);
-      this.loop = loop;
-    }
-
-    @Override
-    public Future<Void> close(Promise<Void> closed) {
-      List<Http2Stream> open = new ArrayList<>();
-      try {
-        forEachActiveStream(open::add);
-      } catch (Http2Exception e) {
-        throw new IllegalStateException("listing the streams cannot fail", e);
-      }
-      open.forEach(stream -> loop.pace(stream::close));
-      loop.pace(() -> super.close(closed));
-      return closed;
-    }
   }
 
   private static final class Builder
@@ -118,21 +102,23 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
 
     @Override
     protected Http2Protocol build() {
-      Streams streams = new Streams(client.table.loop);
-      StreamTable.install(streams);
-      PacedDistributor distributor = new PacedDistributor(client, streams);
+      // Streams take turns. Priorities are ignored, because gRPC does not use them.
+      Http2Connection streams = new DefaultHttp2Connection(true);
+      UniformStreamByteDistributor distributor = new UniformStreamByteDistributor(streams);
+      distributor.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
       streams.remote().flowController(new DefaultHttp2RemoteFlowController(streams, distributor));
       connection(streams);
       initialSettings(
           new Http2Settings()
-              .maxConcurrentStreams(client.table.maxStreamsPerConnection)
+              .maxConcurrentStreams(
+                  Math.min(client.table.maxStreamsPerConnection, Integer.MAX_VALUE))
               .maxHeaderListSize(MAX_HEADER_BYTES));
       // Netty would otherwise keep the headers of responses in a table whose size the client sets.
       headerSensitivityDetector(Http2HeadersEncoder.ALWAYS_SENSITIVE);
       // Netty's limits on unread control frames, empty frames and continuations are on by default.
-      int resets = client.table.limits.resets();
-      decoderEnforceMaxRstFramesPerWindow(resets, ClientLimits.RESET_WINDOW_SECONDS);
-      encoderEnforceMaxRstFramesPerWindow(resets, ClientLimits.RESET_WINDOW_SECONDS);
+
+      decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS);
+      encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS);
       return super.build();
     }
 
@@ -144,7 +130,12 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
   }
 
   @Override
-  public long bufferedBytes() {
+  public long bufferedHeap() {
+    return 0;
+  }
+
+  @Override
+  public int inputCapacity() {
     return internalBuffer().capacity();
   }
 
@@ -335,6 +326,23 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
     @Override
     Iterable<Map.Entry<CharSequence, CharSequence>> headers() {
       return headers;
+    }
+
+    /** Only headers are sent, because flow control cannot hold them back. */
+    @Override
+    void refuseAsOverloaded(String detail) {
+      String type = header(HttpHeaderNames.CONTENT_TYPE);
+      Http2Headers refusal = new DefaultHttp2Headers();
+      if (type != null && type.startsWith("application/grpc")) {
+        refusal.status("200").add("content-type", "application/grpc");
+        refusal.add("grpc-status", GRPC_UNAVAILABLE).add("grpc-message", detail);
+      } else {
+        refusal.status("503").add("retry-after", "1");
+      }
+      write(refusal, true);
+      closed();
+      reset(true, true);
+      connection.flushSoon();
     }
 
     /** Other requests share the connection, so it stays open. */

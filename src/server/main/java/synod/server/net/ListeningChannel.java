@@ -8,24 +8,35 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import synod.log.Log;
+import synod.server.EventLoop;
 
 /** A socket that accepts clients. Confined to the event loop. */
 final class ListeningChannel extends NioServerSocketChannel {
   private static final Log LOG = Log.of(ListeningChannel.class);
 
   /** Maximum number of connections that wait to be accepted. */
-  static final int BACKLOG = 1024;
+  static final int BACKLOG = 4096;
 
-  private final Connections table;
+  private static final Duration PAUSE = Duration.ofMillis(2);
 
-  ListeningChannel(Connections table) {
-    this.table = table;
+  private final EventLoop loop;
+  private final BooleanSupplier mayAccept;
+
+  ListeningChannel(EventLoop loop, BooleanSupplier mayAccept) {
+    this.loop = loop;
+    this.mayAccept = mayAccept;
   }
 
   @Override
   protected int doReadMessages(List<Object> accepted) throws IOException {
-    SocketChannel socket = table.mayAccept() ? javaChannel().accept() : null;
+    if (!mayAccept.getAsBoolean()) {
+      config().setAutoRead(false);
+      loop.after(PAUSE, () -> config().setAutoRead(isRegistered()));
+      return 0;
+    }
+    SocketChannel socket = javaChannel().accept();
     if (socket == null) {
       return 0;
     }
@@ -43,7 +54,7 @@ final class ListeningChannel extends NioServerSocketChannel {
           stopped.complete(null);
         };
     // A socket that is registered with a selector would keep listening until the next poll.
-    deregister().addListener(done -> table.loop.after(Duration.ZERO, finish));
+    deregister().addListener(done -> loop.after(Duration.ZERO, finish));
     return stopped;
   }
 

@@ -48,10 +48,7 @@ public final class RequestBody {
   private boolean isComplete;
   private boolean hasReserved;
 
-  /**
-   * The length for which memory has been granted; 0 before that. The buffer grows only when bytes
-   * arrive, because thousands of requests that end together are granted one after the other.
-   */
+  /** The length for which memory has been granted; 0 before that. */
   private int granted;
 
   private boolean isPaused;
@@ -117,7 +114,7 @@ public final class RequestBody {
     }
     setPaused(false);
     if (isWaiting()) {
-      exchange.account().endReservation();
+      exchange.account().endUpload();
       exchange.allow(RequestMemory.LARGE_BYTES);
     }
   }
@@ -128,9 +125,8 @@ public final class RequestBody {
    * Only the first call with a large length has an effect.
    *
    * @param length the declared length of the request
-   * @param memory the bytes to reserve, which may include the parsed form of the request
    */
-  public void expect(int length, long memory) {
+  public void expect(int length) {
     if (hasReserved || reader == null || isComplete || length <= RequestMemory.LARGE_BYTES) {
       return;
     }
@@ -138,26 +134,13 @@ public final class RequestBody {
     exchange.allow(0);
     exchange
         .account()
-        .reserve(
-            Math.max(memory, heapOf(length)),
-            isGranted -> {
-              if (isGranted) {
-                resume(length);
-                granted = length;
-              } else {
-                // The end of the last reservation can refuse all waiting requests at once.
-                exchange.connection.table.loop.pace(
-                    () -> {
-                      resume(length);
-                      fail(Failure.NO_MEMORY);
-                    });
-              }
+        .reserveUpload(
+            heapOf(length),
+            () -> {
+              granted = length;
+              exchange.allow(length);
+              exchange.markProgress();
             });
-  }
-
-  private void resume(int length) {
-    exchange.allow(length);
-    exchange.markProgress();
   }
 
   /** Pauses or resumes the client of a stream. Bytes that are already in flight still arrive. */
@@ -170,7 +153,7 @@ public final class RequestBody {
 
   /** Whether the client is paused until there is memory for its request. */
   public boolean isWaiting() {
-    return hasReserved && exchange.account().isWaiting();
+    return hasReserved && granted == 0 && exchange.account().isWaiting();
   }
 
   void receive(ByteBuf more) {

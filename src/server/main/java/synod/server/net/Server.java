@@ -1,5 +1,6 @@
 package synod.server.net;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,12 +23,18 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import synod.node.security.ClientTls;
 import synod.server.EventLoop;
-import synod.server.RequestMemory;
+import synod.server.Pools;
 
 /** Accepts clients at any number of addresses, which share one set of limits. Thread-safe. */
 public final class Server {
   /** Time that open requests have to complete when the server stops. */
   private static final Duration DRAIN_WITHIN = Duration.ofMillis(1500);
+
+  /** File descriptors reserved for the state, the log, snapshots, peer connections and the JVM. */
+  private static final int RESERVED_DESCRIPTORS = 1024;
+
+  /** Accepting pauses while more connections than this wait for their handshake or first turn. */
+  static final int MAX_QUEUED = 64;
 
   /** Maximum size of one read, which bounds the input that waits for a time slice. */
   private static final int MAX_READ_BYTES = 64 << 10;
@@ -49,12 +57,34 @@ public final class Server {
               task -> daemon(task, "synod-tls")));
 
   /**
-   * @param requests the memory for the requests of authenticated clients
+   * @param maxConnections the maximum number of connections to all ports
    * @param maxStreams the maximum number of concurrent requests on one connection
    */
-  public Server(EventLoop loop, ClientLimits limits, RequestMemory requests, long maxStreams) {
+  public Server(EventLoop loop, Pools pools, int maxConnections, long maxStreams) {
     this.loop = loop;
-    connections = new Connections(loop, limits, requests, maxStreams);
+    connections = new Connections(loop, pools, maxConnections, maxStreams);
+  }
+
+  /** The number of connections that leave enough file descriptors to the rest of this process. */
+  public static int maxConnections() {
+    return maxConnections(
+        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                && unix.getMaxFileDescriptorCount() > 0
+            ? unix.getMaxFileDescriptorCount()
+            : Integer.MAX_VALUE);
+  }
+
+  static int maxConnections(long descriptors) {
+    long available = descriptors - Math.min(RESERVED_DESCRIPTORS, descriptors / 2);
+    return (int) Math.min(Integer.MAX_VALUE, available);
+  }
+
+  /**
+   * Accepting is faster than a handshake. The rest of a burst therefore stays in the kernel's
+   * backlog, where it takes no memory and does not delay the handshakes that have begun.
+   */
+  private boolean mayAccept() {
+    return connections.turns.newcomers() + handshakes.queued() <= MAX_QUEUED;
   }
 
   private static Thread daemon(Runnable task, String name) {
@@ -76,7 +106,8 @@ public final class Server {
       Dispatcher dispatcher) {
     ServerTls tls =
         settings.map(each -> new ServerTls(each, !isMonitoring, handshakes)).orElse(null);
-    ChannelFactory<ServerChannel> acceptor = () -> new ListeningChannel(connections);
+    ChannelFactory<ServerChannel> acceptor =
+        () -> new ListeningChannel(loop, () -> isMonitoring || mayAccept());
     ChannelFuture binding =
         new ServerBootstrap()
             .group(loop.thread())
@@ -84,8 +115,7 @@ public final class Server {
             .option(ChannelOption.SO_BACKLOG, ListeningChannel.BACKLOG)
             .option(
                 ChannelOption.RECVBUF_ALLOCATOR,
-                new ServerChannelRecvByteBufAllocator()
-                    .maxMessagesPerRead(connections.limits.acceptsPerTurn()))
+                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(MAX_QUEUED))
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(
@@ -111,7 +141,7 @@ public final class Server {
           }
           acceptors.add((ListeningChannel) binding.channel());
           InetSocketAddress local = (InetSocketAddress) binding.channel().localAddress();
-          if (tls != null) {
+          if (tls != null && tls.needsWarmUp()) {
             daemon(() -> tls.warmUp(local), "synod-tls-warm-up").start();
           }
           bound.complete(local);

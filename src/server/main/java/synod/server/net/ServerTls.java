@@ -3,10 +3,11 @@ package synod.server.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
@@ -14,32 +15,24 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.ExtendedSSLSession;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
 import synod.node.security.CertificateCache;
 import synod.node.security.ClientTls;
+import synod.node.security.Tls;
 
 /** Applies {@link ClientTls} to connections. The cryptography of handshakes runs off the loop. */
 final class ServerTls {
   private static final Log LOG = Log.of(ServerTls.class);
 
   private static final int WARM_UP_TIMEOUT_MILLIS = 10_000;
-
-  /**
-   * Maximum number of sessions that are kept for clients that do not use session tickets. A session
-   * retains up to 32 KiB of server names from its hello, and the JDK would keep 20,480 sessions.
-   */
-  private static final int CACHED_SESSIONS = 64;
 
   /** The first byte of a handshake record. It is visible even if the record is encrypted. */
   private static final byte HANDSHAKE_RECORD = 22;
@@ -56,6 +49,12 @@ final class ServerTls {
    */
   private static final int HEAP_PER_HANDSHAKE_BYTE = 48;
 
+  /** BoringSSL and Netty keep this many unparsed copies of a handshake message. */
+  private static final int COPIES_PER_HANDSHAKE_BYTE = 3;
+
+  /** The size of a client's ordinary handshake, including a chain of two certificates. */
+  private static final int ORDINARY_HANDSHAKE_BYTES = 4 << 10;
+
   /** The heap for the lists in an ordinary session, which is part of a connection's own share. */
   private static final int ORDINARY_LIST_BYTES = 1024;
 
@@ -70,48 +69,32 @@ final class ServerTls {
 
   private final ClientTls settings;
   private final Handshakes handshakes;
-  private final SSLContext context;
-  private final SSLParameters parameters = new SSLParameters();
+  private final TlsContexts contexts;
   private final ClientChains<Connection> chains = new ClientChains<>();
 
   ServerTls(ClientTls settings, boolean offersHttp2, Handshakes handshakes) {
     this.settings = settings;
     this.handshakes = handshakes;
-    try {
-      context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {settings.keys()}, new TrustManager[] {settings}, null);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has TLS", e);
-    }
-    context.getServerSessionContext().setSessionCacheSize(CACHED_SESSIONS);
-    ClientTls.Policy policy = settings.policy();
-    parameters.setProtocols(policy.protocols().toArray(String[]::new));
-    if (!policy.cipherSuites().isEmpty()) {
-      parameters.setCipherSuites(policy.cipherSuites().toArray(String[]::new));
-    }
-    if (offersHttp2) {
-      parameters.setApplicationProtocols(new String[] {"h2", "http/1.1", "http/1.0"});
-    }
-    if (policy.requiresCertificate()) {
-      parameters.setNeedClientAuth(true);
-    } else {
-      parameters.setWantClientAuth(settings.hasCa()); // A certificate can identify a user.
-    }
+    contexts = new TlsContexts(settings, offersHttp2);
   }
 
   Handler newHandler(Connection connection) {
-    SSLEngine engine = context.createSSLEngine();
-    engine.setUseClientMode(false);
-    engine.setSSLParameters(parameters);
+    SSLEngine engine = contexts.current().newEngine(connection.channel.alloc());
     return new Handler(engine, connection, handshakes.client(connection.address));
   }
 
+  /** Whether the first handshake would be slow. */
+  boolean needsWarmUp() {
+    return contexts.current() instanceof JdkSslContext;
+  }
+
   /**
-   * Begins a handshake with this server. The JVM's first handshake takes a second of CPU time, and
+   * Begins a handshake with this server. The JDK's first handshake takes a second of CPU time, and
    * a client might time out before it completes. Blocks.
    */
   void warmUp(InetSocketAddress address) {
-    try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket()) {
+    SSLContext client = Tls.context(null, List.of());
+    try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket()) {
       socket.setSoTimeout(WARM_UP_TIMEOUT_MILLIS);
       socket.connect(address, WARM_UP_TIMEOUT_MILLIS);
       socket.startHandshake();
@@ -131,6 +114,9 @@ final class ServerTls {
 
     /** Blocks while a step of the engine's handshake runs on another thread. */
     static Kept by(SSLEngine engine) {
+      if (engine instanceof ReferenceCountedOpenSslEngine) {
+        return NOTHING; // This engine keeps only bytes, which count as they arrive.
+      }
       SSLSession unfinished = engine.getHandshakeSession();
       if (!((unfinished == null ? engine.getSession() : unfinished)
           instanceof ExtendedSSLSession session)) {
@@ -169,6 +155,7 @@ final class ServerTls {
 
     private final Connection connection;
     private final Runnable resume;
+    private final Handshakes.Client tasks;
 
     /** The total size of the handshake records that the engine has received. */
     private long handshakeBytes;
@@ -189,7 +176,12 @@ final class ServerTls {
     private Handler(SSLEngine engine, Connection connection, Handshakes.Client tasks) {
       super(engine, task -> tasks.execute(() -> run(task, engine, connection)));
       this.connection = connection;
+      this.tasks = tasks;
+      setHandshakeTimeoutMillis(0); // Connections has a timeout that excludes the node's queues.
       resume = () -> connection.decodeAgain(this);
+      // Validating a chain leaves its certificates in the JDK's cache, whichever engine received
+      // it.
+      handshakeFuture().addListener(done -> CertificateCache.unused(unusualBytes()));
       connection
           .channel
           .closeFuture()
@@ -267,7 +259,7 @@ final class ServerTls {
       for (Certificate issuer : before) {
         Connection payer = chains.payer(issuer);
         if (payer != null) {
-          connection.table.limitBuffers(payer);
+          connection.table.measure(payer);
         } else {
           CertificateCache.unused(lengthOf(issuer));
         }
@@ -278,10 +270,24 @@ final class ServerTls {
       return actualReadableBytes();
     }
 
-    /**
-     * The memory for undecoded input, a large handshake and a large session, with heap weighted.
-     */
-    long bufferedBytes() {
+    int inputCapacity() {
+      return internalBuffer().capacity();
+    }
+
+    /** Whether the handshake waits for its thread. */
+    boolean isQueued() {
+      return tasks.isQueued();
+    }
+
+    private long unusualBytes() {
+      return Math.max(0, bytesUntilEstablished - ORDINARY_HANDSHAKE_BYTES);
+    }
+
+    /** The heap for a large handshake and a large session. */
+    long bufferedHeap() {
+      if (engine() instanceof ReferenceCountedOpenSslEngine) {
+        return COPIES_PER_HANDSHAKE_BYTE * unusualBytes();
+      }
       boolean isCounted =
           (isParsed || handshakeBytes > LARGE_HELLO_BYTES) && !handshakeFuture().isDone();
       long excess = isCounted ? Math.max(0, handshakeBytes - ORDINARY_HELLO_BYTES) : 0;
@@ -289,7 +295,13 @@ final class ServerTls {
       for (Certificate issuer : kept.issuers()) {
         heap += chains.payer(issuer) == connection ? HEAP_PER_HANDSHAKE_BYTE * lengthOf(issuer) : 0;
       }
-      return internalBuffer().capacity() + heap * Connection.HEAP;
+      return heap;
+    }
+
+    /** Whether the certificate has been checked against the current CAs and revocation lists. */
+    boolean isChecked() {
+      return engine().getSession() == checkedSession
+          && settings.trustVersion().equals(checkedTrust);
     }
 
     /**
@@ -297,11 +309,11 @@ final class ServerTls {
      * sufficient: a resumed session skips the check, and a connection may stay open for months.
      */
     boolean isTrusted(String address) {
-      SSLSession session = engine().getSession();
-      Object trust = settings.trustVersion();
-      if (session == checkedSession && trust.equals(checkedTrust)) {
+      if (isChecked()) {
         return true;
       }
+      SSLSession session = engine().getSession();
+      Object trust = settings.trustVersion();
       try {
         Certificate[] chain = session.getPeerCertificates();
         settings.checkClientTrusted(

@@ -11,8 +11,8 @@ import synod.server.EventLoop;
 import synod.server.FairQueue;
 
 /**
- * Limits the time that clients get in each turn of the event loop, so that no input can delay
- * heartbeats, votes or other clients. Confined to the event loop.
+ * Divides the time of the clients' loop, so that the input of one client does not delay other
+ * clients, timers or the outcomes of requests for long. Confined to the event loop.
  *
  * <p>A connection's work consists of small <em>steps</em>: one read of the socket, one TLS record,
  * one HTTP/2 frame, one head or chunk of HTTP/1, one message of a stream, or one part of a

@@ -20,8 +20,7 @@ class RenewalsTest {
   private final List<List<Long>> sent = new ArrayList<>();
 
   private final Deque<Runnable> timers = new ArrayDeque<>();
-  private final Renewals renewals =
-      new Renewals(this::apply, (delay, task) -> timers.add(task), Runnable::run);
+  private final Renewals renewals = new Renewals(this::apply, (delay, task) -> timers.add(task));
 
   /** In this fake, a lease's TTL in seconds equals its ID. */
   private CompletionStage<Result> apply(Command command) {
@@ -65,31 +64,12 @@ class RenewalsTest {
   }
 
   @Test
-  void eachRenewalOfASharedCommandEndsInItsOwnPacedTask() {
-    CompletableFuture<Result> outcome = new CompletableFuture<>();
-    Deque<Runnable> paced = new ArrayDeque<>();
-    Renewals slow = new Renewals(command -> outcome, (delay, task) -> timers.add(task), paced::add);
-    slow.renew(1);
-    List<CompletionStage<Long>> shared = List.of(slow.renew(2), slow.renew(2));
-    timers.remove().run();
-
-    outcome.completeExceptionally(EtcdError.NO_LEADER);
-
-    assertThat(paced).hasSize(3);
-    assertThat(shared).noneMatch(each -> each.toCompletableFuture().isDone());
-    paced.forEach(Runnable::run);
-    assertThat(shared).allMatch(each -> each.toCompletableFuture().isCompletedExceptionally());
-  }
-
-  @Test
   void aRenewalThatIsRefusedFails() {
     Renewals refused =
         new Renewals(
-            command -> CompletableFuture.failedFuture(EtcdError.NO_LEADER),
-            (delay, task) -> {},
-            Runnable::run);
+            command -> CompletableFuture.failedFuture(EtcdError.NO_LEADER), (delay, task) -> {});
 
-    assertThat(refused.renew(1).handle((ttl, failure) -> failure.getCause()))
+    assertThat(refused.renew(1).handle((ttl, failure) -> failure))
         .isCompletedWithValue(EtcdError.NO_LEADER);
   }
 }

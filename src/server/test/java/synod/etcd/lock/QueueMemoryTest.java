@@ -120,7 +120,7 @@ class QueueMemoryTest {
               network.serve(
                   exchange -> {
                     open[0] = exchange;
-                    exchange.identify(api.caller(exchange), true, Exchange.Kind.CLIENT);
+                    exchange.identify(api.caller(exchange), true, false);
                     api.handle(exchange, Listener.ALL);
                   });
               FakeNetwork.Client client = network.connect("127.0.0.1");

@@ -254,8 +254,7 @@ class RequestParsingTest {
                 ParseBudget.retainedBy(PutRequest.newBuilder().setValue(key).build()),
                 ParseBudget.retainedBy(RangeRequest.newBuilder().setRangeEnd(key).build()),
                 ParseBudget.retainedBy(DeleteRangeRequest.newBuilder().setKey(key).build()),
-                ParseBudget.retainedBy(CampaignRequest.newBuilder().setValue(key).build()),
-                ParseBudget.expected(key.size(), RequestLimits.DEFAULT)))
+                ParseBudget.retainedBy(CampaignRequest.newBuilder().setValue(key).build())))
         .allMatch(bytes -> bytes >= 2L * key.size());
 
     LeaderKey leader = LeaderKey.newBuilder().setKey(key).build();

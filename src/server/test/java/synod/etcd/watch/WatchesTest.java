@@ -46,8 +46,8 @@ import synod.model.internal.Transaction;
 import synod.node.peer.channel.NodeLoop;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
+import synod.server.OpenPool;
 import synod.server.Receiver;
-import synod.server.RequestMemory;
 import synod.testkit.Allocation;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
@@ -55,8 +55,8 @@ class WatchesTest {
   private static final EventLoop LOOP = new EventLoop(new NodeLoop("test"));
 
   private final FakeChanges changes = new FakeChanges();
-  private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20);
-  private final RequestMemory retained = new RequestMemory(14 << 20);
+  private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20, refusal -> {});
+  private final OpenPool retained = new OpenPool(14 << 20, refusal -> {});
   private final Watches watches =
       new Watches(changes, retained, new AtomicLong(), EtcdOptions.PROGRESS_INTERVAL);
 
@@ -329,7 +329,7 @@ class WatchesTest {
   }
 
   @Test
-  void watchesCountByTheirSizeAndLeaveRoomForOtherAddresses() {
+  void watchesCountByTheirSize() {
     onLoop(
         () -> {
           String key = "a".repeat(RequestLimits.KEY_ALLOWANCE);
@@ -339,12 +339,6 @@ class WatchesTest {
           }
           changes.answerAll();
           assertThat(greedy.call.watchers()).hasSizeBetween(1_000, 1_500);
-
-          Client other = new Client();
-          other.address = "127.0.0.2";
-          other.watch(of(key, ""));
-          changes.answerAll();
-          assertThat(other.call.watchers()).hasSize(1);
 
           greedy.call.close();
           Client next = new Client();
@@ -357,12 +351,50 @@ class WatchesTest {
   }
 
   @Test
+  void aFailedStepEndsEveryWatchThatMayHaveMissedAnEvent() {
+    onLoop(
+        () -> {
+          List<Throwable> failures = new ArrayList<>();
+          class Ending extends Client {
+            @Override
+            public void fail(Throwable failure) {
+              failures.add(failure);
+            }
+          }
+          Client other = new Ending();
+          Client broken =
+              new Ending() {
+                @Override
+                public CompletionStage<Void> send(
+                    WatchResponse answer, MemoryBudget.Reservation reserved) {
+                  if (answer.getEventsCount() > 0) {
+                    throw new IllegalStateException("a bug");
+                  }
+                  return super.send(answer, reserved);
+                }
+              };
+          broken.watch(of("a", ""));
+          other.watch(of("b", ""));
+          changes.answerAll();
+
+          changes.put("a", "1");
+          changes.answerAll();
+          changes.put("b", "1");
+          changes.answerAll();
+
+          assertThat(failures).containsExactly(EtcdError.WATCHES_FAILED, EtcdError.WATCHES_FAILED);
+          assertThat(other.events(0)).isEmpty();
+          assertThat(retained.used()).isZero();
+        });
+  }
+
+  @Test
   void aRangeEndCountsWithTheRegionThatItTakes() {
     onLoop(
         () -> {
           new Client().watch(of("a", "b".repeat((2 << 20) - 14)));
           changes.answerAll();
-          assertThat(retained.held()).isGreaterThan(4 << 20);
+          assertThat(retained.used()).isGreaterThan(4 << 20);
         });
   }
 
@@ -396,11 +428,11 @@ class WatchesTest {
           changes.answerAll();
           client.cancel(0);
           changes.answerAll();
-          assertThat(retained.held()).isPositive();
+          assertThat(retained.used()).isPositive();
 
           client.takeAll();
           changes.answerAll();
-          assertThat(retained.held()).isZero();
+          assertThat(retained.used()).isZero();
         });
   }
 
@@ -411,10 +443,10 @@ class WatchesTest {
           changes.put("a", "1");
           changes.holdsReads = true;
           closedWhileBehind();
-          assertThat(retained.held()).isPositive();
+          assertThat(retained.used()).isPositive();
 
           changes.held.get(0).completeExceptionally(EtcdError.STOPPED);
-          assertThat(retained.held()).isZero();
+          assertThat(retained.used()).isZero();
         });
   }
 

@@ -21,8 +21,8 @@ class BodiesTest {
   private static final int LIMIT = 200_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Allows each client 300,000 bytes. */
-  private final FakeNetwork network = new FakeNetwork(400_000);
+  /** Lets one client buffer about 260,000 bytes, and upload one large body at a time. */
+  private final FakeNetwork network = new FakeNetwork(640_000);
 
   private final Bodies bodies = new Bodies(network.loop, TIMEOUT, RequestLimits.DEFAULT);
   private final List<String> seen = new ArrayList<>();
@@ -66,7 +66,7 @@ class BodiesTest {
 
   @Test
   void allBodiesOfAClientTogetherAreLimited() {
-    FakeNetwork.Client first = put(CLIENT, 180_000);
+    FakeNetwork.Client first = inChunks(150_000, 1);
     assertThat(inChunks(180_000, 1).received()).startsWith("HTTP/1.1 503 ");
     assertThat(inChunks(30_000, 6).received()).startsWith("HTTP/1.1 503 ");
     FakeNetwork.Client small = inChunks(10_000, 4);
@@ -76,7 +76,7 @@ class BodiesTest {
     assertThat(first.received()).startsWith("HTTP/1.1 200 ");
     assertThat(small.received()).startsWith("HTTP/1.1 200 ");
     assertThat(inChunks(30_000, 6).received()).startsWith("HTTP/1.1 200 ");
-    assertThat(network.memory.held()).isZero();
+    assertThat(network.memory.used()).isZero();
   }
 
   @Test
@@ -86,21 +86,34 @@ class BodiesTest {
     assertThat(second.isRead()).isFalse();
 
     answer.complete(null);
-
+    assertThat(second.received()).isEmpty();
     assertThat(second.isRead()).isTrue();
     assertThat(second.send("x".repeat(180_000)).received()).startsWith("HTTP/1.1 200 ");
   }
 
   @Test
+  void theTimeThatABodyWaitsForMemoryDoesNotCountAgainstIt() {
+    put(CLIENT, 180_000);
+    FakeNetwork.Client second = begin(CLIENT, 180_000);
+    network.runFor(TIMEOUT.multipliedBy(2));
+
+    answer.complete(null);
+    network.runFor(TIMEOUT.dividedBy(2));
+
+    assertThat(second.send("x".repeat(180_000)).received()).startsWith("HTTP/1.1 200 ");
+  }
+
+  @Test
   void aClientThatHoldsAllItMayLeavesRoomForOthers() {
-    for (int i = 0; i < 400; i++) {
-      put(CLIENT, 1);
+    for (int i = 0; i < 60; i++) {
+      put(CLIENT, 5_000);
     }
-    assertThat(put(CLIENT, 1).received()).startsWith("HTTP/1.1 503 ");
+    assertThat(put(CLIENT, 5_000).received()).startsWith("HTTP/1.1 503 ");
 
     int before = seen.size();
-    put("127.0.0.2", 60_000);
-    assertThat(seen).hasSize(before + 1);
+    put("127.0.0.2", 30_000);
+    put(CLIENT, 1);
+    assertThat(seen).as("another address, and a short request").hasSize(before + 2);
     assertThat(put("127.0.0.2", 60_000).received()).startsWith("HTTP/1.1 503 ");
   }
 
@@ -115,24 +128,24 @@ class BodiesTest {
     answer.complete(null);
     FakeNetwork.Client client = inChunks(1000, 5000);
     assertThat(client.received()).startsWith("HTTP/1.1 413 ");
-    assertThat(network.memory.held()).isZero();
+    assertThat(network.memory.used()).isZero();
     assertThat(client.send(HEAD + "\r\n").received()).startsWith("HTTP/1.1 200 ");
   }
 
   @Test
   void aBodyCountsUntilItsHandlerIsDoneEvenIfItsClientHasLeft() {
     put(CLIENT, 50_000).close();
-    assertThat(network.memory.held()).isGreaterThan(50_000);
+    assertThat(network.memory.used()).isGreaterThan(50_000);
     answer.complete(null);
-    assertThat(network.memory.held()).isZero();
+    assertThat(network.memory.used()).isZero();
   }
 
   @Test
   void aBodyThatDoesNotArriveTimesOut() {
     FakeNetwork.Client stuck = begin(CLIENT, 2).send("a");
-    network.advance(TIMEOUT);
+    network.runFor(TIMEOUT.plusSeconds(1));
     assertThat(stuck.received()).startsWith("HTTP/1.1 408 ");
     assertThat(stuck.isOpen()).isFalse();
-    assertThat(network.memory.held()).isZero();
+    assertThat(network.memory.used()).isZero();
   }
 }

@@ -47,8 +47,8 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.NodeControls;
+import synod.server.FullMemory;
 import synod.server.MemoryBudget;
-import synod.server.RequestMemory;
 import synod.server.SharedResources;
 
 /** Tests the Java client against a node's HTTP server. */
@@ -168,7 +168,7 @@ class BatchHttpTest {
 
   private long heldBytes() {
     SharedResources shared = server.binding.resources();
-    return CompletableFuture.supplyAsync(shared.requestMemory()::held, shared.loop()).join();
+    return CompletableFuture.supplyAsync(shared.pools().requests()::used, shared.loop()).join();
   }
 
   @Test
@@ -259,10 +259,7 @@ class BatchHttpTest {
 
   @Test
   void aNodeWithoutRequestMemoryAcceptsOnlyRenewals() {
-    RequestMemory memory = server.binding.resources().requestMemory();
-    long all = 1L << 50;
-    CompletableFuture.runAsync(() -> memory.count("other", all), server.binding.resources().loop())
-        .join();
+    FullMemory full = new FullMemory(server.binding.resources());
     Request renewal = write(new Command.RenewLeases(Collections.nCopies(1_000, 7L)), null);
     Request compaction = write(new Command.Compact(1), null);
 
@@ -270,9 +267,9 @@ class BatchHttpTest {
     for (int i = 0; i < 5; i++) {
       assertThat(outcomes(List.of(renewal))).singleElement().isInstanceOf(Outcome.Written.class);
     }
-    assertThat(post(ClientCodec.encodeRequests(List.of(renewal, compaction))).status())
-        .isEqualTo(503);
-    ServerFixture.await(() -> heldBytes() == all);
+    assertThat(post(ClientCodec.encodeRequests(List.of(compaction))).status()).isEqualTo(503);
+    full.close();
+    ServerFixture.await(() -> heldBytes() == 0);
   }
 
   @Test

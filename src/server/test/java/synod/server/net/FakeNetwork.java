@@ -12,17 +12,23 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import synod.node.health.LimitUse;
+import synod.node.health.Refusal;
 import synod.server.EventLoop;
+import synod.server.OpenPool;
+import synod.server.Pools;
 import synod.server.RequestMemory;
 
 /** The real server without sockets or threads: everything runs on the calling thread. */
 public final class FakeNetwork implements Dispatcher {
-  private static final ClientLimits LIMITS =
-      new ClientLimits(4_096, 16 << 20, 3 << 20, 4 << 20, 20_000);
+  /** The heap from which all pools but the one for requests are derived. */
+  private static final long HEAP = 192 << 20;
 
   private final EmbeddedChannel host = new EmbeddedChannel();
   public final EventLoop loop = new EventLoop(host.eventLoop());
   public final RequestMemory memory;
+  final LimitUse limits = new LimitUse(System::nanoTime);
+  final Pools pools;
   private final Connections connections;
   private Consumer<Exchange> api = exchange -> exchange.end();
 
@@ -30,12 +36,22 @@ public final class FakeNetwork implements Dispatcher {
    * @param requestBytes the memory for all requests
    */
   public FakeNetwork(long requestBytes) {
-    this(requestBytes, LIMITS);
+    this(requestBytes, 32 << 20, 20_000);
   }
 
-  FakeNetwork(long requestBytes, ClientLimits limits) {
-    memory = new RequestMemory(requestBytes);
-    connections = new Connections(loop, limits, memory, Long.MAX_VALUE);
+  FakeNetwork(long requestBytes, long openBytes, int maxConnections) {
+    memory = new RequestMemory(loop, requestBytes, () -> limits.refused(Refusal.REQUEST));
+    Pools usual = Pools.of(loop, HEAP, limits);
+    pools =
+        new Pools(
+            new OpenPool(openBytes, limits::refused),
+            memory,
+            usual.strangerRequests(),
+            usual.responses(),
+            usual.metrics(),
+            usual.unsentBytes(),
+            limits);
+    connections = new Connections(loop, pools, maxConnections, Long.MAX_VALUE);
   }
 
   /** Returns the exchange for a request's head, or null if the server refuses that request. */
@@ -66,7 +82,7 @@ public final class FakeNetwork implements Dispatcher {
   }
 
   /** Lets time pass in steps, between which the event loop runs as it does on a healthy node. */
-  void runFor(Duration time) {
+  public void runFor(Duration time) {
     for (int i = 0; i < time.toMillis() / 50; i++) {
       advance(Duration.ofMillis(50));
     }
@@ -87,9 +103,10 @@ public final class FakeNetwork implements Dispatcher {
     } while (host.hasPendingTasks());
   }
 
+  /** The path decides whether a request is a stranger's or the operator's. */
   @Override
   public void identify(Exchange exchange) {
-    exchange.identify(null, true, Exchange.Kind.CLIENT);
+    exchange.identify(null, !exchange.path().equals("/login"), exchange.path().equals("/probe"));
   }
 
   @Override

@@ -40,7 +40,7 @@ public final class ServerFuzzTargets {
       client.close();
       assertThat(log.warnings()).isEmpty();
     }
-    assertThat(network.memory.held()).isZero();
+    assertThat(network.memory.used()).isZero();
     if (answered[0] == 0) {
       throw new IOException("no request was valid");
     }
@@ -65,6 +65,6 @@ public final class ServerFuzzTargets {
           }
         });
     int length = (int) Math.min(exchange.contentLength(), MAX_BODY_BYTES);
-    body.expect(length, length);
+    body.expect(length);
   }
 }

@@ -22,10 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
+import synod.node.health.LimitUse;
 import synod.node.peer.channel.NodeLoop;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
-import synod.server.RequestMemory;
+import synod.server.Pools;
 
 /** No number of connections can use up the memory or the time of the event loop. */
 class SocketsTest implements Dispatcher {
@@ -38,19 +39,20 @@ class SocketsTest implements Dispatcher {
   private final EventLoop loop = new EventLoop(thread);
   private final List<Socket> sockets = new ArrayList<>();
   private final AtomicInteger slowRequests = new AtomicInteger();
-  private final MemoryBudget budget = new MemoryBudget(loop, 1);
+  private final MemoryBudget budget = new MemoryBudget(loop, 1, refusal -> {});
   private final CompletableFuture<Exchange> large = new CompletableFuture<>();
+  private Pools pools;
   private Server server;
   private int port;
 
   @BeforeEach
   void listen() {
-    listen(20_000);
+    listen(1_000);
   }
 
-  private void listen(int descriptors) {
-    ClientLimits limits = new ClientLimits(5_120, 64 << 20, 3 << 20, 4 << 20, descriptors);
-    server = new Server(loop, limits, new RequestMemory(1 << 20), Long.MAX_VALUE);
+  private void listen(int maxConnections) {
+    pools = Pools.of(loop, 192 << 20, new LimitUse(System::nanoTime));
+    server = new Server(loop, pools, maxConnections, Long.MAX_VALUE);
     port =
         server
             .listen(new InetSocketAddress("127.0.0.1", 0), Optional.empty(), false, this)
@@ -61,7 +63,7 @@ class SocketsTest implements Dispatcher {
 
   @Override
   public void identify(Exchange exchange) {
-    exchange.identify(null, true, Exchange.Kind.CLIENT);
+    exchange.identify(null, true, false);
   }
 
   @Override
@@ -122,13 +124,12 @@ class SocketsTest implements Dispatcher {
 
   @Test
   void aBurstOfConnectionsDoesNotEvictThoseThatWaitForTheirFirstTurn() throws Exception {
-    // These descriptors allow 128 connections that have not sent a request.
-    listen(2_048);
+    listen(3 * Server.MAX_QUEUED);
     CompletableFuture<Void> sent = new CompletableFuture<>();
     loop.execute(sent::join);
     try {
       for (int i = 0; i < 300; i++) {
-        send("GET /slow HTTP/1.1\r\nHost: x\r\n\r\n");
+        send("GET /slow HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
       }
     } finally {
       sent.complete(null);
@@ -192,7 +193,7 @@ class SocketsTest implements Dispatcher {
     for (int i = 0; i < 500; i++) {
       send(beginning + "a:b\r\n".repeat(99));
     }
-    ServerFixture.await(() -> sockets.stream().skip(1).anyMatch(SocketsTest::isClosed));
+    ServerFixture.await(() -> pools.open().used() > 500 * (Connection.BYTES + 16_000));
     assertServed(modest);
   }
 

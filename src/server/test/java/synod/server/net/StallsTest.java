@@ -16,8 +16,8 @@ class StallsTest {
   private static final String GET = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
-  private final FakeNetwork network = new FakeNetwork(1_000);
-  private final MemoryBudget budget = new MemoryBudget(network.loop, 100);
+  private final FakeNetwork network = new FakeNetwork(100_000);
+  private final MemoryBudget budget = new MemoryBudget(network.loop, 100, refusal -> {});
   private final List<Exchange> exchanges = new ArrayList<>();
 
   /** Connects a client that does not read yet, and whose response holds all memory. */
@@ -83,15 +83,17 @@ class StallsTest {
     network.serve(
         exchange -> {
           exchanges.add(exchange);
-          exchange.body().read(100, new Unparsed());
+          exchange.body().read(10_000, new Unparsed());
         });
-    String head = "PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n";
+    String head = "PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 5002\r\n\r\n" + "x".repeat(5_000);
     FakeNetwork.Client complete = network.connect("10.0.0.1").send(head + "ab");
     FakeNetwork.Client incomplete = network.connect("10.0.0.2").send(head + "a");
     network.connect("10.0.0.3").send(GET);
-    network.runFor(Duration.ofSeconds(2));
+    network.runFor(Connections.EVICTABLE_AFTER.plusSeconds(2));
+    assertThat(incomplete.isOpen()).as("while memory is free").isTrue();
 
-    assertThat(exchanges.get(2).hold(1_000)).isFalse();
+    assertThat(exchanges.get(2).hold(100_000)).isFalse();
+    network.runFor(Duration.ofSeconds(2));
 
     assertThat(complete.isOpen()).isTrue();
     assertThat(incomplete.isOpen()).isFalse();
@@ -105,7 +107,7 @@ class StallsTest {
         exchange -> {
           exchanges.add(exchange);
           exchange.body().read(length, new Unparsed());
-          exchange.body().expect(length, length);
+          exchange.body().expect(length);
         });
     for (int i = 0; i < 50; i++) {
       large.connect("10.0.0.1").send("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n");
@@ -116,7 +118,7 @@ class StallsTest {
     exchanges.forEach(Exchange::abort);
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10L * length);
-    assertThat(large.memory.held()).isZero();
+    assertThat(large.memory.used()).isZero();
   }
 
   @Test
@@ -127,14 +129,14 @@ class StallsTest {
         exchange -> {
           exchanges.add(exchange);
           exchange.body().read(length, new Unparsed());
-          exchange.body().expect(length, length);
+          exchange.body().expect(length);
         });
 
     large.connect("10.0.0.1").send("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nv");
 
-    assertThat(large.memory.held()).isEqualTo(4 << 20);
+    assertThat(large.memory.used()).isEqualTo(4 << 20);
     exchanges.forEach(Exchange::abort);
-    assertThat(large.memory.held()).isZero();
+    assertThat(large.memory.used()).isZero();
   }
 
   /** Leaves the body in its buffer, as an API does while the request waits for the parser. */

@@ -2,23 +2,16 @@ package synod.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.Http2Connection;
-import io.netty.util.collection.IntObjectMap;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import synod.server.EventLoop;
-import synod.server.MemoryBudget;
-import synod.server.RequestMemory;
 
 /** Connections take turns in small steps, and their limits hold. */
 class TurnsTest {
-  private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0, "");
+  static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0, "");
   private static final String REQUEST = "GET /single HTTP/1.1\r\nHost: x\r\n\r\n";
 
   /** Longer than the clients' share of a turn, so that each request ends its time slice. */
@@ -27,7 +20,7 @@ class TurnsTest {
   private final FakeNetwork network = new FakeNetwork(1 << 20);
   private final List<Exchange> handled = new ArrayList<>();
 
-  private static String frame(int type, int flags, int stream, String payload) {
+  static String frame(int type, int flags, int stream, String payload) {
     return "\0\0" + (char) payload.length() + (char) type + (char) flags + number(stream) + payload;
   }
 
@@ -44,7 +37,7 @@ class TurnsTest {
     return frame(1, 5, stream, "\202\206\204");
   }
 
-  private static String gets(int count) {
+  static String gets(int count) {
     StringBuilder frames = new StringBuilder();
     for (int i = 0; i < count; i++) {
       frames.append(get(2 * i + 1));
@@ -90,56 +83,14 @@ class TurnsTest {
 
   @Test
   void aFloodOfResetsEndsTheConnection() {
-    ClientLimits limits = new ClientLimits(4_096, 128 << 10, 3 << 20, 4 << 20, 20_000);
-    FakeNetwork small = new FakeNetwork(1 << 20, limits);
-    small.serve(exchange -> {});
-    FakeNetwork.Client client = small.connect("127.0.0.1").send(PREFACE);
+    network.serve(exchange -> {});
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
     int resets = 0;
-    for (; client.isOpen() && resets < 3 * limits.resets(); resets++) {
+    for (; client.isOpen() && resets < 3 * Http2Protocol.MAX_RESETS; resets++) {
       client.send(get(2 * resets + 1) + frame(3, 0, 2 * resets + 1, number(8)));
     }
     assertThat(client.isOpen()).isFalse();
-    assertThat(resets).isGreaterThan(limits.resets());
-  }
-
-  @Test
-  void connectionsCannotKeepTheTablesOfUnlimitedEndedStreams() {
-    ClientLimits limits = new ClientLimits(4_096, 1 << 20, 3 << 20, 4 << 20, 20_000);
-    FakeNetwork small = new FakeNetwork(1 << 20, limits);
-    small.serve(handled::add);
-    FakeNetwork.Client modest = small.connect("127.0.0.1").send(PREFACE + gets(2));
-    int growth = 100;
-    int fitting = (int) (limits.tableGrowth() / growth);
-    List<FakeNetwork.Client> emptied = new ArrayList<>();
-    for (int i = 0; i < fitting + 3; i++) {
-      handled.clear();
-      emptied.add(
-          small.connect("127.0.0.1").send(PREFACE + gets(ClientLimits.TYPICAL_STREAMS + growth)));
-      assertThat(handled).hasSize(ClientLimits.TYPICAL_STREAMS + growth);
-      handled.forEach(Exchange::abort);
-      assertThat(emptied.get(i).isOpen()).isTrue();
-    }
-
-    assertThat(emptied).filteredOn(FakeNetwork.Client::isOpen).hasSize(fitting);
-    assertThat(modest.isOpen()).isTrue();
-  }
-
-  @Test
-  void aClientCannotChooseStreamsThatCollideInTheirTable() throws Exception {
-    network.serve(handled::add);
-    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
-    for (int i = 0; i < 1_000; i++) {
-      client.send(get((i << 16) + 1));
-    }
-
-    Field field = DefaultHttp2Connection.class.getDeclaredField("streamMap");
-    field.setAccessible(true);
-    IntObjectMap<?> table = (IntObjectMap<?>) field.get(streamsOf(client));
-    assertThat(table.keySet().stream().map(key -> key & 0xffff).distinct()).hasSizeGreaterThan(500);
-
-    handled.forEach(Exchange::end);
-    client.received();
-    assertThat(table.size()).as("only the connection's own stream remains").isOne();
+    assertThat(resets).isGreaterThan(Http2Protocol.MAX_RESETS);
   }
 
   @Test
@@ -159,106 +110,6 @@ class TurnsTest {
   }
 
   @Test
-  void requestsThatWaitForMemoryInVainAreRefusedOverSeveralTurns() {
-    Burst burst = new Burst();
-    RequestMemory.Account holder = network.memory.account("other");
-    holder.reserve(1, isGranted -> {});
-    network.serve(
-        exchange -> {
-          exchange
-              .body()
-              .read(
-                  1 << 20,
-                  new IdleReader() {
-                    @Override
-                    public void failed(RequestBody.Failure failure) {
-                      burst.run();
-                    }
-                  });
-          exchange.body().expect(1 << 20, 1 << 20);
-        });
-    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
-    for (int stream = 1; stream < 2_000; stream += 2) {
-      client.send(frame(1, 4, stream, "\203\206\204"));
-    }
-    assertThat(burst.total).isZero();
-
-    holder.close();
-    client.received();
-
-    assertThat(burst.inFirstTurn).isBetween(1, 256);
-    assertThat(burst.total).isEqualTo(1_000);
-  }
-
-  @Test
-  void aTickEndsStalledRequestsOverSeveralTurns() {
-    List<Integer> endedBeforeNextTask = new ArrayList<>();
-    network.serve(
-        exchange ->
-            exchange.setHandler(
-                new Exchange.Handler() {
-                  @Override
-                  public void tick() {
-                    exchange.abort();
-                    handled.add(exchange);
-                    network.loop.next(() -> endedBeforeNextTask.add(handled.size()));
-                  }
-                }));
-    network.connect("127.0.0.1").send(PREFACE + gets(1_000));
-
-    network.runFor(Duration.ofSeconds(2));
-
-    assertThat(handled).hasSize(1_000).doesNotHaveDuplicates();
-    assertThat(endedBeforeNextTask.get(0)).isLessThanOrEqualTo(256);
-  }
-
-  /** Counts tasks, and records how many had run when the loop first got to other work. */
-  private final class Burst implements Runnable, Exchange.Handler {
-    int total;
-    int inFirstTurn;
-
-    @Override
-    public void run() {
-      if (total++ == 0) {
-        network.loop.next(() -> inFirstTurn = total);
-      }
-    }
-
-    @Override
-    public void ended() {
-      run();
-    }
-  }
-
-  @Test
-  void theStreamsOfALostConnectionEndOverSeveralTurns() {
-    Burst burst = new Burst();
-    network.serve(exchange -> exchange.setHandler(burst));
-    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE + gets(1_000));
-    Connection connection = client.connection();
-
-    client.close();
-
-    assertThat(burst.inFirstTurn).isBetween(1, 256);
-    assertThat(burst.total).isEqualTo(1_000);
-    assertThat(connection.exchanges).isEmpty();
-  }
-
-  @Test
-  void theResponsesThatOneFrameUnblocksAreWrittenOverSeveralTurns() {
-    Burst burst = new Burst();
-    network.serve(exchange -> exchange.send(new byte[1], null).thenRun(burst));
-    FakeNetwork.Client client = network.connect("127.0.0.1");
-    client.send(PREFACE + frame(4, 0, 0, "\0\4" + number(0)) + gets(2_000));
-    assertThat(burst.total).isZero();
-
-    client.send(frame(4, 0, 0, "\0\4" + number(100)));
-
-    assertThat(burst.inFirstTurn).isBetween(1, PacedDistributor.WRITES_PER_TURN);
-    assertThat(burst.total).isEqualTo(2_000);
-  }
-
-  @Test
   void aResponseKeepsWithinTheWindowOfItsStream() {
     network.serve(exchange -> exchange.respond(200, "text/plain", new byte[] {'!', '!', '?'}));
     FakeNetwork.Client client = network.connect("127.0.0.1");
@@ -267,78 +118,6 @@ class TurnsTest {
 
     assertThat(client.received()).endsWith(frame(0, 0, 1, "!!"));
     assertThat(client.send(frame(8, 0, 1, number(1))).received()).isEqualTo(frame(0, 1, 1, "?"));
-  }
-
-  @Test
-  void timersThatExpireTogetherRunOverSeveralTurnsAndCanStillBeCancelled() {
-    Burst burst = new Burst();
-    List<EventLoop.Timer> timers = new ArrayList<>();
-    for (int i = 0; i < 1_000; i++) {
-      timers.add(network.loop.after(Duration.ofMinutes(1), burst));
-    }
-    network.loop.thread().schedule(() -> timers.get(999).cancel(), 1, TimeUnit.MINUTES);
-
-    network.advance(Duration.ofMinutes(2));
-
-    assertThat(burst.inFirstTurn).isBetween(1, 256);
-    assertThat(burst.total).isEqualTo(999);
-  }
-
-  @Test
-  void stalledResponsesAreEvictedOverSeveralTurns() {
-    Burst burst = new Burst();
-    MemoryBudget budget = new MemoryBudget(network.loop, 1_000);
-    for (int i = 0; i < 1_000; i++) {
-      budget.tryReserve(1).evictBy(burst, time -> true);
-    }
-    CompletableFuture<?> waiting = budget.reserve("a", 1_000);
-
-    network.runFor(Duration.ofSeconds(1));
-
-    assertThat(burst.inFirstTurn).isBetween(1, 256);
-    assertThat(burst.total).isEqualTo(1_000);
-    assertThat(waiting).isDone();
-  }
-
-  @Test
-  void oneStepClosesFewConnectionsToFreeBuffers() {
-    List<FakeNetwork.Client> clients = new ArrayList<>();
-    for (int i = 0; i < 1_000; i++) {
-      clients.add(network.connect("127.0.0.1").send(PREFACE + "\0".repeat(8)));
-    }
-    Connection last = clients.get(0).connection();
-    // This stands for the memory of other connections, which are not chosen.
-    last.counted -= (32 << 20) + 1 - last.counted * clients.size();
-
-    last.table.limitBuffers(last);
-
-    assertThat(clients).filteredOn(client -> !client.isOpen()).hasSizeBetween(1, 256);
-  }
-
-  @Test
-  void oneRequestEvictsFewStalledRequests() {
-    network.serve(
-        exchange -> {
-          handled.add(exchange);
-          exchange.body().read(100, new IdleReader());
-        });
-    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
-    for (int stream = 1; stream < 2_000; stream += 2) {
-      client.send(frame(1, 4, stream, "\203\206\204") + frame(0, 0, stream, "x"));
-    }
-    network.runFor(Duration.ofSeconds(2));
-
-    assertThat(handled.get(0).hold(2 << 20)).isFalse();
-
-    assertThat(client.connection().exchanges).hasSize(1_000 - 256);
-  }
-
-  private static class IdleReader implements RequestBody.Reader {
-    @Override
-    public void arrived() {}
-
-    @Override
-    public void failed(RequestBody.Failure failure) {}
   }
 
   @Test
@@ -351,7 +130,7 @@ class TurnsTest {
             "GET" + " ".repeat(text.length()) + "/ HTTP/1.1\r\nHost: x\r\n\r\n",
             "GET / HTTP/1.1\r\nHost: " + text + "\r\n\r\n",
             chunked + "0;" + text + "\r\n\r\n")) {
-      assertThat(bufferedAfter(input)).isGreaterThan((long) Connection.HEAP * text.length());
+      assertThat(bufferedAfter(input)).isGreaterThan(text.length());
     }
     assertThat(bufferedAfter(chunked + "1f40\r\n" + text + "\r\n0\r\n\r\n")).isLessThan(1_000);
   }
@@ -367,13 +146,14 @@ class TurnsTest {
     client.send(frame(1, 5, 1, "\202\206\204" + plain + "\276".repeat(49)));
     client.send(frame(1, 5, 3, "\202\206\204" + coded + "\276".repeat(49)));
 
-    assertThat(handled).extracting(exchange -> exchange.weight).containsExactly(5, 7);
+    assertThat(handled).hasSize(2);
+    assertThat(handled.get(1).bytes - handled.get(0).bytes).isGreaterThan(4_000);
   }
 
   private long bufferedAfter(String input) {
     FakeNetwork.Client client = network.connect("127.0.0.1").send(input);
     client.received();
-    return client.connection().bufferedBytes();
+    return client.connection().bufferedHeap();
   }
 
   @Test

@@ -18,11 +18,11 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loop that runs a node's roles and its peer I/O, so that a message is received,
- * processed and answered without a thread switch. Tasks must not block.
+ * One of a node's {@linkplain NodeLoops event loops}. It does network I/O and runs tasks, so that a
+ * message is received, processed and answered without a thread switch. Tasks must not block.
  *
- * <p>Writes to a connection are flushed together at the end of each turn (loop iteration). A slow
- * turn delays every role and every heartbeat, so it is reported, and {@link TurnWatchdog} logs its
+ * <p>Writes to a peer connection are flushed together at the end of each turn (loop iteration). A
+ * slow turn delays everything on the loop, so it is reported, and {@link TurnWatchdog} logs its
  * cause.
  */
 public final class NodeLoop extends SingleThreadIoEventLoop {
@@ -38,10 +38,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   /** Threshold for reporting a slow turn. It is longer than the heartbeat interval. */
   private static final long LONG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /**
-   * A node's timers cause a turn at least every second, so this is not reached while it is idle.
-   */
-  private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long EXIT_TIMEOUT_SECONDS = 5;
 
   private static final long NO_QUIET_PERIOD = 0;
   private static final long STOP_SECONDS = 2;
@@ -52,13 +49,14 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   private volatile LongConsumer onLongTurn = nanos -> {};
 
   /** When the current loop iteration stopped waiting for the network. */
-  private volatile long turnBegan = System.nanoTime();
+  private long turnBegan = System.nanoTime();
 
   /** When the current loop iteration began to run its tasks. */
   private long tasksBegan;
 
   private final CompletableFuture<Boolean> exited;
   private final TurnWatchdog watchdog;
+  private final String name;
 
   public NodeLoop(String name) {
     this(name, new CompletableFuture<>(), new TurnWatchdog());
@@ -81,6 +79,12 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
         TURN_MILLIS);
     this.exited = exited;
     this.watchdog = watchdog;
+    this.name = name;
+  }
+
+  /** The name of the loop's thread. */
+  public String name() {
+    return name;
   }
 
   /**
@@ -91,12 +95,9 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
     onLongTurn = listener;
   }
 
-  /**
-   * Whether a turn has begun in the last five seconds. Only the loop updates the node's status, so
-   * a health check on another thread must not trust the status otherwise. Thread-safe.
-   */
-  public boolean isTurning() {
-    return System.nanoTime() - turnBegan < STUCK_NANOS;
+  /** Whether the current turn has taken five seconds or more. Thread-safe. */
+  public boolean isStuck() {
+    return watchdog.isStuck();
   }
 
   /** Writes to a connection and flushes at the end of this turn. Call only on the loop's thread. */
@@ -178,6 +179,6 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
    * Call this after {@link #stop}.
    */
   public CompletionStage<Boolean> whenStopped() {
-    return exited.completeOnTimeout(false, STUCK_NANOS, TimeUnit.NANOSECONDS);
+    return exited.completeOnTimeout(false, EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 }

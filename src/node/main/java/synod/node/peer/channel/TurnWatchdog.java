@@ -25,6 +25,9 @@ final class TurnWatchdog {
   /** A turn of this many samples costs a leader its leadership. */
   static final int STALLED_SAMPLES = 10;
 
+  /** A turn of this many samples fails the node's liveness probe: 5 s. */
+  static final int STUCK_SAMPLES = 25;
+
   /** Minimum number of samples between two reports of the same severity: 30 s. */
   static final int QUIET_SAMPLES = 150;
 
@@ -40,6 +43,9 @@ final class TurnWatchdog {
 
   /** The {@link System#nanoTime} at which the current turn began. Written only by the loop. */
   volatile long busySince = IDLE;
+
+  /** The {@link #busySince} of the latest turn that has reached {@link #STUCK_SAMPLES}. */
+  private volatile long stuckTurn = IDLE;
 
   // Confined to the watchdog's thread
   private long samples;
@@ -80,11 +86,19 @@ final class TurnWatchdog {
     }
   }
 
+  boolean isStuck() {
+    long turn = stuckTurn;
+    return turn != IDLE && turn == busySince;
+  }
+
   Finding sample() {
     long seen = busySince;
     samples++;
     repeats = seen != IDLE && seen == lastSeen ? repeats + 1 : 0;
     lastSeen = seen;
+    if (repeats == STUCK_SAMPLES) {
+      stuckTurn = seen;
+    }
     if (repeats >= STALLED_SAMPLES && samples >= nextStalled) {
       nextStalled = samples + QUIET_SAMPLES;
       return Finding.STALLED;
@@ -97,7 +111,7 @@ final class TurnWatchdog {
   }
 
   private void report(Finding finding, Thread watched) {
-    String format = "{} has been busy for {} ms, which delays heartbeats and clients; it is in {}";
+    String format = "{} has been busy for {} ms, which delays its other work; it is in {}";
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastSeen);
     String place = describe(watched.getStackTrace());
     if (finding == Finding.STALLED) {

@@ -30,6 +30,17 @@ class TurnWatchdogTest {
   }
 
   @Test
+  void aLoopIsStuckOnlyDuringAVeryLongTurn() {
+    turn(TurnWatchdog.IDLE, 2 * TurnWatchdog.STUCK_SAMPLES);
+    turn(1, TurnWatchdog.STUCK_SAMPLES);
+    assertThat(watchdog.isStuck()).isFalse();
+    turn(1, 1);
+    assertThat(watchdog.isStuck()).isTrue();
+    watchdog.busySince = 2;
+    assertThat(watchdog.isStuck()).isFalse();
+  }
+
+  @Test
   void aReportNamesSynodsCodeBelowAnyNumberOfLibraryFrames() {
     StackTraceElement library = new StackTraceElement("java.lang.String", "join", null, -1);
     StackTraceElement own = new StackTraceElement("synod.http.Routes", "find", "Routes.java", 7);

@@ -1,0 +1,88 @@
+package synod.node.health;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import synod.log.Log;
+
+/**
+ * How much of each {@link Limit} is used, and how often it has refused clients. This is the one
+ * source of the metrics, the log lines and the health findings about these limits. Thread-safe.
+ */
+public final class LimitUse {
+  /** Refusals are lasting once they have continued for this long. */
+  static final Duration LASTING = Duration.ofSeconds(5);
+
+  /** Refusals have ended after this time without any. */
+  static final Duration QUIET = Duration.ofSeconds(30);
+
+  /** The current use of a limit and its size, in bytes or as a count. */
+  public record Gauge(LongSupplier used, long size) {}
+
+  /** The times of the first and the latest of consecutive refusals. */
+  private record Period(long first, long latest) {}
+
+  private final LongSupplier nanoClock;
+  private final Map<Limit, Gauge> gauges = new EnumMap<>(Limit.class);
+  private final Map<Limit, Period> periods = new EnumMap<>(Limit.class);
+  private final Map<Limit, Log> logs = new EnumMap<>(Limit.class);
+  private final long[] counts = new long[Refusal.values().length];
+
+  public LimitUse(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  /**
+   * @param used may be called on any thread
+   */
+  public synchronized void track(Limit limit, LongSupplier used, long size) {
+    gauges.put(limit, new Gauge(used, size));
+  }
+
+  public synchronized Map<Limit, Gauge> gauges() {
+    return Map.copyOf(gauges);
+  }
+
+  /** Records one refusal. */
+  public void refused(Refusal refusal) {
+    refused(refusal, 1);
+  }
+
+  /** Records refusals. Each limit logs at most one of them in ten seconds. */
+  public synchronized void refused(Refusal refusal, int count) {
+    Limit limit = refusal.limit();
+    long now = nanoClock.getAsLong();
+    counts[refusal.ordinal()] += count;
+    Period before = periods.get(limit);
+    periods.put(limit, new Period(before == null || isOver(before) ? now : before.first(), now));
+    logs.computeIfAbsent(limit, first -> Log.limited(LimitUse.class, 1))
+        .warn(
+            "the limit \"" + limit.label() + "\" on clients is reached, so this node {}. {}",
+            refusal.description(),
+            limit.remedy());
+  }
+
+  /** The number of these refusals since the node started. */
+  public synchronized long count(Refusal refusal) {
+    return counts[refusal.ordinal()];
+  }
+
+  /** The limits that have been refusing clients for {@link #LASTING} or longer. */
+  public synchronized List<Limit> lasting() {
+    return Arrays.stream(Limit.values()).filter(this::isLasting).toList();
+  }
+
+  private boolean isLasting(Limit limit) {
+    Period period = periods.get(limit);
+    return period != null
+        && !isOver(period)
+        && period.latest() - period.first() >= LASTING.toNanos();
+  }
+
+  private boolean isOver(Period period) {
+    return nanoClock.getAsLong() - period.latest() > QUIET.toNanos();
+  }
+}
