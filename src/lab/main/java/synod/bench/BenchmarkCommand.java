@@ -161,7 +161,7 @@ abstract class BenchmarkCommand<R extends MeasurementReport> implements Callable
       } else if (value instanceof Duration duration) {
         value = Durations.text(duration);
       }
-      if (value != null && !value.equals("") && option.arity().max() > 0 && !option.inherited()) {
+      if (value != null && !value.equals("") && !value.equals(false) && !option.inherited()) {
         options.put(option.longestName(), value.toString());
       }
     }

@@ -83,15 +83,21 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
     ways.forEach(way -> oneOf("--how", way, KILL, CUT));
     require(
         stores.names().contains(SYNOD) || ways.contains(KILL), "--how: cut needs the target synod");
+    require(
+        !cuts() || stores.hasDefaultServers(),
+        "--how: cut supports neither --tls nor --heap; use --how=kill");
     atLeast("--trials", trials, 1);
     checkNodes(3);
     stores.check(false);
   }
 
+  private boolean cuts() {
+    return ways.contains(CUT) && stores.names().contains(SYNOD);
+  }
+
   @Override
   void play() throws InterruptedException {
-    boolean cuts = ways.contains(CUT) && stores.names().contains(SYNOD);
-    Optional<IsolatedSynodServers> network = cuts ? network() : Optional.empty();
+    Optional<IsolatedSynodServers> network = cuts() ? network() : Optional.empty();
     for (String way : new LinkedHashSet<>(ways)) {
       for (String target : stores.names()) {
         if (way.equals(KILL) || (target.equals(SYNOD) && network.isPresent())) {

@@ -79,9 +79,6 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
 
   private Target target(String name) {
     Servers servers = stores.servers(name, nodes(), directory);
-    return new Target(
-        name,
-        servers,
-        () -> new KubernetesDriver(servers.members().stream().map(Servers.Member::grpc).toList()));
+    return new Target(name, servers, () -> new KubernetesDriver(servers.members()));
   }
 }

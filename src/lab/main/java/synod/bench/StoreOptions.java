@@ -8,8 +8,10 @@ import picocli.CommandLine.Option;
 import synod.bench.cluster.EtcdServers;
 import synod.bench.cluster.LocalSynodServers;
 import synod.bench.cluster.RunDirectory;
+import synod.bench.cluster.Security;
 import synod.bench.cluster.Servers;
 import synod.bench.cluster.TargetName;
+import synod.node.config.HeapBudget;
 
 /** Options that select the stores to measure. */
 class StoreOptions {
@@ -28,6 +30,27 @@ class StoreOptions {
       description = "The etcd program (default: from the PATH).")
   private Path etcd;
 
+  @Option(
+      names = "--tls",
+      description =
+          "Use TLS with client certificates, for clients and between the nodes. Needs openssl.")
+  private boolean tls;
+
+  @Option(
+      names = "--heap",
+      paramLabel = "SIZE",
+      converter = CapacityCommand.Sizes.class,
+      description =
+          "The maximum heap of each of Synod's nodes, such as 512MiB (default: half of the memory).")
+  private Long heapBytes;
+
+  private Security security;
+
+  /** Whether the servers have neither TLS nor a chosen heap. */
+  final boolean hasDefaultServers() {
+    return !tls && heapBytes == null;
+  }
+
   /** Returns the names of the targets, in the order in which they are measured. */
   final List<String> names() {
     return targets.stream().distinct().toList();
@@ -44,6 +67,9 @@ class StoreOptions {
           TargetName.of(name).usesGrpc() || !grpcOnly,
           "--targets: grpc, akka or etcd, not \"" + name + "\"");
     }
+    require(
+        heapBytes == null || heapBytes >= HeapBudget.MINIMUM_HEAP,
+        "--heap: at least " + (HeapBudget.MINIMUM_HEAP >> 20) + "MiB");
     if (targets.contains(TargetName.ETCD)) {
       EtcdServers.find(etcd);
     }
@@ -51,9 +77,14 @@ class StoreOptions {
 
   /** Prepares a new cluster for a target, without starting it. */
   Servers servers(String name, int nodes, RunDirectory directory) {
+    if (security == null) {
+      security = tls ? Security.mutualTls(directory.directory().resolve("certs")) : Security.NONE;
+    }
+    List<String> flags = heapBytes == null ? List.of() : List.of("-Xmx" + (heapBytes >> 20) + "m");
     return directory.hold(
         name.equals(TargetName.ETCD)
-            ? new EtcdServers(directory.next(), nodes, etcd)
-            : LocalSynodServers.create(directory.next(), nodes, TargetName.of(name)));
+            ? new EtcdServers(directory.next(), nodes, etcd, security)
+            : LocalSynodServers.create(
+                directory.next(), nodes, TargetName.of(name), security, flags));
   }
 }

@@ -109,6 +109,29 @@ class BenchCommandTest {
     assertThat(leftBehind()).isEmpty();
   }
 
+  @Tag("nightly")
+  @Test
+  void aFleetWithTlsSurvivesTheRestartInBothStores() throws Exception {
+    assumeTrue(EtcdServers.installed().isPresent(), "etcd is not on the PATH");
+    PackagedNodes.use();
+    int exitCode =
+        run(
+            "fleet",
+            "--tls",
+            "--heap=256MiB",
+            "--agents=50",
+            "--dir=" + directory,
+            "--json=" + directory.resolve("r.json"));
+
+    assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
+    assertThat(json().at("/options/--tls").asBoolean()).isTrue();
+    assertThat(json().findValuesAsText("resumedWatches")).containsExactly("50.0", "50.0");
+    for (String cost : List.of("peakResidentMiB", "restartCpuSeconds")) {
+      assertThat(json().findValues(cost)).hasSize(2).allMatch(value -> value.asDouble() > 0);
+    }
+    assertThat(leftBehind()).isEmpty();
+  }
+
   @Test
   void aMissingEtcdIsReported() throws Exception {
     assertThat(run("--targets=etcd", "--etcd=/no/such/etcd", "--dir=" + directory)).isEqualTo(1);
@@ -134,6 +157,11 @@ class BenchCommandTest {
         "--outstanding=4,4 | twice",
         "--keys=0 | --keys",
         "--value-bytes=2000000 | --value-bytes",
+        "--heap=512 | --heap: at least",
+        "fleet --agents=0 | --agents",
+        "fleet --rate=0 | --rate",
+        "fleet --nodes=1 | --nodes",
+        "fleet --targets=synod | --targets",
         "--nodes=0 | --nodes",
         "--rounds=0 | --rounds",
         "--seconds=0 | --seconds",

@@ -89,6 +89,7 @@ class FailoverCommandTest {
         "--targets=raft | unknown target \"raft\"",
         "--how=flood | --how",
         "--targets=etcd --how=cut | cut needs the target synod",
+        "--tls | use --how=kill",
         "--trials=0 | --trials",
         "--nodes=2 | --nodes"
       })

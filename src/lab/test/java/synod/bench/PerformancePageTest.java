@@ -29,6 +29,14 @@ class PerformancePageTest {
          {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 5000, "p99Micros": 8000},
          {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 700},
          {"target": "grpc", "operation": "get", "outstanding": 64, "perSecond": 1000}]},
+       "tls": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+         {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 6000},
+         {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 2000}]},
+       "fleet-tls": {"build": "a", "scale": 1, "shortfalls": [], "options": {"--agents": "2000"}, "rounds": [
+         {"target": "grpc", "registeredAgents": 1900, "registrationCpuSeconds": 9},
+         {"target": "grpc", "resumedWatches": 1800, "resumeSeconds": null, "lostLeases": 100, "restartCpuSeconds": 20, "peakResidentMiB": 400},
+         {"target": "etcd", "registeredAgents": 2000, "registrationCpuSeconds": 3},
+         {"target": "etcd", "resumedWatches": 2000, "resumeSeconds": 6, "lostLeases": 0, "restartCpuSeconds": 4, "peakResidentMiB": 500}]},
        "failover": {"build": "a", "scale": 1, "shortfalls": ["etcd has no leader"]}}
       """;
 
@@ -68,6 +76,10 @@ class PerformancePageTest {
             "**The part `failover` is incomplete:** etcd has no leader",
             "| PUT, 100 B, 64 in flight | 4,500 | 5,000 | **0.90** | 0.90 to 0.90 | **9.00** | 8.00 |",
             "reached 0.90 times the rate of `direct` for small PUTs and 0.70 times for small GETs",
+            "| PUT, 100 B, 64 in flight, TLS | 6,000 | 2,000 | 3.00 |",
+            "| 2,000 agents, TLS, heap of 512 MiB | Synod | **1,900** | **1,800** | - | **100** | 400 MiB | **9.00 s** | **20.0 s** |",
+            "|  | etcd | 2,000 | 2,000 | 6.00 s | 0 | 500 MiB | 3.00 s | 4.00 s |",
+            "**The part `fleet` is incomplete:** it was not run",
             "## Tuning");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }

@@ -67,7 +67,7 @@ final class BulkClient implements AutoCloseable {
     this.plan = plan;
     this.notes = notes;
     data = plan.data();
-    channel = EtcdDriver.connect(member.grpc());
+    channel = EtcdDriver.connect(member);
     store = KVGrpc.newBlockingStub(channel);
   }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import synod.bench.cluster.EtcdServers;
 import synod.bench.cluster.Retry;
+import synod.bench.cluster.Security;
 import synod.bench.cluster.Servers;
 import synod.bench.cluster.Servers.Member;
 import synod.cli.io.CommandFailedException;
@@ -60,9 +61,14 @@ final class LargeCluster implements AutoCloseable {
     }
     servers =
         plan.isEtcd()
-            ? new EtcdServers(directory, ports, plan.etcd(), etcdFlags(), Map.of())
+            ? new EtcdServers(directory, ports, plan.etcd(), etcdFlags(), Map.of(), Security.NONE)
             : new EtcdServers(
-                directory, ports, plan.scripts().resolve("etcd"), List.of(), environment());
+                directory,
+                ports,
+                plan.scripts().resolve("etcd"),
+                List.of(),
+                environment(),
+                Security.NONE);
   }
 
   private List<String> etcdFlags() {
@@ -90,7 +96,8 @@ final class LargeCluster implements AutoCloseable {
       await(
           member.name() + " to be ready",
           () ->
-              Servers.HTTP
+              Security.NONE
+                  .http()
                   .get(member.url() + (plan.isEtcd() ? "/health" : "/health/ready"))
                   .isOk());
     }
@@ -102,7 +109,8 @@ final class LargeCluster implements AutoCloseable {
     return until(
             member.name() + " to answer a read",
             () ->
-                Servers.HTTP
+                Security.NONE
+                    .http()
                     .ask(Http.request("POST", member.url() + "/v3/kv/range", request))
                     .requireOk()
                     .json())
@@ -179,7 +187,11 @@ final class LargeCluster implements AutoCloseable {
   private static JsonNode digest(Member member) {
     String url = Http.withTimeout(member.url() + "/v1/digest", LONGEST_REQUEST);
     try {
-      return Servers.HTTP.ask(Http.request(url).timeout(LONGEST_REQUEST)).requireOk().json();
+      return Security.NONE
+          .http()
+          .ask(Http.request(url).timeout(LONGEST_REQUEST))
+          .requireOk()
+          .json();
     } catch (IOException e) {
       throw new CompletionException(e);
     }

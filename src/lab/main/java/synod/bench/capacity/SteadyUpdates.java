@@ -54,7 +54,7 @@ final class SteadyUpdates implements AutoCloseable {
           byte[] key = DataSet.key(random.nextLong(data.keys()));
           return new KeyAccess(OperationKind.PUT, key, data.value(key, random));
         };
-    driver = new EtcdDriver(member.grpc());
+    driver = new EtcdDriver(member);
     loop = new OpenLoop(driver, updates, outcomes, MAX_IN_FLIGHT, plan.rate());
     loop.start();
   }

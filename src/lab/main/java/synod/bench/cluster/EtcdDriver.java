@@ -12,8 +12,8 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
-import java.net.InetSocketAddress;
 import java.util.function.Consumer;
+import synod.bench.cluster.Servers.Member;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
 
@@ -26,21 +26,23 @@ public final class EtcdDriver implements Driver {
   private final ManagedChannel channel;
   private final KVGrpc.KVStub stub;
 
-  /**
-   * @param server the address of the server to use
-   */
-  public EtcdDriver(InetSocketAddress server) {
+  public EtcdDriver(Member server) {
     channel = connect(server);
     stub = KVGrpc.newStub(channel);
   }
 
   /** Opens a connection that accepts responses of any size. */
-  public static ManagedChannel connect(InetSocketAddress server) {
-    return NettyChannelBuilder.forAddress(server)
-        .usePlaintext()
+  public static ManagedChannel connect(Member server) {
+    return channel(server).build();
+  }
+
+  /** Prepares the connection that {@link #connect} opens. */
+  public static NettyChannelBuilder channel(Member server) {
+    return server
+        .security()
+        .secure(NettyChannelBuilder.forAddress(server.grpc()))
         .directExecutor()
-        .maxInboundMessageSize(Integer.MAX_VALUE)
-        .build();
+        .maxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   @Override
@@ -92,29 +94,28 @@ public final class EtcdDriver implements Driver {
    * @param onFailure receives the reason if a watch is canceled or the stream ends
    */
   public static StreamObserver<WatchRequest> watch(
-      ManagedChannel channel, Consumer<WatchResponse> onResponse, Consumer<String> onFailure) {
-    return WatchGrpc.newStub(channel)
-        .watch(
-            new StreamObserver<>() {
-              @Override
-              public void onNext(WatchResponse response) {
-                if (response.getCanceled()) {
-                  onFailure.accept("a watch was canceled: " + response.getCancelReason());
-                } else {
-                  onResponse.accept(response);
-                }
-              }
+      WatchGrpc.WatchStub stub, Consumer<WatchResponse> onResponse, Consumer<String> onFailure) {
+    return stub.watch(
+        new StreamObserver<>() {
+          @Override
+          public void onNext(WatchResponse response) {
+            if (response.getCanceled()) {
+              onFailure.accept("a watch was canceled: " + response.getCancelReason());
+            } else {
+              onResponse.accept(response);
+            }
+          }
 
-              @Override
-              public void onError(Throwable failure) {
-                onFailure.accept("a watch ended: " + failure.getMessage());
-              }
+          @Override
+          public void onError(Throwable failure) {
+            onFailure.accept("a watch ended: " + failure.getMessage());
+          }
 
-              @Override
-              public void onCompleted() {
-                onFailure.accept("a watch ended");
-              }
-            });
+          @Override
+          public void onCompleted() {
+            onFailure.accept("a watch ended");
+          }
+        });
   }
 
   @Override

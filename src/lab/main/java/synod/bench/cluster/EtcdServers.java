@@ -44,6 +44,7 @@ public final class EtcdServers implements Servers {
   private final Path directory;
   private final List<String> flags;
   private final Map<String, String> environment;
+  private final Security security;
   private final Map<String, Ports> ports = new LinkedHashMap<>();
   private final Map<String, Process> processes = new HashMap<>();
   private boolean closed;
@@ -55,8 +56,8 @@ public final class EtcdServers implements Servers {
    * @param directory the directory to create
    * @param program as for {@link #find}
    */
-  public EtcdServers(Path directory, int members, Path program) {
-    this(directory, Ports.free(members), program, FLAGS, Map.of());
+  public EtcdServers(Path directory, int members, Path program, Security security) {
+    this(directory, Ports.free(members), program, FLAGS, Map.of(), security);
   }
 
   /**
@@ -70,7 +71,9 @@ public final class EtcdServers implements Servers {
       List<Ports> members,
       Path program,
       List<String> flags,
-      Map<String, String> environment) {
+      Map<String, String> environment,
+      Security security) {
+    this.security = security;
     this.program = find(program);
     this.directory = directory;
     this.flags = flags;
@@ -168,6 +171,7 @@ public final class EtcdServers implements Servers {
     command.addAll(List.of("--initial-advertise-peer-urls", peerUrl(member)));
     command.addAll(List.of("--initial-cluster", peers, "--initial-cluster-state", "new"));
     command.addAll(List.of("--initial-cluster-token", directory.toString()));
+    command.addAll(security.etcdFlags());
     command.addAll(flags);
     return command;
   }
@@ -177,7 +181,7 @@ public final class EtcdServers implements Servers {
   }
 
   private String peerUrl(Member member) {
-    return "http://" + LOOPBACK + ":" + ports.get(member.name()).akka();
+    return security.scheme() + LOOPBACK + ":" + ports.get(member.name()).akka();
   }
 
   @Override
@@ -190,7 +194,11 @@ public final class EtcdServers implements Servers {
     Process process = processes.get(name);
     boolean running = process != null && process.isAlive();
     return new Member(
-        name, address, address, running ? OptionalLong.of(process.pid()) : OptionalLong.empty());
+        name,
+        address,
+        address,
+        running ? OptionalLong.of(process.pid()) : OptionalLong.empty(),
+        security);
   }
 
   @Override

@@ -26,7 +26,7 @@ public final class IsolatedSynodServers extends LocalSynodServers implements Ser
   private final Network network;
 
   private IsolatedSynodServers(LocalCluster cluster, Network network) {
-    super(cluster, TargetName.of(TargetName.SYNOD));
+    super(cluster, TargetName.of(TargetName.SYNOD), Security.NONE);
     this.network = network;
   }
 

@@ -22,23 +22,31 @@ public class LocalSynodServers implements Servers {
 
   private final LocalCluster cluster;
   private final TargetName target;
+  private final Security security;
   private boolean closed;
 
-  LocalSynodServers(LocalCluster cluster, TargetName target) {
+  LocalSynodServers(LocalCluster cluster, TargetName target, Security security) {
     this.cluster = cluster;
+    this.security = security;
     this.target = target;
   }
 
   /**
-   * Prepares a cluster on free ports, with the usual JVM flags; starts nothing.
+   * Prepares a cluster on free ports, without starting it.
    *
    * @param directory the directory to create
    * @param target selects the transport
+   * @param jvmFlags flags in addition to the usual ones
    */
-  public static LocalSynodServers create(Path directory, int nodes, TargetName target) {
+  public static LocalSynodServers create(
+      Path directory, int nodes, TargetName target, Security security, List<String> jvmFlags) {
     String settings = "synod.transport = " + (target.usesAkka() ? "akka" : "direct") + "\n";
+    NodeLauncher launcher = new NodeLauncher(NodeLauncher.REAL.mainClass(), jvmFlags);
     return new LocalSynodServers(
-        LocalCluster.create(directory, Ports.free(nodes), settings, NodeLauncher.REAL), target);
+        LocalCluster.create(
+            directory, Ports.free(nodes), settings + security.synodSettings(), launcher),
+        target,
+        security);
   }
 
   @Override
@@ -100,7 +108,7 @@ public class LocalSynodServers implements Servers {
   private Member member(synod.membership.Member node) {
     InetSocketAddress grpc = new InetSocketAddress(node.host(), node.etcdPort().number());
     InetSocketAddress http = new InetSocketAddress(node.host(), node.clientPort());
-    return new Member(node.name(), http, grpc, cluster.node(node.name()).pid());
+    return new Member(node.name(), http, grpc, cluster.node(node.name()).pid(), security);
   }
 
   /**

@@ -3,13 +3,11 @@ package synod.bench.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.DoubleBinaryOperator;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Http;
 import synod.membership.Hosts;
 
 /**
@@ -18,9 +16,6 @@ import synod.membership.Hosts;
  * reason.
  */
 public interface Servers extends AutoCloseable {
-  /** The HTTP client for requests that are not part of the measured workload. */
-  Http HTTP = new Http(Duration.ofSeconds(3));
-
   /**
    * Totals over all servers; NaN if a server doesn't report a value.
    *
@@ -56,21 +51,26 @@ public interface Servers extends AutoCloseable {
    * @param grpc its address for etcd clients
    * @param pid its process id; empty if it isn't running
    */
-  record Member(String name, InetSocketAddress http, InetSocketAddress grpc, OptionalLong pid) {
+  record Member(
+      String name,
+      InetSocketAddress http,
+      InetSocketAddress grpc,
+      OptionalLong pid,
+      Security security) {
     /** The base URL of the HTTP API. */
     public String url() {
-      return "http://" + Hosts.withPort(http.getHostString(), http.getPort());
+      return security.scheme() + Hosts.withPort(http.getHostString(), http.getPort());
     }
 
     /**
      * @throws IOException if the server doesn't answer, or answers with an error
      */
     public JsonNode get(String path) throws IOException {
-      return HTTP.get(url() + path).requireOk().json();
+      return security.http().get(url() + path).requireOk().json();
     }
 
     public ServerMetrics metrics() throws IOException {
-      return new ServerMetrics(HTTP.get(url() + "/metrics").requireOk().text());
+      return new ServerMetrics(security.http().get(url() + "/metrics").requireOk().text());
     }
   }
 

@@ -21,6 +21,7 @@ public final class SynodDriver implements Driver {
     ClientSettings.Builder settings = ClientSettings.builder();
     nodes.forEach(
         node -> settings.node(node.name(), node.http().getHostString(), node.http().getPort()));
+    nodes.get(0).security().context().ifPresent(settings::tls);
     if (outstandingMax > settings.build().outstandingMax()) {
       settings.outstandingMax(outstandingMax);
     }

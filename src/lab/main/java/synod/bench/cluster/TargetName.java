@@ -28,7 +28,7 @@ public record TargetName(String client) {
    * @param outstanding the maximum number of operations in flight
    */
   public Driver connect(List<Member> nodes, int outstanding) {
-    return usesGrpc() ? new EtcdDriver(nodes.get(0).grpc()) : new SynodDriver(nodes, outstanding);
+    return usesGrpc() ? new EtcdDriver(nodes.get(0)) : new SynodDriver(nodes, outstanding);
   }
 
   /** Connects a client with up to 4,096 operations in flight. */

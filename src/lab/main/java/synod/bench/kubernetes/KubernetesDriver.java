@@ -13,7 +13,6 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ManagedChannel;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import synod.bench.cluster.EtcdDriver;
+import synod.bench.cluster.Servers.Member;
 import synod.bench.load.Completion;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
@@ -50,7 +50,7 @@ public final class KubernetesDriver implements Driver {
   private volatile KubernetesLoad load = KubernetesLoad.UPDATE;
   private volatile ObjectWatches watches;
 
-  public KubernetesDriver(List<InetSocketAddress> nodes) {
+  public KubernetesDriver(List<Member> nodes) {
     channels = nodes.stream().map(EtcdDriver::connect).toList();
     background = nodes.stream().map(EtcdDriver::connect).toList();
   }

@@ -2,6 +2,7 @@ package synod.bench.kubernetes;
 
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ManagedChannel;
@@ -57,7 +58,8 @@ final class ObjectWatches {
     for (ManagedChannel node : nodes) {
       int watch = calls.size();
       StreamObserver<WatchRequest> call =
-          EtcdDriver.watch(node, response -> receive(watch, response), this::fail);
+          EtcdDriver.watch(
+              WatchGrpc.newStub(node), response -> receive(watch, response), this::fail);
       call.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
       calls.add(call);
     }

@@ -37,7 +37,14 @@ public enum Figure {
   FIRST_WRITE("firstWriteSeconds", "time to the first write, s", 2),
   IDLE_CPU("idleCpuPercent", "CPU use of an idle node, % of a core", 1),
   GAP("gapMillis", "longest time without a write, ms: all clients", 0),
-  CLIENT_GAP("clientGapMillis", "longest time without a write, ms: one client", 0);
+  CLIENT_GAP("clientGapMillis", "longest time without a write, ms: one client", 0),
+  REGISTERED("registeredAgents", "agents that registered", 0),
+  RESUMED("resumedWatches", "agents that resumed their watch", 0),
+  RESUME_TIME("resumeSeconds", "time from the kill until all had resumed, s", 1),
+  LOST_LEASES("lostLeases", "lost leases", 0),
+  REGISTRATION_CPU("registrationCpuSeconds", "member's CPU time for the registrations, s", 1),
+  RESTART_CPU(
+      "restartCpuSeconds", "member's CPU time from its restart until all had resumed, s", 1);
 
   /** Number of bytes in a mebibyte, the unit in which sizes are reported. */
   public static final double MEBIBYTE = 1 << 20;

@@ -5,7 +5,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -62,9 +61,7 @@ final class CertificateAuthority {
           set.set(CLOCK, SECONDS_AHEAD);
           command.addAll(set.commandPrefix(CLOCK));
         });
-    // The launch scripts set SYNOD_ROOT. Tests run with the repository as their working directory.
-    String root = Objects.requireNonNullElse(System.getenv("SYNOD_ROOT"), "");
-    command.add(Path.of(root, "scripts", "certs").toString());
+    command.add(Shell.script("certs"));
     command.addAll(List.of("--dir", directory.toString(), "--days", Integer.toString(DAYS)));
     command.addAll(nodes);
     Shell.run(command);

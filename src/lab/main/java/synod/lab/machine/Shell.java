@@ -44,6 +44,12 @@ public final class Shell {
         .findFirst();
   }
 
+  /** The path of one of the project's scripts. */
+  public static String script(String name) {
+    // The launch scripts set SYNOD_ROOT. Tests run with the repository as their working directory.
+    return Path.of(System.getenv().getOrDefault("SYNOD_ROOT", ""), "scripts", name).toString();
+  }
+
   /** Like {@link #run(List)}. */
   public static String run(String... command) {
     return run(List.of(command));

@@ -2,12 +2,12 @@ package synod.bench.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.bench.cluster.NoServers;
+import synod.bench.cluster.Servers.Member;
 import synod.bench.cluster.Target;
 import synod.bench.kubernetes.KubernetesDriver;
 import synod.bench.kubernetes.KubernetesLoad;
@@ -46,10 +46,8 @@ class KubernetesLoadsTest {
   }
 
   private static Target target() {
-    List<InetSocketAddress> nodes =
-        SYNOD.clientEndpoints().stream()
-            .map(node -> new InetSocketAddress(node.getHost(), node.getPort()))
-            .toList();
+    List<Member> nodes =
+        SYNOD.clientEndpoints().stream().map(node -> NoServers.member("n1", node)).toList();
     return new Target("grpc", NoServers.of("a"), () -> new KubernetesDriver(nodes));
   }
 

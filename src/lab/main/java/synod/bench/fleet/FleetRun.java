@@ -1,0 +1,203 @@
+package synod.bench.fleet;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static synod.bench.report.Figure.MEBIBYTE;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.grpc.Attributes;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateExecutor;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import synod.bench.cluster.EtcdDriver;
+import synod.bench.cluster.Processes;
+import synod.bench.cluster.Servers;
+import synod.bench.cluster.Servers.Member;
+import synod.bench.load.LostException;
+import synod.bench.report.Figure;
+import synod.bench.report.FigureReport;
+import synod.cli.io.Waiting;
+import synod.concurrent.Causes;
+
+/**
+ * Connects a fleet of {@link Agent}s to one follower, kills and restarts that member, and measures
+ * how the fleet recovers. The leader stays up, because a new leader would extend every lease. A
+ * refused agent or a lost lease is a result, and does not fail the run.
+ *
+ * @param name the name of the target
+ * @param servers a running cluster of at least three nodes
+ */
+public record FleetRun(String name, Servers servers, Plan plan, FigureReport report) {
+  private static final String PREFIX = "/fleet/agents/";
+  private static final String PREFIX_END = "/fleet/agents0";
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final long CALL_SECONDS = 30;
+
+  /** Time limit for the recovery. It exceeds the TTL, so that abandoned leases have expired. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+
+  /**
+   * The shape of a fleet.
+   *
+   * @param rate the number of agents that start per second
+   * @param oneAddress whether the agents share a source address, as they do behind NAT
+   */
+  public record Plan(int agents, int rate, boolean oneAddress, Duration ttl) {}
+
+  /**
+   * Runs the scenario once, and adds its figures to the report.
+   *
+   * @throws synod.cli.io.CommandFailedException if a server exits, or the leader stops serving
+   */
+  public void run() {
+    Member leader = servers.leader();
+    Member member = servers.without(leader).get(0);
+    ManagedChannel operator = EtcdDriver.connect(leader);
+    List<Agent> started = new ArrayList<>();
+    try {
+      double cpu = Processes.cpuNanos(pid(member));
+      List<Agent> registered = register(member, started);
+      add(
+          Map.of(
+              Figure.REGISTERED,
+              (double) registered.size(),
+              Figure.REGISTRATION_CPU,
+              (Processes.cpuNanos(pid(member)) - cpu) / 1e9));
+      servers.requireRunning();
+      if (!registered.isEmpty()) {
+        restart(member, registered, operator);
+      }
+    } catch (StatusRuntimeException e) {
+      throw new LostException("a request to the leader failed: " + e.getMessage());
+    } finally {
+      started.forEach(Agent::close);
+      operator.shutdownNow();
+    }
+  }
+
+  /** Starts all agents, adds them to {@code started}, and returns the agents that registered. */
+  private List<Agent> register(Member member, List<Agent> started) {
+    List<CompletableFuture<Void>> outcomes = new ArrayList<>();
+    long start = System.nanoTime();
+    for (int i = 0; i < plan.agents(); i++) {
+      long due = start + SECONDS.toNanos(i) / plan.rate();
+      Waiting.pause(Duration.ofNanos(Math.max(0, due - System.nanoTime())));
+      Agent agent = new Agent(connect(member, i), ByteString.copyFromUtf8(PREFIX + i), plan.ttl());
+      started.add(agent);
+      outcomes.add(agent.register());
+    }
+    while (!outcomes.stream().allMatch(CompletableFuture::isDone)) {
+      Waiting.pause(POLL);
+    }
+    List<Agent> registered = new ArrayList<>();
+    String reason = null;
+    for (int i = 0; i < plan.agents(); i++) {
+      try {
+        outcomes.get(i).join();
+        registered.add(started.get(i));
+      } catch (CompletionException e) {
+        reason = reason == null ? Causes.message(e.getCause()) : reason;
+      }
+    }
+    if (reason != null) {
+      report.note(name + ": the first agent that did not register failed with: " + reason);
+    }
+    return registered;
+  }
+
+  private ManagedChannel connect(Member member, int agent) {
+    // By default, gRPC starts a thread for each TLS handshake that is in progress.
+    NettyChannelBuilder channel =
+        EtcdDriver.channel(member).offloadExecutor(ImmediateExecutor.INSTANCE);
+    if (!plan.oneAddress()) {
+      String address = "127.1." + agent / 250 + "." + (1 + agent % 250);
+      channel.localSocketPicker(
+          new NettyChannelBuilder.LocalSocketPicker() {
+            @Override
+            public SocketAddress createSocketAddress(SocketAddress server, Attributes attributes) {
+              return new InetSocketAddress(address, 0);
+            }
+          });
+    }
+    return channel.build();
+  }
+
+  private void restart(Member member, List<Agent> agents, ManagedChannel operator) {
+    double peak = Processes.peakResidentBytes(pid(member));
+    servers.kill(member);
+    long killed = System.nanoTime();
+    // No agent is connected now, so only a resumed watch can deliver this change.
+    PutRequest put = PutRequest.newBuilder().setKey(Agent.CONFIGURATION).build();
+    long change = store(operator).put(put).getHeader().getRevision();
+    servers.launch();
+    long resumed = await(agents, agent -> agent.hasSeen(change), killed);
+    double seconds = resumed == agents.size() ? (System.nanoTime() - killed) / 1e9 : Double.NaN;
+    double cpu = Processes.cpuNanos(pid(member));
+    await(agents, agent -> agent.isLeaseSettledSince(killed), killed);
+    peak = Math.max(peak, Processes.peakResidentBytes(pid(member)));
+    add(
+        Map.of(
+            Figure.RESUMED,
+            (double) resumed,
+            Figure.RESUME_TIME,
+            seconds,
+            Figure.LOST_LEASES,
+            (double) withoutKey(agents, operator),
+            Figure.RESTART_CPU,
+            cpu / 1e9,
+            Figure.PEAK_RESIDENT,
+            peak / MEBIBYTE));
+  }
+
+  /** Waits until all agents meet a condition or the time is up, and returns how many meet it. */
+  private long await(List<Agent> agents, Predicate<Agent> condition, long killed) {
+    while (!agents.stream().allMatch(condition) && System.nanoTime() - killed < TIMEOUT.toNanos()) {
+      servers.requireRunning();
+      Waiting.pause(POLL);
+    }
+    return agents.stream().filter(condition).count();
+  }
+
+  private static long withoutKey(List<Agent> agents, ManagedChannel operator) {
+    RangeRequest.Builder all =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(PREFIX))
+            .setRangeEnd(ByteString.copyFromUtf8(PREFIX_END));
+    Set<ByteString> keys =
+        store(operator).range(all.build()).getKvsList().stream()
+            .map(KeyValue::getKey)
+            .collect(Collectors.toSet());
+    return agents.stream().filter(agent -> !keys.contains(agent.key())).count();
+  }
+
+  private static KVGrpc.KVBlockingStub store(ManagedChannel operator) {
+    return KVGrpc.newBlockingStub(operator).withDeadlineAfter(CALL_SECONDS, SECONDS);
+  }
+
+  /** Returns the current process of a member; empty if it isn't running. */
+  private List<Long> pid(Member member) {
+    return servers.members().stream()
+        .filter(each -> each.name().equals(member.name()))
+        .flatMap(each -> each.pid().stream().boxed())
+        .toList();
+  }
+
+  private void add(Map<Figure, Double> figures) {
+    report.add(plan.agents() + " agents", name, figures);
+  }
+}
