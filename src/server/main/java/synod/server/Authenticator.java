@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
@@ -120,10 +120,10 @@ public final class Authenticator {
    * Passwords}.
    *
    * @param client the client's IP address
-   * @param isAbandoned whether the client has stopped waiting
+   * @param onAbandon registers a task to run when the client stops waiting
    */
   public CompletionStage<Login> login(
-      String name, String password, String client, BooleanSupplier isAbandoned) {
+      String name, String password, String client, Consumer<Runnable> onAbandon) {
     AccessControl before = knowledge.control();
     if (!before.isEnabled()) {
       return CompletableFuture.completedFuture(Login.failed(Login.Result.NO_USERS));
@@ -131,7 +131,7 @@ public final class Authenticator {
     AccessControl.User user = before.users().get(name);
     Principal claimed = new Principal(name, user == null ? -1 : user.since());
     return passwords
-        .matches(password, claimed, user == null ? "" : user.passwordHash(), client, isAbandoned)
+        .matches(password, claimed, user == null ? "" : user.passwordHash(), client, onAbandon)
         .thenCompose(
             matches ->
                 matches.orElse(false) && knowledge.control().tokenKey().length == 0

@@ -80,7 +80,8 @@ public final class MemoryBudget {
 
   private record Lane(String client, int magnitude) {}
 
-  private record Waiting(String client, long bytes, CompletableFuture<Reservation> reservation) {}
+  private record Waiting(
+      String client, long bytes, long since, CompletableFuture<Reservation> reservation) {}
 
   /** Creates a budget whose reservations are neither evicted nor given a timeout. */
   MemoryBudget(EventLoop loop, long size) {
@@ -126,6 +127,12 @@ public final class MemoryBudget {
   /** Reports that a response was aborted because its client did not read it. */
   void reportEviction() {
     refusals.accept(Refusal.UNREAD_RESPONSE);
+  }
+
+  /** The time in nanoseconds for which the next request has been waiting; 0 if none waits. */
+  long delayNanos() {
+    Waiting next = waiting.peek();
+    return next == null ? 0 : System.nanoTime() - next.since;
   }
 
   /** Whether any request is waiting for memory. */
@@ -230,7 +237,7 @@ public final class MemoryBudget {
     CompletableFuture<Reservation> reservation = new CompletableFuture<>();
     loop.execute(
         () -> {
-          Waiting entry = new Waiting(client, bytes, reservation);
+          Waiting entry = new Waiting(client, bytes, System.nanoTime(), reservation);
           if (waiting.isEmpty() && fits(entry)) {
             grant(entry);
             return;

@@ -14,6 +14,9 @@ import synod.node.health.Refusal;
 public final class OpenPool {
   /** What the memory is needed for, with the sixteenths of the pool that it may fill. */
   public enum Purpose {
+    /** The first bytes of a request, which the memory for requests cannot hold at the moment. */
+    BURST(8),
+
     /** A connection that is not admitted yet. */
     CONNECTION(13),
 

@@ -1,15 +1,20 @@
 package synod.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -17,10 +22,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
@@ -36,7 +42,8 @@ import synod.model.internal.Principal;
  * <p>Checks are scheduled round-robin across client addresses, and across the users of each
  * address. After a wrong password, the worker sleeps for as long as the check took, so that
  * password guessing uses at most half a CPU core. The queue needs no limit of its own, because a
- * request counts against the memory for requests until its check has ended or was skipped.
+ * request counts against the memory for requests while it waits, and leaves the queue with its
+ * client.
  */
 public final class Passwords {
   /** Maximum password length in bytes. bcrypt ignores any further bytes. */
@@ -62,9 +69,13 @@ public final class Passwords {
             return worker;
           });
 
-  private final Map<List<String>, Turns> byClientAndUser = new HashMap<>();
-  private final Map<String, Turns> byClient = new HashMap<>();
-  private final Map<String, Turns> byUser = new HashMap<>();
+  /** The tasks in each queue, of which only the first may proceed. No queue is empty. */
+  private final Map<Lane, Set<Task<?>>> queues = new HashMap<>();
+
+  /** The tasks that have reached the front of a queue, and have not proceeded yet. */
+  private final Queue<Task<?>> due = new ArrayDeque<>();
+
+  private boolean isAdvancing;
 
   private final SecretKeySpec quickKey;
 
@@ -73,16 +84,68 @@ public final class Passwords {
 
   private record Correct(Principal user, byte[] quickHash) {}
 
-  /** A queue of tasks that run one at a time. */
-  private static final class Turns {
-    private CompletionStage<?> last = CompletableFuture.completedFuture(null);
-    private int size;
+  /** Identifies the queue of a client address, of a user, or of both. */
+  private record Lane(@Nullable String client, @Nullable String user) {}
+
+  /** A task joins its queues one after the other, and runs when it is first in all of them. */
+  private final class Task<T> {
+    final CompletableFuture<Optional<T>> result = new CompletableFuture<>();
+    private final List<Lane> lanes;
+    private final Supplier<CompletionStage<T>> work;
+    private int joined;
+    private boolean isRunning;
+
+    Task(String client, String user, Supplier<CompletionStage<T>> work) {
+      lanes = List.of(new Lane(client, user), new Lane(client, null), new Lane(null, user));
+      this.work = work;
+    }
+
+    void proceed() {
+      while (!result.isDone() && joined < lanes.size()) {
+        Set<Task<?>> queue =
+            queues.computeIfAbsent(lanes.get(joined++), first -> new LinkedHashSet<>());
+        queue.add(this);
+        if (queue.size() > 1) {
+          return;
+        }
+      }
+      if (!result.isDone()) {
+        isRunning = true;
+        work.get().whenComplete(this::end);
+      }
+    }
+
+    /** A running check must finish, or its user's next guess could overtake it. */
+    void abandon() {
+      if (!isRunning) {
+        end(null, null);
+      }
+    }
+
+    private void end(@Nullable T value, @Nullable Throwable failure) {
+      while (joined > 0) {
+        leave(lanes.get(--joined));
+      }
+      if (failure == null) {
+        result.complete(Optional.ofNullable(value));
+      } else {
+        result.completeExceptionally(failure);
+      }
+      advance();
+    }
+
+    private void leave(Lane lane) {
+      Set<Task<?>> queue = requireNonNull(queues.get(lane));
+      boolean wasFirst = queue.iterator().next() == this;
+      queue.remove(this);
+      if (queue.isEmpty()) {
+        queues.remove(lane);
+      } else if (wasFirst) {
+        due.add(queue.iterator().next());
+      }
+    }
   }
 
-  /**
-   * @param loop must queue tasks instead of running them immediately, or a long queue of checks
-   *     would overflow the stack
-   */
   public Passwords(Executor loop) {
     this.loop = loop;
     byte[] key = new byte[32];
@@ -95,29 +158,26 @@ public final class Passwords {
    * @return empty if the task was abandoned before its turn
    */
   public CompletionStage<Optional<String>> hash(
-      String password, String client, BooleanSupplier isAbandoned) {
+      String password, String client, Consumer<Runnable> onAbandon) {
     return enqueue(
-        client,
-        "",
-        isAbandoned,
-        () -> compute(() -> BCrypt.hashpw(password, BCrypt.gensalt(COST))));
+        client, "", onAbandon, () -> compute(() -> BCrypt.hashpw(password, BCrypt.gensalt(COST))));
   }
 
   /**
    * Checks a user's password.
    *
    * @param hash the stored hash; empty if no password can match
-   * @param isAbandoned whether the client has stopped waiting
+   * @param onAbandon registers a task to run when the client stops waiting
    * @return empty if the check was abandoned before its turn
    */
   public CompletionStage<Optional<Boolean>> matches(
-      String password, Principal user, String hash, String client, BooleanSupplier isAbandoned) {
+      String password, Principal user, String hash, String client, Consumer<Runnable> onAbandon) {
     byte[] all = password.getBytes(UTF_8);
     // Names and passwords may be megabytes long, and must not be kept while the check waits.
     byte[] bytes = Arrays.copyOf(all, Math.min(all.length, MAX_BYTES));
     Principal claimed =
         user.user().length() > AccessControl.MAX_NAME_LENGTH ? Principal.NOBODY : user;
-    return enqueue(client, claimed.user(), isAbandoned, () -> check(bytes, claimed, hash));
+    return enqueue(client, claimed.user(), onAbandon, () -> check(bytes, claimed, hash));
   }
 
   private CompletionStage<Boolean> check(byte[] password, Principal user, String hash) {
@@ -144,26 +204,27 @@ public final class Passwords {
    * task was abandoned.
    */
   private <T> CompletionStage<Optional<T>> enqueue(
-      String client, String user, BooleanSupplier isAbandoned, Supplier<CompletionStage<T>> task) {
-    Supplier<CompletionStage<Optional<T>>> unlessAbandoned =
-        () ->
-            isAbandoned.getAsBoolean()
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : task.get().thenApply(Optional::of);
-    return inTurn(
-        byClientAndUser,
-        List.of(client, user),
-        () -> inTurn(byClient, client, () -> inTurn(byUser, user, unlessAbandoned)));
+      String client, String user, Consumer<Runnable> onAbandon, Supplier<CompletionStage<T>> work) {
+    Task<T> task = new Task<>(client, user, work);
+    onAbandon.accept(task::abandon);
+    due.add(task);
+    advance();
+    return task.result;
   }
 
-  /** Starts a task when the earlier tasks with the same key have completed. */
-  private <K, T> CompletionStage<T> inTurn(
-      Map<K, Turns> queues, K key, Supplier<CompletionStage<T>> task) {
-    Turns turns = queues.computeIfAbsent(key, first -> new Turns());
-    turns.size++;
-    CompletionStage<T> done = turns.last.thenComposeAsync(before -> task.get(), loop);
-    turns.last = done.handle((result, failure) -> --turns.size == 0 && queues.remove(key, turns));
-    return done;
+  /** Cached passwords are checked at once, so a loop avoids a recursion as deep as the queue. */
+  private void advance() {
+    if (isAdvancing) {
+      return;
+    }
+    isAdvancing = true;
+    try {
+      for (Task<?> next = due.poll(); next != null; next = due.poll()) {
+        next.proceed();
+      }
+    } finally {
+      isAdvancing = false;
+    }
   }
 
   private <T> CompletionStage<T> compute(Supplier<T> work) {

@@ -10,6 +10,7 @@ import synod.node.health.Refusal;
  *
  * @param open the memory for connections, streams and watches
  * @param requests the memory for the requests of authenticated clients
+ * @param probes the memory for probes and scrapes without credentials
  * @param strangerRequests the memory for all other requests
  * @param responses the part of the memory for responses that large responses reserve
  * @param metrics the part for scrapes, which must work while the other responses wait
@@ -19,6 +20,7 @@ import synod.node.health.Refusal;
 public record Pools(
     OpenPool open,
     RequestMemory requests,
+    RequestMemory probes,
     RequestMemory strangerRequests,
     MemoryBudget responses,
     MemoryBudget metrics,
@@ -30,12 +32,15 @@ public record Pools(
     long responses = HeapBudget.RESPONSES.of(heap);
     long metrics = Math.min(2 << 20, responses / 8);
     long unsent = responses / 5;
+    long strangers = HeapBudget.STRANGERS.of(heap);
+    OpenPool open = new OpenPool(HeapBudget.OPEN.of(heap), limits::refused);
+    Runnable strangerRefused = () -> limits.refused(Refusal.STRANGER_REQUEST);
     return new Pools(
-        new OpenPool(HeapBudget.OPEN.of(heap), limits::refused),
+        open,
         new RequestMemory(
-            loop, HeapBudget.REQUESTS.of(heap), () -> limits.refused(Refusal.REQUEST)),
-        new RequestMemory(
-            loop, HeapBudget.STRANGERS.of(heap), () -> limits.refused(Refusal.STRANGER_REQUEST)),
+            loop, HeapBudget.REQUESTS.of(heap), open, () -> limits.refused(Refusal.REQUEST)),
+        new RequestMemory(loop, strangers / 3, open, strangerRefused),
+        new RequestMemory(loop, strangers / 3 * 2, open, strangerRefused),
         new MemoryBudget(loop, responses - metrics - unsent, limits::refused),
         new MemoryBudget(loop, metrics, limits::refused),
         unsent,

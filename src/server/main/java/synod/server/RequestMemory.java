@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Its first bytes are <em>buffered</em>. A client may send one flow control window without
- *       asking, so only this stage can refuse a request.
+ *       asking, so only this stage can refuse a request. Authenticated clients may first borrow
+ *       from the {@link OpenPool}, while that is less than half full.
  *   <li>A large request waits until it may <em>upload</em> the rest.
  *   <li>A request that takes much memory when it is parsed waits until it may <em>execute</em>.
  * </ol>
@@ -38,6 +39,7 @@ public final class RequestMemory {
   }
 
   private final EventLoop loop;
+  private final OpenPool lender;
   private final Runnable onRefusal;
   private final long size;
   private final MemoryBudget uploads;
@@ -52,7 +54,8 @@ public final class RequestMemory {
    * @param size in bytes
    * @param onRefusal runs whenever a request gets no memory
    */
-  public RequestMemory(EventLoop loop, long size, Runnable onRefusal) {
+  public RequestMemory(EventLoop loop, long size, OpenPool lender, Runnable onRefusal) {
+    this.lender = lender;
     this.loop = loop;
     this.size = size;
     this.onRefusal = onRefusal;
@@ -77,6 +80,11 @@ public final class RequestMemory {
     return isShort;
   }
 
+  /** The time in nanoseconds for which the next request has been waiting; 0 if none waits. */
+  public long delayNanos() {
+    return Math.max(uploads.delayNanos(), executions.delayNanos());
+  }
+
   /**
    * Opens the account of one request.
    *
@@ -95,6 +103,9 @@ public final class RequestMemory {
 
     /** The bytes that the request holds outside the stage of execution. */
     private long held;
+
+    /** The part of the held bytes that is borrowed. */
+    private long borrowed;
 
     /** The size of the granted upload, which covers that many of the held bytes. */
     private long covered;
@@ -118,12 +129,17 @@ public final class RequestMemory {
     /** Acquires additional bytes without waiting. Returns false if there is no room. */
     public boolean hold(long bytes) {
       long more = growth(bytes);
-      if (more > 0 && !hasRoom(more)) {
+      if (more == 0 || hasRoom(more)) {
+        count(bytes);
+      } else if (isKnown && lender.hasRoom(more, OpenPool.Purpose.BURST)) {
+        lender.count(more);
+        borrowed += more;
+        held += bytes;
+      } else {
         hasRefused = true;
         onRefusal.run();
         return false;
       }
-      count(bytes);
       return true;
     }
 
@@ -153,7 +169,11 @@ public final class RequestMemory {
       covered = bytes;
     }
 
-    private void buffer(long bytes) {
+    private void buffer(long change) {
+      long returned = Math.min(borrowed, Math.max(0, -change));
+      lender.count(-returned);
+      borrowed -= returned;
+      long bytes = change + returned;
       long total = buffered + bytes;
       buffered = total;
       if (bytes != 0 && bufferedBy.merge(client, bytes, Long::sum) == 0) {

@@ -231,20 +231,24 @@ class HostileClientsTest {
     return many.build();
   }
 
+  /** Begins a transaction with the shortest deadline, which is a millisecond. */
+  private static int hurried(RawHttp2 client) throws Exception {
+    return client.open(
+        "POST",
+        "/etcdserverpb.KV/Txn",
+        "content-type",
+        "application/grpc",
+        "token",
+        TOKEN,
+        "grpc-timeout",
+        "1n");
+  }
+
   @Test
   void aRequestThatIsLargeWhenParsedWaitsUnlessItsDeadlineIsNear() throws Exception {
     RawHttp2 client = connect(WINDOW);
     int patient = client.call("KV/Txn", TOKEN);
-    int hurried =
-        client.open(
-            "POST",
-            "/etcdserverpb.KV/Txn",
-            "content-type",
-            "application/grpc",
-            "token",
-            TOKEN,
-            "grpc-timeout",
-            "1n");
+    int hurried = hurried(client);
     Runnable undo = blockExecutions();
     try {
       client.send(patient, smallButExpensive(), true);
@@ -254,6 +258,9 @@ class HostileClientsTest {
       assertThat(read()).isEqualTo(OK);
       EtcdServerTest.await(() -> System.nanoTime() - sent > 1_000_000);
       assertThat(client.endings()).isEmpty();
+      int latecomer = hurried(client);
+      client.send(latecomer, GrpcFormat.prefix(50_000), false);
+      assertThat(client.ending(latecomer)).isEqualTo("8 etcdserver: too many requests");
     } finally {
       undo.run();
     }

@@ -2,6 +2,7 @@ package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -32,8 +33,8 @@ class PasswordsTest {
   /** A hash of "annpw" with the lowest bcrypt cost. */
   private static final String QUICK = BCrypt.hashpw("annpw", BCrypt.gensalt(4));
 
-  /** Says that a check is not abandoned. */
-  private static final BooleanSupplier WAITS = () -> false;
+  /** Stands for a client that never leaves. */
+  private static final Consumer<Runnable> WAITS = abandon -> {};
 
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
   private final Passwords passwords = new Passwords(loop);
@@ -87,14 +88,29 @@ class PasswordsTest {
   }
 
   @Test
-  void anAbandonedCheckIsSkippedWhateverItsPassword() {
+  void abandonedChecksLeaveTheQueueAtOnceButARunningOneFinishes() {
     assertThat(matches("annpw", QUICK)).hasValue(true);
+    List<Runnable> abandon = new ArrayList<>();
+    List<CompletableFuture<Optional<Boolean>>> checks = new ArrayList<>();
 
-    assertThat(
-            together(
-                2,
-                i -> passwords.matches(i == 0 ? "annpw" : "guess", ANN, QUICK, "bad", () -> true)))
-        .allSatisfy(login -> assertThat(get(login)).isEmpty());
+    long ended =
+        onLoop(
+            () -> {
+              for (String password : List.of("guess", "annpw", "other")) {
+                checks.add(
+                    passwords
+                        .matches(password, ANN, QUICK, "bad", abandon::add)
+                        .toCompletableFuture());
+              }
+              abandon.forEach(Runnable::run);
+              return checks.stream().filter(CompletableFuture::isDone).count();
+            });
+
+    assertThat(ended).isEqualTo(2);
+    assertThat(checks)
+        .map(PasswordsTest::get)
+        .containsExactly(Optional.of(false), Optional.empty(), Optional.empty());
+    assertThat(matches("annpw", QUICK)).hasValue(true);
   }
 
   @Test

@@ -102,6 +102,22 @@ class RequestMemoryTest {
     assertThat(renewal.hold(1_000)).isTrue();
   }
 
+  @Test
+  void aBurstBorrowsAtMostHalfOfThePoolForOpenThings() {
+    OpenPool open = new OpenPool(8 * SIZE, refusal -> {});
+    RequestMemory borrowing = new RequestMemory(network.loop, SIZE, open, () -> {});
+
+    List<Account> burst =
+        Stream.generate(() -> borrowing.account("a", true))
+            .takeWhile(account -> account.hold(60_000))
+            .toList();
+
+    assertThat(open.used()).isBetween(3L * SIZE, 4L * SIZE);
+    assertThat(borrowing.account("b", false).hold(SIZE)).as("a stranger").isFalse();
+    burst.forEach(Account::close);
+    assertThat(open.used() + borrowing.used()).isZero();
+  }
+
   private void fill(String address, int bytes) {
     while (memory.account(address, true).hold(bytes)) {
       assertThat(memory.used()).isLessThanOrEqualTo(SIZE);

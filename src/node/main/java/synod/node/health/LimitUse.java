@@ -28,7 +28,7 @@ public final class LimitUse {
   private final LongSupplier nanoClock;
   private final Map<Limit, Gauge> gauges = new EnumMap<>(Limit.class);
   private final Map<Limit, Period> periods = new EnumMap<>(Limit.class);
-  private final Map<Limit, Log> logs = new EnumMap<>(Limit.class);
+  private final Log log = Log.limited(LimitUse.class, 1);
   private final long[] counts = new long[Refusal.values().length];
 
   public LimitUse(LongSupplier nanoClock) {
@@ -51,18 +51,14 @@ public final class LimitUse {
     refused(refusal, 1);
   }
 
-  /** Records refusals. Each limit logs at most one of them in ten seconds. */
+  /** Records refusals. Each kind is logged at most once in ten seconds. */
   public synchronized void refused(Refusal refusal, int count) {
     Limit limit = refusal.limit();
     long now = nanoClock.getAsLong();
     counts[refusal.ordinal()] += count;
     Period before = periods.get(limit);
     periods.put(limit, new Period(before == null || isOver(before) ? now : before.first(), now));
-    logs.computeIfAbsent(limit, first -> Log.limited(LimitUse.class, 1))
-        .warn(
-            "the limit \"" + limit.label() + "\" on clients is reached, so this node {}. {}",
-            refusal.description(),
-            limit.remedy());
+    log.warn(refusal.message());
   }
 
   /** The number of these refusals since the node started. */

@@ -4,7 +4,6 @@ package synod.node.health;
 public enum Refusal {
   NEW_CLIENT(Limit.OPEN, "connection", "refused a new client"),
   NEW_STREAM(Limit.OPEN, "stream", "refused a call or a watch"),
-  IDLE_CLIENT(Limit.OPEN, "idle", "closed an idle connection"),
   LARGE_BUFFERS(Limit.OPEN, "buffers", "closed a connection that held much memory"),
   REQUEST(Limit.REQUESTS, "full", "refused a request"),
   LATE_REQUEST(Limit.REQUESTS, "timeout", "refused a request that had waited too long"),
@@ -18,12 +17,21 @@ public enum Refusal {
 
   private final Limit limit;
   private final String reason;
-  private final String description;
+  private final String message;
 
-  Refusal(Limit limit, String reason, String description) {
+  /**
+   * @param action what the node did, as the predicate of a sentence
+   */
+  Refusal(Limit limit, String reason, String action) {
     this.limit = limit;
     this.reason = reason;
-    this.description = description;
+    message =
+        "the limit \""
+            + limit.label()
+            + "\" on clients is reached, so this node "
+            + action
+            + ". "
+            + limit.remedy();
   }
 
   public Limit limit() {
@@ -35,8 +43,8 @@ public enum Refusal {
     return reason;
   }
 
-  /** What the node did, as the predicate of a sentence. */
-  String description() {
-    return description;
+  /** The line for the log. */
+  String message() {
+    return message;
   }
 }

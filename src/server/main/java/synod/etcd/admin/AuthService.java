@@ -229,7 +229,7 @@ public final class AuthService {
             access ->
                 resources
                     .authenticator()
-                    .login(request.getName(), request.getPassword(), call.client(), call::isOver))
+                    .login(request.getName(), request.getPassword(), call.client(), call::whenOver))
         .thenApply(
             login ->
                 switch (login.result()) {
@@ -258,7 +258,7 @@ public final class AuthService {
             "a password has at most " + Passwords.MAX_BYTES + " bytes");
       }
       return administered(call)
-          .thenCompose(access -> passwords.hash(password, call.client(), call::isOver))
+          .thenCompose(access -> passwords.hash(password, call.client(), call::whenOver))
           .thenApply(hash -> hash.orElseThrow(() -> EtcdError.TOO_MANY_REQUESTS));
     }
     String hash = AccessControl.isPasswordHash(given) ? given : decoded(given);

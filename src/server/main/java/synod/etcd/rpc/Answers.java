@@ -109,6 +109,9 @@ public interface Answers<A extends Message> {
   /** Whether the call has ended, so that no more responses can be sent. */
   boolean isOver();
 
+  /** Sets the task that runs when the call ends, or at once if it has ended. */
+  default void whenOver(Runnable task) {}
+
   /** The caller's identity, which determines the caller's permissions. */
   Principal principal();
 

@@ -50,6 +50,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   private final Runnable resume = this::read;
 
   private boolean isFirst = true;
+  private boolean hasBegunToArrive;
   private boolean isReading;
   private boolean hasEndedRequests;
 
@@ -65,6 +66,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   private int status = RpcCounts.CANCELED;
 
   private boolean isOver;
+  private Runnable whenOver = () -> {};
 
   public RpcCall(
       SharedResources resources,
@@ -110,13 +112,37 @@ public final class RpcCall<Q extends Message, A extends Message>
 
   @Override
   public void arrived() {
-    read();
-    if (exchange.isKnown() && isFirst && !isOver && !method.isStream()) {
-      int length = format.announced(body.view(), exchange);
-      if (length > RequestMemory.LARGE_BYTES) {
-        body.expect(length);
-      }
+    int length =
+        exchange.isKnown() && isFirst && !method.isStream()
+            ? format.announced(body.view(), exchange)
+            : Format.NONE;
+    // Requests that arrive during an overload are refused before any work is spent on them.
+    if (length > RequestMemory.SHORT_BYTES
+        && !hasBegunToArrive
+        && refuseIfLate(2 * resources.pools().requests().delayNanos())) {
+      return;
     }
+    hasBegunToArrive = length != Format.NONE;
+    read();
+    if (isFirst && !isOver && length > RequestMemory.LARGE_BYTES) {
+      body.expect(length);
+    }
+  }
+
+  /**
+   * Refuses a unary call whose wait takes more than half of the time until its client's deadline.
+   * An overloaded node would otherwise begin every request just before its client gives up.
+   */
+  private boolean refuseIfLate(long waitNanos) {
+    boolean isLate =
+        waitNanos > timeout.toNanos() / 2
+            && method.kind() == Method.Kind.UNARY
+            && exchange.header("grpc-timeout") != null;
+    if (isLate) {
+      resources.pools().limits().refused(Refusal.LATE_REQUEST);
+      fail(EtcdError.TOO_MANY_REQUESTS);
+    }
+    return isLate;
   }
 
   @Override
@@ -227,19 +253,10 @@ public final class RpcCall<Q extends Message, A extends Message>
     return turn == RequestMemory.Turn.NOW;
   }
 
-  /**
-   * Continues a request that has waited for memory. If the client's deadline is near, the request
-   * is refused. An overloaded node would otherwise begin every request just before its client gives
-   * up.
-   */
+  /** Continues a request that has waited for memory. */
   private void parseAgain(int length) {
     try {
-      if (method.kind() == Method.Kind.UNARY
-          && exchange.header("grpc-timeout") != null
-          && System.nanoTime() - startedAt > timeout.toNanos() / 4 * 3) {
-        resources.pools().limits().refused(Refusal.LATE_REQUEST);
-        throw EtcdError.TOO_MANY_REQUESTS;
-      } else if (!isOver) {
+      if (!isOver && !refuseIfLate(System.nanoTime() - startedAt)) {
         parse(length);
       }
     } catch (RuntimeException e) {
@@ -493,6 +510,14 @@ public final class RpcCall<Q extends Message, A extends Message>
     return isOver;
   }
 
+  @Override
+  public void whenOver(Runnable task) {
+    whenOver = task;
+    if (isOver) {
+      task.run();
+    }
+  }
+
   /** Marks the call as ended, so that nothing more is read or queued. */
   @Override
   public void ended() {
@@ -506,6 +531,7 @@ public final class RpcCall<Q extends Message, A extends Message>
       exchange.account().endExecution(); // The request may have been waiting for memory.
     }
     requests.close();
+    whenOver.run();
     CompletableFuture<?> background = requests.background().toCompletableFuture();
     if (!background.isDone()) {
       exchange.beginWork();

@@ -45,8 +45,7 @@ public final class LoginHandler {
             upToDate ->
                 shared
                     .authenticator()
-                    .login(
-                        shown.user(), shown.password(), request.client(), request::isDisconnected))
+                    .login(shown.user(), shown.password(), request.client(), request::onDisconnect))
         .thenApply(LoginHandler::answer);
   }
 

@@ -79,7 +79,7 @@ public final class WatchHandler {
 
   private HttpResponse stream(HttpRequest request, byte[] prefix, long from) {
     if (!request.exchange().holdOpen(QUEUE_BYTES)) {
-      throw new Problem(Problem.Type.OVERLOADED, "this node has no memory for  more watches");
+      throw new Problem(Problem.Type.OVERLOADED, "this node has no memory for more watches");
     }
 
     return EventStreams.respond(new WatchStream(shared, watches, request, prefix, from));

@@ -93,8 +93,8 @@ final class Connection extends ChannelDuplexHandler {
   /** The {@link #bytes} with which {@link Connections} has last counted this connection. */
   long charged;
 
-  /** The event loop's time at which the connection was accepted, or its last request ended. */
-  long idleSince;
+  /** The event loop's time at which the connection was accepted, plus its time in queues. */
+  long acceptedAt;
 
   /** Whether the first message has begun, after which the connection may be idle forever. */
   private boolean isEstablished;
@@ -149,7 +149,7 @@ final class Connection extends ChannelDuplexHandler {
     this.dispatcher = dispatcher;
     this.encryption = encryption;
     this.isMonitoring = isMonitoring;
-    idleSince = table.loop.now();
+    acceptedAt = table.loop.now();
     address = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
   }
 
@@ -381,16 +381,25 @@ final class Connection extends ChannelDuplexHandler {
       return admittedBytes();
     }
     ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
-    return admittedBytes()
-        + (Strangers.CONNECTION_BYTES - BYTES)
+    return Strangers.CONNECTION_BYTES
+        + (encryption == null ? 0 : TLS_BYTES)
+        + exchangeBytes
+        + bufferedHeap()
         + (output == null ? 0 : output.totalPendingWriteBytes())
         + (tls == null ? 0 : tls.inputCapacity())
         + (protocol == null ? early : protocol.inputCapacity());
   }
 
-  /** The heap of the connection and its exchanges. */
+  /**
+   * The heap of the connection and its exchanges. It includes room for a watch stream and a stream
+   * of renewals, so that a fleet cannot fill the pool with connections before it opens those
+   * streams.
+   */
   long admittedBytes() {
-    return BYTES + (encryption == null ? 0 : TLS_BYTES) + exchangeBytes + bufferedHeap();
+    return BYTES
+        + (encryption == null ? 0 : TLS_BYTES)
+        + Math.max(exchangeBytes, 2 * Exchange.BYTES)
+        + bufferedHeap();
   }
 
   /** The heap for unfinished input, unread output, and tables that are larger than needed. */

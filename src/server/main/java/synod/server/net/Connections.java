@@ -3,7 +3,6 @@ package synod.server.net;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +14,7 @@ import synod.server.EventLoop;
 import synod.server.OpenPool;
 import synod.server.OpenPool.Purpose;
 import synod.server.Pools;
+import synod.server.RequestMemory;
 
 /**
  * Admits the connections and requests of all ports. Confined to the event loop.
@@ -48,9 +48,6 @@ final class Connections {
   private final LimitUse limits;
   private final Strangers strangers = new Strangers();
   private final Set<Connection> all = new HashSet<>();
-
-  /** The admitted connections without a request, in the order in which they became idle. */
-  private final Set<Connection> idle = new LinkedHashSet<>();
 
   /** The size of {@link #all}, for other threads. */
   private volatile int count;
@@ -145,7 +142,6 @@ final class Connections {
     connection.closed();
     charge(connection, 0);
     strangers.remove(connection);
-    idle.remove(connection);
     List.copyOf(connection.exchanges).forEach(Exchange::closed);
     if (isDraining && all.isEmpty()) {
       drained.complete(null);
@@ -168,8 +164,7 @@ final class Connections {
       return;
     }
     connection.add(exchange);
-    idle.remove(connection);
-    exchange.admitted(isClient ? pools.requests() : pools.strangerRequests(), isClient);
+    exchange.admitted(memoryFor(exchange, isClient), isClient);
     measure(connection);
     if (connection.isClosed()) {
       return;
@@ -179,6 +174,15 @@ final class Connections {
     } else {
       exchange.refuse(431, Exchange.TOO_MANY_HEADERS);
     }
+  }
+
+  private RequestMemory memoryFor(Exchange exchange, boolean isClient) {
+    if (isClient) {
+      return pools.requests();
+    }
+    // gRPC needs a content type. No other probe has a body with which to fill this memory.
+    boolean isProbe = exchange.isForOperator() && exchange.header("content-type") == null;
+    return isProbe ? pools.probes() : pools.strangerRequests();
   }
 
   /** Refuses the request if the result is false. */
@@ -205,16 +209,11 @@ final class Connections {
     return false;
   }
 
-  /** Moves a connection from the strangers to the pool, in place of idle ones if necessary. */
+  /** Moves a connection from the strangers to the pool, if there is room. */
   private boolean tryAdmit(Connection connection, long requestBytes) {
-    long bytes = connection.admittedBytes() + requestBytes;
-    while (!hasDescriptor() || !open.hasRoom(bytes, Purpose.CONNECTION)) {
-      Connection oldest = idle.isEmpty() ? null : idle.iterator().next();
-      if (oldest == null || !loop.hasPassed(Exchange.STALLED_AFTER, oldest.idleSince)) {
-        return false;
-      }
-      limits.refused(Refusal.IDLE_CLIENT);
-      oldest.abort();
+    if (!hasDescriptor()
+        || !open.hasRoom(connection.admittedBytes() + requestBytes, Purpose.CONNECTION)) {
+      return false;
     }
     charge(connection, 0);
     strangers.remove(connection);
@@ -231,12 +230,9 @@ final class Connections {
     if (!connection.remove(exchange) || connection.isClosed()) {
       return;
     }
-    charge(connection, connection.charged - exchange.bytes);
+    charge(connection, connection.bytes());
     if (!connection.isAdmitted) {
       strangers.touch(connection);
-    } else if (connection.exchanges.isEmpty()) {
-      connection.idleSince = loop.now();
-      idle.add(connection);
     }
   }
 
@@ -304,8 +300,8 @@ final class Connections {
     if (connection.isEstablished()) {
       connection.checkCertificateSoon();
     } else if (connection.isQueued()) {
-      connection.idleSince += TICK.toNanos(); // The client is not to blame for this time.
-    } else if (loop.hasPassed(FIRST_MESSAGE_WITHIN, connection.idleSince)) {
+      connection.acceptedAt += TICK.toNanos(); // The client is not to blame for this time.
+    } else if (loop.hasPassed(FIRST_MESSAGE_WITHIN, connection.acceptedAt)) {
       connection.abort();
     }
   }

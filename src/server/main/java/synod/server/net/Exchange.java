@@ -262,7 +262,7 @@ public abstract class Exchange {
 
   void admitted(RequestMemory memory, boolean isClient) {
     account = memory.account(client(), isClient);
-    account.setUrgent(isForOperator);
+    account.setUrgent(isClient && isForOperator);
     isRepeatable = false;
   }
 

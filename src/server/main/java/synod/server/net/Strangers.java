@@ -23,8 +23,8 @@ final class Strangers {
    */
   static final int MAX_STREAMS = 100;
 
-  /** The memory of an idle connection whose client has filled all of Netty's tables. */
-  static final int CONNECTION_BYTES = 32 << 10;
+  /** The memory of an idle connection whose client has filled the table of header compression. */
+  static final int CONNECTION_BYTES = 24 << 10;
 
   /** Least recently used first. */
   private final Set<Connection> connections = new LinkedHashSet<>();

@@ -2,6 +2,7 @@ package synod.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -65,17 +66,27 @@ class AdmissionTest {
   }
 
   @Test
-  void onlyAConnectionThatHasLongBeenIdleMakesRoomForANewcomer() {
-    Client watcher = request("10.0.0.1", "/watch");
+  void idleClientsKeepTheirConnectionsAndTheRoomForTwoStreams() {
     List<Client> idle = fill("/key");
-    assertThat(idle).allMatch(Client::isOpen);
+    long used = used(Limit.OPEN);
+    network.runFor(Duration.ofMinutes(1));
 
-    network.runFor(Exchange.STALLED_AFTER.plusSeconds(1));
+    assertThat(request("10.0.0.2", "/key").received()).contains(" 503 ");
+    idle.forEach(client -> client.send(get("/watch")));
+    assertThat(waiting).hasSameSizeAs(idle);
+    assertThat(used(Limit.OPEN)).isEqualTo(used);
+  }
 
-    assertThat(request("10.0.0.2", "/key").received()).contains(" 200 ");
-    assertThat(idle.get(0).isOpen()).isFalse();
-    assertThat(idle.get(1).isOpen()).isTrue();
-    assertThat(watcher.isOpen()).isTrue();
+  @Test
+  void probesAreServedWhileTheRequestsOfStrangersHaveNoMemory() {
+    network.pools.strangerRequests().account("10.0.0.9", false).count(1L << 30);
+    List<Boolean> hasMemory = new ArrayList<>();
+    network.serve(exchange -> hasMemory.add(exchange.hold(1)));
+
+    request("10.0.0.9", "/login");
+    request("10.0.0.9", "/probe");
+
+    assertThat(hasMemory).containsExactly(false, true);
   }
 
   @Test
@@ -85,7 +96,7 @@ class AdmissionTest {
 
     List<Client> clients = fill("/watch");
 
-    assertThat(clients).hasSizeGreaterThan(80).allMatch(Client::isOpen);
+    assertThat(clients).hasSizeGreaterThan(70).allMatch(Client::isOpen);
     assertThat(used(Limit.OPEN) + used(Limit.STRANGERS)).isLessThanOrEqualTo(POOL);
     assertThat(logins.get(0).isOpen()).as("the login that has waited longest").isTrue();
     assertThat(logins.get(49).isOpen()).isFalse();

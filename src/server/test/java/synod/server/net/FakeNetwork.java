@@ -40,12 +40,15 @@ public final class FakeNetwork implements Dispatcher {
   }
 
   FakeNetwork(long requestBytes, long openBytes, int maxConnections) {
-    memory = new RequestMemory(loop, requestBytes, () -> limits.refused(Refusal.REQUEST));
+    // The memory for requests has nothing to borrow, so that tests can fill it.
+    OpenPool empty = new OpenPool(0, limits::refused);
+    memory = new RequestMemory(loop, requestBytes, empty, () -> limits.refused(Refusal.REQUEST));
     Pools usual = Pools.of(loop, HEAP, limits);
     pools =
         new Pools(
             new OpenPool(openBytes, limits::refused),
             memory,
+            usual.probes(),
             usual.strangerRequests(),
             usual.responses(),
             usual.metrics(),
@@ -106,7 +109,9 @@ public final class FakeNetwork implements Dispatcher {
   /** The path decides whether a request is a stranger's or the operator's. */
   @Override
   public void identify(Exchange exchange) {
-    exchange.identify(null, !exchange.path().equals("/login"), exchange.path().equals("/probe"));
+    String path = exchange.path();
+    exchange.identify(
+        null, !path.equals("/login") && !path.equals("/probe"), path.equals("/probe"));
   }
 
   @Override
