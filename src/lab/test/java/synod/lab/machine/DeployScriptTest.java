@@ -246,7 +246,7 @@ class DeployScriptTest {
     assertThat(deploy(hosts, "logs").said()).contains("== n1 ", "n1 serves at https://");
 
     kill("n2");
-    Files.writeString(directory.resolve("m-n3/node.log"), ""); // simulate a fresh log
+    Files.writeString(directory.resolve("m-n3/n3.log"), ""); // simulate a fresh log
     Ended status = deploy(hosts, "status");
     assertThat(status.exitCode()).isEqualTo(1);
     assertThat(line(status, "n1")).contains("serves at https://");
@@ -359,7 +359,7 @@ class DeployScriptTest {
   }
 
   private void kill(String node) throws IOException {
-    String pid = Files.readString(directory.resolve("m-" + node + "/node.pid")).split(" ")[0];
+    String pid = line(deploy(hosts, "status"), node).replaceFirst(".*, pid ", "");
     ProcessHandle process = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
     process.destroyForcibly();
     process.onExit().join();
@@ -408,6 +408,8 @@ class DeployScriptTest {
         .contains("wrong.txt: line 5: \"memory=4g\" is none of");
     assertThat(deploy(hosts("twice.txt", "n1 10.0.0.4\n"), "status").said())
         .contains("another node is named n1");
+    assertThat(deploy(hosts("port.txt", "n4 " + network.address("n1") + "\n"), "status").said())
+        .contains("n1 has port 25520 at ");
     assertThat(deploy(directory.resolve("nowhere"), "status").said()).contains("no such file");
     assertThat(deploy(hosts, "explode").said()).contains("no such command: explode");
     assertThat(deploy(hosts, "uninstall", "n9").said()).contains("names no n9");
