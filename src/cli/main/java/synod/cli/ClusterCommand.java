@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -17,14 +18,17 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.UsageException;
 import synod.cli.local.ClusterStatus;
 import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.LocalNode.ProcessState;
 import synod.cli.local.NewClusterOptions;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.RollingRestart;
 import synod.cli.node.RestoreCommand;
+import synod.paxos.Role;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 
@@ -40,7 +44,6 @@ import synod.storage.backup.BackupFile;
     synopsisSubcommandLabel = "COMMAND",
     description = "Run a cluster of real processes on this machine.")
 final class ClusterCommand {
-  private static final int MAX_NODES = 15;
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
@@ -64,24 +67,40 @@ final class ClusterCommand {
       name = "start",
       description = {
         "Start all nodes that aren't running, and return once the cluster serves writes.",
-        "The first start in a directory creates the cluster; later starts keep its data.",
+        "The first start in a directory creates the cluster; later starts keep its data and its ports. A new cluster takes free ports if the usual ones are taken.",
         "To add nodes, list them in the cluster.conf in --dir, and start again. To remove nodes, run \"synod member remove\", and delete them from that file."
       })
   void start(@Mixin NewClusterOptions options) {
     long begin = System.nanoTime();
-    LocalCluster cluster = existingOrNew(options);
-    cluster.exclusively(
-        () -> {
-          if (cluster.nodes().stream().allMatch(LocalNode::isAlive)) {
-            say("all %d nodes are running already", cluster.nodes().size());
-          }
-          cluster.start(START_TIMEOUT, this::say);
-        });
+    LocalCluster cluster;
+    try (options) {
+      cluster = existingOrNew(options);
+      cluster.exclusively(
+          () -> {
+            if (cluster.nodes().stream().allMatch(LocalNode::isAlive)) {
+              say("all %d nodes are running already", cluster.nodes().size());
+            }
+            cluster.start(START_TIMEOUT, this::say);
+          });
+    }
     say("serving after %.1f s", (System.nanoTime() - begin) / 1e9);
     for (LocalNode node : cluster.nodes()) {
       String note = node.config().isWitness() ? "  (witness: stores no keys)" : "";
       out().println(node.name() + "  " + node.url() + note);
     }
+    sayHowToReach(cluster);
+  }
+
+  private void sayHowToReach(LocalCluster cluster) {
+    Path file = new LocalFiles(directory).cluster();
+    if (!LocalCluster.clusterFileHere().equals(Optional.of(file))) {
+      say("other commands reach this cluster with --cluster %s", directory.resolve("cluster.conf"));
+    }
+    // The client port serves etcd's API too, and a running node is sure to own that port.
+    cluster.nodes().stream()
+        .filter(node -> node.config().has(Role.GATEWAY))
+        .findFirst()
+        .ifPresent(node -> say("etcdctl reaches this cluster with --endpoints=%s", node.url()));
   }
 
   @Command(
@@ -95,37 +114,25 @@ final class ClusterCommand {
           Path file,
       @Mixin NewClusterOptions options) {
     BackupFile backup = BackupFile.verify(file);
-    LocalCluster cluster = existingOrNew(options);
-    cluster.exclusively(() -> cluster.restore(backup, this::say));
+    try (options) {
+      LocalCluster cluster = existingOrNew(options);
+      cluster.exclusively(() -> cluster.restore(backup, this::say));
+    }
     out().println(RestoreCommand.report(backup, Restore.Revisions.RAISE));
   }
 
-  /** Opens the cluster and checks that it has the requested size, or creates the cluster. */
+  /** Opens the cluster and checks that it matches the options, or creates the cluster. */
   private LocalCluster existingOrNew(NewClusterOptions options) {
-    Integer nodes = options.nodes();
-    if (nodes != null && (nodes < 1 || nodes > MAX_NODES)) {
-      throw new ParameterException(
-          spec.commandLine(), "--nodes must lie between 1 and " + MAX_NODES + ", not " + nodes);
-    }
-    if (!LocalCluster.exists(directory)) {
-      return LocalCluster.create(directory, options, launcher);
-    }
-    LocalCluster cluster = open();
-    if (nodes != null && nodes != cluster.nodes().size()) {
-      throw new CommandFailedException(
-          "the cluster in %s has %d nodes, not %d; use another --dir for a new one, or list more nodes in its cluster.conf"
-              .formatted(cluster.directory(), cluster.nodes().size(), nodes));
-    }
-    for (String witness : options.witnesses()) {
-      if (!cluster.node(witness).config().isWitness()) {
-        throw new CommandFailedException(
-            witness
-                + " is not a witness of the cluster in "
-                + cluster.directory()
-                + "; use another --dir for a new one");
+    try {
+      if (!LocalCluster.exists(directory)) {
+        return LocalCluster.create(directory, options, launcher, this::say);
       }
+      LocalCluster cluster = open();
+      options.requireMatch(cluster);
+      return cluster;
+    } catch (UsageException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    return cluster;
   }
 
   @Command(
@@ -156,7 +163,9 @@ final class ClusterCommand {
 
   @Command(name = "status", description = "Show each node's process and status.")
   void status(@Option(names = "--json", description = "Print one JSON object.") boolean json) {
-    out().println(json ? ClusterStatus.json(open()) : ClusterStatus.table(open()));
+    LocalCluster cluster = open();
+    out().println(json ? ClusterStatus.json(cluster) : ClusterStatus.table(cluster));
+    cluster.whyElsewhere().ifPresent(this::say);
   }
 
   @Command(name = "kill", description = "Kill nodes (SIGKILL), without a clean shutdown.")
@@ -185,8 +194,7 @@ final class ClusterCommand {
           if (node.isAlive() && !node.stop(STOP_TIMEOUT)) {
             say("%s did not stop in time and was killed", node.name());
           }
-          node.start();
-          cluster.awaitServing(List.of(node), START_TIMEOUT, this::say);
+          cluster.start(node, START_TIMEOUT, this::say);
           say("restarted %s", node.name());
         });
   }

@@ -26,7 +26,6 @@ import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
-import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
@@ -108,9 +107,9 @@ public final class ConsoleCommand implements Callable<Integer> {
     Streams printed = new Streams(null, streams.out(), Streams.Format.LINES);
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8));
-    SynodClient client = connect(notice -> complain.accept("synod: " + notice));
+    connect(notice -> complain.accept("synod: " + notice));
     LineRunner runner = new LineRunner(access, printed, complain, List::of);
-    PipedPuts puts = new PipedPuts(client, printed, complain, runner::run);
+    PipedPuts puts = new PipedPuts(access::sharedClient, printed, complain, runner::run);
     List<Integer> exitCodes = new ArrayList<>();
     String begun = "";
     for (String line = lines.readLine();
@@ -145,14 +144,12 @@ public final class ConsoleCommand implements Callable<Integer> {
    *
    * @param notices called from another thread when the client fails over to another node
    */
-  private SynodClient connect(Consumer<String> notices) {
+  private void connect(Consumer<String> notices) {
     // Log in now, so that a wrong password is reported before the first command.
     access.nodes();
     ClientSettings settings =
         access.settings().failoverListener(to -> notices.accept(text(to))).build();
-    SynodClient client = InternalClient.create(new ActorWorker(settings));
-    access.use(client);
-    return client;
+    access.use(InternalClient.create(new ActorWorker(settings)));
   }
 
   private static String text(Failover failover) {

@@ -82,7 +82,7 @@ final class ConsoleCompleter implements Completer {
   }
 
   private Stream<String> nodes() {
-    return access.nodes().addresses().stream().map(HttpAddress::name);
+    return access.addresses().stream().map(HttpAddress::name);
   }
 
   private static Stream<String> roles(String ending) {

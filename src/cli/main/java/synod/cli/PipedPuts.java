@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.ExitCodes;
@@ -38,7 +39,7 @@ final class PipedPuts {
 
   private static final int MAX_CHARACTERS = RequestLimits.DEFAULT_BYTES / 8;
 
-  private final SynodClient client;
+  private final Supplier<SynodClient> client;
   private final Streams streams;
   private final Consumer<String> complain;
   private final ToIntFunction<List<String>> runner;
@@ -47,10 +48,11 @@ final class PipedPuts {
   private int characters;
 
   /**
+   * @param client supplies the client for each batch, or throws a {@link RefusedException}
    * @param runner runs one line and returns its exit code
    */
   PipedPuts(
-      SynodClient client,
+      Supplier<SynodClient> client,
       Streams streams,
       Consumer<String> complain,
       ToIntFunction<List<String>> runner) {
@@ -97,12 +99,12 @@ final class PipedPuts {
     if (puts.size() < MIN) {
       return oneByOne(puts);
     }
-    Txn all = client.transaction();
-    for (List<String> put : puts) {
-      KeyRange key = KeyRange.of(Text.utf8(put.get(1)));
-      all.put(put.get(1), put.get(2)).get(RangeQuery.of(key).keysOnly());
-    }
     try {
+      Txn all = client.get().transaction();
+      for (List<String> put : puts) {
+        KeyRange key = KeyRange.of(Text.utf8(put.get(1)));
+        all.put(put.get(1), put.get(2)).get(RangeQuery.of(key).keysOnly());
+      }
       TxnResult done = Waiting.result(all.commit());
       for (int i = 0; i < puts.size(); i++) {
         long version = done.steps().get(2 * i + 1).entry().orElseThrow().version();

@@ -27,6 +27,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
+import synod.membership.Member;
+import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.Ports;
@@ -46,7 +48,7 @@ public final class LocalCluster {
 
   private static final Duration POLL = Duration.ofMillis(100);
   private static final int TAIL_LINES = 20;
-  private static final String LOOPBACK = "127.0.0.1";
+  static final String LOOPBACK = "127.0.0.1";
 
   /**
    * Settings that enable the chaos API over HTTP, since local clusters are intended for
@@ -92,10 +94,14 @@ public final class LocalCluster {
         directory, Collections.nCopies(ports.size(), LOOPBACK), ports, settings, launcher);
   }
 
-  /** Creates the cluster that a command line describes. */
+  /**
+   * Creates the cluster that a command line describes.
+   *
+   * @param warn receives a message if the usual ports are taken
+   */
   public static LocalCluster create(
-      Path directory, NewClusterOptions options, NodeLauncher launcher) {
-    List<Ports> ports = options.ports();
+      Path directory, NewClusterOptions options, NodeLauncher launcher, Consumer<String> warn) {
+    List<Ports> ports = options.choosePorts(warn);
     String conf =
         clusterConf(Collections.nCopies(ports.size(), LOOPBACK), ports, options.witnesses());
     // An invalid list must not be written, because every later command would refuse the directory.
@@ -216,15 +222,19 @@ public final class LocalCluster {
    *
    * @param progress receives progress messages, one line each
    * @throws CommandFailedException if the timeout elapses or a process exits; the nodes started by
-   *     this call are then stopped again
+   *     this call are then stopped again. Also if a port is taken; nothing is started then
    */
   public void start(Duration timeout, Consumer<String> progress) {
+    nodes.forEach(this::requireFreePorts);
+    if (nodes.stream().anyMatch(LocalCluster::lacksDefaultEtcdPort)) {
+      progress.accept(NewClusterOptions.NOT_OURS);
+    }
     List<LocalNode> started = nodes.stream().filter(LocalNode::start).toList();
     if (!started.isEmpty()) {
       progress.accept("starting " + names(started) + " in " + directory());
     }
     try {
-      awaitServing(nodes, timeout, progress);
+      await(nodes, timeout, progress, LocalNode::whyNotServingItself);
     } catch (RuntimeException e) {
       if (!started.isEmpty()) {
         progress.accept("stopping " + names(started) + " because the start failed");
@@ -232,6 +242,44 @@ public final class LocalCluster {
       started.forEach(LocalNode::terminate);
       started.forEach(node -> node.stop(Duration.ofSeconds(5)));
       throw e;
+    }
+  }
+
+  /**
+   * Starts one node unless it is running, and waits until it serves.
+   *
+   * @throws CommandFailedException if a port is taken, and as for {@link #awaitServing}
+   */
+  public void start(LocalNode node, Duration timeout, Consumer<String> progress) {
+    requireFreePorts(node);
+    node.start();
+    await(List.of(node), timeout, progress, LocalNode::whyNotServingItself);
+  }
+
+  /** Whether the node will serve without its default etcd port, because that is taken. */
+  private static boolean lacksDefaultEtcdPort(LocalNode node) {
+    Member.EtcdPort port = node.config().etcdPort();
+    return !node.isAlive()
+        && node.config().host().equals(LOOPBACK)
+        && !port.isNamed()
+        && Addresses.whyTaken(LOOPBACK, port.number()).isPresent();
+  }
+
+  private void requireFreePorts(LocalNode node) {
+    Member at = node.config();
+    // Any other address may belong to a network namespace.
+    if (node.isAlive() || !at.host().equals(LOOPBACK)) {
+      return;
+    }
+    for (int port : List.of(at.clientPort(), at.peerPort())) {
+      Optional<String> why = Addresses.whyTaken(LOOPBACK, port);
+      if (why.isPresent()) {
+        throw new CommandFailedException(
+            ("%s can't listen on %s:%d: %s. A cluster keeps its ports, so stop the program that has"
+                    + " taken this one. For a new, empty cluster on free ports, move %s aside or"
+                    + " use another --dir")
+                .formatted(node.name(), LOOPBACK, port, why.get(), directory()));
+      }
     }
   }
 
@@ -353,7 +401,8 @@ public final class LocalCluster {
    * Runs the work while holding the directory's lock, which excludes other commands that start or
    * stop nodes.
    *
-   * @throws CommandFailedException if another command holds the lock
+   * @throws CommandFailedException if another command holds the lock, or if the nodes belong to
+   *     another machine
    */
   public void exclusively(Runnable work) {
     try {
@@ -364,12 +413,28 @@ public final class LocalCluster {
           throw new CommandFailedException(
               "another command is starting or stopping nodes in " + directory());
         }
+        Optional<String> elsewhere = whyElsewhere();
+        if (elsewhere.isPresent()) {
+          throw new CommandFailedException(elsewhere.get());
+        }
         // Closing the channel releases the lock.
         work.run();
       }
     } catch (IOException e) {
       throw new CommandFailedException(directory() + " can't be locked: " + e, e);
     }
+  }
+
+  /** Says what to do if another machine that shares the directory may be running the nodes. */
+  public Optional<String> whyElsewhere() {
+    return nodes.stream()
+        .flatMap(node -> node.otherMachine().stream())
+        .findFirst()
+        .map(
+            machine ->
+                ("the cluster in %s was started on the machine %s. Use it or stop it there. If it"
+                        + " no longer runs there, delete %s/*.host")
+                    .formatted(directory(), machine, files.run()));
   }
 
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {

@@ -6,9 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import synod.node.config.ConfigFiles;
 import synod.storage.file.DurableFiles;
+import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
 
 /**
  * Layout of a local cluster's directory.
@@ -19,6 +22,7 @@ import synod.storage.file.DurableFiles;
  * data/NODE/         the node's durable state
  * logs/NODE.log      the node's output
  * run/NODE.pid       the node's process id
+ * run/NODE.host      the machine on which that process id is valid, since others may see the directory
  * run/tokens         the token that commands use for health checks if no tokens are configured
  * run/lock           held by a command that starts or stops nodes
  * </pre>
@@ -56,6 +60,24 @@ public record LocalFiles(Path directory) {
 
   Path pid(String node) {
     return run().resolve(node + ".pid");
+  }
+
+  Path host(String node) {
+    return run().resolve(node + ".host");
+  }
+
+  /** Whether the node's recorded process exists on this machine. */
+  boolean isRunning(String node) throws IOException {
+    return StartedProcess.read(pid(node)).filter(StartedProcess::isAlive).isPresent();
+  }
+
+  /** The ID of the cluster that a node's data belongs to; empty if there is no such data. */
+  Optional<String> clusterId(String node) {
+    try {
+      return Identity.read(data().resolve(node)).clusterId();
+    } catch (StorageRefusedException missingOrDamaged) {
+      return Optional.empty();
+    }
   }
 
   Path tokens() {

@@ -24,6 +24,7 @@ import synod.cli.io.Waiting;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
+import synod.storage.file.DurableFiles;
 
 /**
  * One node of a local cluster, consisting of its files and its process, which is identified by a
@@ -42,6 +43,8 @@ public final class LocalNode implements HttpNode {
     PAUSED,
     /** The process was killed or crashed, rather than being shut down by {@link #stop}. */
     DEAD,
+    /** The process was started on another machine that shares the directory, and may still run. */
+    ELSEWHERE,
     STOPPED;
 
     /** The state in lower case, for display. */
@@ -110,9 +113,22 @@ public final class LocalNode implements HttpNode {
       return ProcessState.STOPPED;
     }
     if (!process.get().isAlive()) {
-      return ProcessState.DEAD;
+      return otherMachine().isPresent() ? ProcessState.ELSEWHERE : ProcessState.DEAD;
     }
     return process.get().isPaused() ? ProcessState.PAUSED : ProcessState.RUNNING;
+  }
+
+  /** The machine on which the node was started and not stopped; empty if it is this machine. */
+  synchronized Optional<String> otherMachine() {
+    try {
+      if (!Files.exists(files.host(name())) || isAlive()) {
+        return Optional.empty();
+      }
+      String recorded = Files.readString(files.host(name())).strip();
+      return recorded.equals(StartedProcess.machine()) ? Optional.empty() : Optional.of(recorded);
+    } catch (IOException e) {
+      throw new CommandFailedException(name() + ": " + e.getMessage(), e);
+    }
   }
 
   /** The process id; empty if the node isn't running. */
@@ -141,6 +157,7 @@ public final class LocalNode implements HttpNode {
       Files.createDirectories(log().getParent());
       Map<String, String> environment =
           Map.of("SYNOD_OPERATOR_TOKENS_FILE", files.tokens().toString());
+      DurableFiles.replace(files.host(name()), StartedProcess.machine() + "\n");
       Process process = launcher.start(name(), files.nodeArguments(), log(), environment);
       StartedProcess.of(process.toHandle()).write(files.pid(name()));
       return true;
@@ -252,6 +269,18 @@ public final class LocalNode implements HttpNode {
         .or(() -> whyNot("DELETE", "/v1/sessions/" + NO_SESSION + "?timeout=1s", GONE));
   }
 
+  /** Like {@link #whyNotServing}, but also checks that the answers come from this node. */
+  Optional<String> whyNotServingItself() {
+    return whyNotServing()
+        .or(
+            () ->
+                status()
+                        .map(status -> status.at("/cluster/id").asText(""))
+                        .equals(Optional.of(files.clusterId(name()).orElse("")))
+                    ? Optional.empty()
+                    : Optional.of("has not confirmed that it is the node at " + url()));
+  }
+
   /** Describes a role that is still recovering its state from disk; empty if there is none. */
   Optional<String> whyRecovering() {
     return status().stream()
@@ -309,6 +338,7 @@ public final class LocalNode implements HttpNode {
   private void forget() {
     try {
       Files.deleteIfExists(files.pid(name()));
+      Files.deleteIfExists(files.host(name()));
     } catch (IOException e) {
       throw new CommandFailedException(name() + ": " + e.getMessage(), e);
     }

@@ -20,6 +20,7 @@ import synod.storage.file.DurableFiles;
  */
 record StartedProcess(long pid, String birth) {
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
+  private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
   /**
    * Index of the start time (in ticks since boot) among the fields after the command name in
@@ -29,6 +30,17 @@ record StartedProcess(long pid, String birth) {
 
   /** Index of the thread count among the fields after the command name in /proc/PID/stat. */
   private static final int THREADS = 17;
+
+  /** Returns the name of this machine. */
+  static String machine() throws IOException {
+    if (Files.isReadable(HOST_NAME)) {
+      return Files.readString(HOST_NAME).strip();
+    }
+    // InetAddress would fail if the name does not resolve.
+    try (InputStream output = new ProcessBuilder("uname", "-n").start().getInputStream()) {
+      return new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+  }
 
   static StartedProcess of(ProcessHandle handle) {
     return new StartedProcess(handle.pid(), birth(handle));

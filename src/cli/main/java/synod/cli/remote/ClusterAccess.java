@@ -1,5 +1,7 @@
 package synod.cli.remote;
 
+import static java.util.Objects.requireNonNull;
+
 import com.typesafe.config.Config;
 import java.io.Console;
 import java.io.IOException;
@@ -16,12 +18,14 @@ import picocli.CommandLine.Option;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
+import synod.cli.local.ClusterIdentity;
 import synod.cli.local.LocalCluster;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
 import synod.membership.Member;
+import synod.model.Reason;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.security.SecretFile;
@@ -37,6 +41,8 @@ import synod.paxos.Role;
 public final class ClusterAccess implements AutoCloseable {
   /** The cluster file of the Debian package and of the container image. */
   private static final Path INSTALLED = Path.of("/etc/synod/cluster.conf");
+
+  private static final Duration IDENTITY_TIMEOUT = Duration.ofSeconds(5);
 
   @Option(
       names = "--node",
@@ -126,8 +132,12 @@ public final class ClusterAccess implements AutoCloseable {
   /** The user's password. It is read lazily, because reading it may require a prompt. */
   private @Nullable String password;
 
+  /** The nodes in the cluster file; null until it has been read. */
+  private @Nullable List<Member> configured;
+
   /** The nodes' HTTP API, for status and administration. */
   public HttpNodes nodes() {
+    requireOwnCluster();
     if (nodes == null) {
       List<HttpAddress> addresses = addresses();
       token = tokenSupplier(addresses);
@@ -136,12 +146,52 @@ public final class ClusterAccess implements AutoCloseable {
     return nodes;
   }
 
-  private List<HttpAddress> addresses() {
+  /** The addresses of the selected nodes. This method opens no connection. */
+  public List<HttpAddress> addresses() {
     List<HttpAddress> all =
         given.isEmpty()
             ? configured().stream().map(this::address).toList()
             : given.stream().map(value -> HttpAddress.parse("--http", value, ca != null)).toList();
     return only == null ? all : List.of(HttpAddress.named(only, all));
+  }
+
+  /**
+   * Refuses to use a local cluster while something else listens at one of its addresses. A console
+   * can outlive its cluster, so each command repeats the check.
+   *
+   * @throws RefusedException if a listener cannot be identified as a node of that cluster
+   */
+  private void requireOwnCluster() {
+    Optional<ClusterIdentity> own =
+        given.isEmpty() ? clusterFile().flatMap(ClusterIdentity::of) : Optional.empty();
+    if (own.isEmpty()) {
+      return;
+    }
+    for (HttpAddress node : addresses()) {
+      if (!own.get().isRunning(node.name())
+          && !node.refusesConnections()
+          && !isMember(node, own.get())) {
+        throw new RefusedException(
+            Reason.INVALID,
+            ("%s of the cluster in %s is not running here, and something else listens at %s, so"
+                    + " the command was not sent. \"synod cluster status\" shows the cluster's"
+                    + " nodes. Select a running node with --node, or any address with --http")
+                .formatted(node.name(), own.get().directory(), node.url()));
+      }
+    }
+  }
+
+  private boolean isMember(HttpAddress node, ClusterIdentity own) {
+    // The listener may be a stranger's, so it gets no credentials.
+    Http anonymous = new Http(IDENTITY_TIMEOUT, Optional.empty(), trust());
+    try {
+      return own.matches(
+          anonymous.get(node.url() + "/v1/status").json(),
+          configured().stream().map(Member::name).toList());
+    } catch (IOException e) {
+      // A node that was shutting down is gone by now.
+      return node.refusesConnections();
+    }
   }
 
   /** Whether the command targets all members, because no nodes were selected by name or address. */
@@ -158,6 +208,7 @@ public final class ClusterAccess implements AutoCloseable {
    *     its timeout
    */
   public SynodClient client(Duration timeout) {
+    requireOwnCluster();
     if (client == null) {
       List<HttpAddress> addresses = addresses();
       if (addresses.stream().allMatch(HttpAddress::refusesConnections)) {
@@ -172,6 +223,12 @@ public final class ClusterAccess implements AutoCloseable {
   /** Sets the client that {@link #client} returns. */
   public void use(SynodClient shared) {
     client = shared;
+  }
+
+  /** Returns the client that was passed to {@link #use}. */
+  public SynodClient sharedClient() {
+    requireOwnCluster();
+    return requireNonNull(client);
   }
 
   /** Creates a client for long-running work such as locks. The caller must close it. */
@@ -232,6 +289,7 @@ public final class ClusterAccess implements AutoCloseable {
 
   /** Returns the client settings for the selected nodes. */
   public ClientSettings.Builder settings() {
+    requireOwnCluster();
     ClientSettings.Builder settings = ClientSettings.builder();
     List<HttpAddress> gateways = addresses().stream().filter(HttpAddress::servesClients).toList();
     if (gateways.isEmpty()) {
@@ -326,13 +384,18 @@ public final class ClusterAccess implements AutoCloseable {
    * @throws synod.node.config.ConfigurationException if the cluster file is unreadable or invalid
    */
   private List<Member> configured() {
-    Path file =
-        Optional.ofNullable(clusterFile)
-            .or(LocalCluster::clusterFileHere)
-            .or(() -> Optional.of(INSTALLED).filter(Files::exists))
-            .orElse(null);
-    Config config = new ConfigFiles(null, file, Map.of()).loadCluster();
-    return ConfigReader.nodes(config);
+    if (configured == null) {
+      Config config = new ConfigFiles(null, clusterFile().orElse(null), Map.of()).loadCluster();
+      configured = ConfigReader.nodes(config);
+    }
+    return configured;
+  }
+
+  /** The cluster file; empty for the built-in one. */
+  private Optional<Path> clusterFile() {
+    return Optional.ofNullable(clusterFile)
+        .or(LocalCluster::clusterFileHere)
+        .or(() -> Optional.of(INSTALLED).filter(Files::exists));
   }
 
   private HttpAddress address(Member node) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,6 +174,25 @@ class LocalClusterTest {
     } finally {
       stranger.destroyForcibly();
     }
+  }
+
+  @Test
+  void nodesOfAnotherMachineAreNeitherStartedNorForgotten() throws IOException {
+    LocalFiles files = new LocalFiles(cluster.directory());
+    cluster.start(TIMEOUT, said::add);
+    cluster.node("n1").kill();
+    assertThat(files.host("n1")).hasContent(StartedProcess.machine());
+    Files.writeString(files.host("n1"), "lab7\n");
+
+    assertThat(cluster.node("n1").state()).isEqualTo(LocalNode.ProcessState.ELSEWHERE);
+    assertThatThrownBy(() -> cluster.exclusively(() -> cluster.stop(TIMEOUT)))
+        .hasMessageContaining("was started on the machine lab7");
+    assertThat(files.pid("n1")).exists();
+
+    // A machine that has only been renamed still finds its processes.
+    Files.move(files.host("n1"), files.host("n2"), StandardCopyOption.REPLACE_EXISTING);
+    cluster.exclusively(() -> cluster.stop(TIMEOUT));
+    assertThat(cluster.nodes()).noneMatch(LocalNode::isAlive);
   }
 
   @Test

@@ -16,11 +16,6 @@ public record Ports(int akka, int http, int etcd) {
     this(akka, http, 0);
   }
 
-  /** Returns consecutive ports for the given number of nodes. */
-  public static List<Ports> from(int akka, int http, int nodes) {
-    return IntStream.range(0, nodes).mapToObj(i -> new Ports(akka + i, http + i)).toList();
-  }
-
   /** Returns ports that are currently free on this machine. */
   public static List<Ports> free(int nodes) {
     List<Integer> ports = FreePorts.find(3 * nodes);
