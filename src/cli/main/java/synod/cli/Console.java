@@ -3,11 +3,10 @@ package synod.cli;
 import static java.util.Objects.requireNonNull;
 
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.jline.reader.EOFError;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.History;
 import org.jline.reader.LineReader;
@@ -23,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.Streams;
 import synod.cli.remote.ClusterAccess;
+import synod.storage.file.DurableFiles;
 
 /**
  * The interactive console: line editing, history, completion, and colours if the terminal supports
@@ -61,10 +61,9 @@ final class Console {
         LineReaderBuilder.builder()
             .terminal(terminal)
             .appName("synod")
-            .parser(new LineParser())
+            .parser(new VerbatimParser())
             .completer(new ConsoleCompleter(runner.commands(), access))
-            .variable(LineReader.HISTORY_FILE, historyFile)
-            .variable(LineReader.SECONDARY_PROMPT_PATTERN, "     > ")
+            .variable(LineReader.HISTORY_FILE, usableHistoryFile())
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .build();
     reader = lines;
@@ -72,8 +71,14 @@ final class Console {
     String prompt = styled(PROMPT, AttributedStyle.BOLD);
     while (!runner.isOver()) {
       try {
-        Optional<List<String>> words = Words.of(lines.readLine(prompt));
-        words.ifPresent(line -> interruptibly(() -> runner.run(line)));
+        // Pasted text arrives in one piece.
+        lines
+            .readLine(prompt)
+            .lines()
+            .takeWhile(line -> !runner.isOver())
+            .forEach(
+                line ->
+                    runner.split(line).ifPresent(words -> interruptibly(() -> runner.run(words))));
       } catch (UserInterruptException e) {
         continue;
       } catch (EndOfFileException e) {
@@ -81,6 +86,25 @@ final class Console {
       }
     }
     return ExitCode.OK;
+  }
+
+  /** Returns null if the file cannot be saved, which JLine would report with a stack trace. */
+  private @Nullable Path usableHistoryFile() {
+    Path directory = DurableFiles.parent(historyFile);
+    boolean isUsable =
+        Files.isDirectory(directory)
+            && Files.isWritable(directory)
+            && (Files.notExists(historyFile)
+                || (Files.isReadable(historyFile)
+                    && Files.isWritable(historyFile)
+                    && !Files.isDirectory(historyFile)));
+    if (!isUsable) {
+      notice(
+          "the history is not saved, because "
+              + historyFile
+              + " can't be written; --history names another file");
+    }
+    return isUsable ? historyFile : null;
   }
 
   /** Prints a message above the current line; may be called from any thread at any time. */
@@ -139,14 +163,36 @@ final class Console {
     }
   }
 
-  /** JLine's parser, used for completion. {@link Words} decides whether a line is complete. */
-  private static final class LineParser extends DefaultParser {
+  /** Finds the word to complete. The candidates are already quoted as {@link Words} needs it. */
+  private static final class VerbatimParser extends DefaultParser {
     @Override
     public ParsedLine parse(String line, int cursor, ParseContext context) {
-      if (context == ParseContext.ACCEPT_LINE && Words.of(line).isEmpty()) {
-        throw new EOFError(-1, -1, "the line goes on");
-      }
-      return super.parse(line, cursor, context);
+      ParsedLine parsed = super.parse(line, cursor, context);
+      int length = parsed.word().length();
+      return new ArgumentList(
+          line,
+          parsed.words(),
+          parsed.wordIndex(),
+          parsed.wordCursor(),
+          cursor,
+          null,
+          parsed.wordCursor(),
+          length) {
+        @Override
+        public CharSequence escape(CharSequence candidate, boolean complete) {
+          return candidate;
+        }
+      };
+    }
+
+    @Override
+    public boolean isQuoteChar(CharSequence buffer, int position) {
+      return false;
+    }
+
+    @Override
+    public boolean isEscapeChar(char c) {
+      return false;
     }
   }
 }

@@ -38,7 +38,8 @@ import synod.concurrent.Causes;
     sortOptions = false,
     description = {
       "Run commands interactively until Ctrl-D. Type help to list the commands. Command names are not case-sensitive.",
-      "With piped input, each line is a command, and consecutive puts may be batched into one revision."
+      "With piped input, each line is a command, and consecutive puts may be batched into one revision.",
+      Words.RULES
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
@@ -55,7 +56,9 @@ public final class ConsoleCommand implements Callable<Integer> {
       names = "--history",
       paramLabel = "FILE",
       description = "File for the command history (~/.synod_history).")
-  private Path history = Path.of(System.getProperty("user.home"), ".synod_history");
+  private Path history =
+      Path.of(
+          System.getenv().getOrDefault("HOME", System.getProperty("user.home")), ".synod_history");
 
   @Option(
       names = {"-h", "--help"},
@@ -111,12 +114,10 @@ public final class ConsoleCommand implements Callable<Integer> {
     LineRunner runner = new LineRunner(access, printed, complain, List::of);
     PipedPuts puts = new PipedPuts(access::sharedClient, printed, complain, runner::run);
     List<Integer> exitCodes = new ArrayList<>();
-    String begun = "";
     for (String line = lines.readLine();
         line != null && !runner.isOver();
         line = lines.readLine()) {
-      Optional<List<String>> words = Words.of(begun + line).map(StoreCommands::normalized);
-      begun = words.isPresent() ? "" : begun + line + "\n";
+      Optional<List<String>> words = runner.split(line).map(StoreCommands::normalized);
       boolean isPut = words.filter(PipedPuts::isPlain).isPresent();
       if (!(isPut && puts.hasRoomFor(words.get()))) {
         exitCodes.add(puts.run());
@@ -124,7 +125,7 @@ public final class ConsoleCommand implements Callable<Integer> {
       if (isPut) {
         puts.add(words.get());
       } else {
-        words.map(runner::run).ifPresent(exitCodes::add);
+        exitCodes.add(words.map(runner::run).orElse(ExitCode.USAGE));
       }
       // The process that feeds the pipe may wait for a result before sending the next line.
       if (isPut && !lines.ready()) {
@@ -132,10 +133,6 @@ public final class ConsoleCommand implements Callable<Integer> {
       }
     }
     exitCodes.add(puts.run());
-    if (!begun.isEmpty()) {
-      complain.accept("synod: the input ends within quotes");
-      exitCodes.add(ExitCode.USAGE);
-    }
     return exitCodes.stream().filter(code -> code != ExitCode.OK).findFirst().orElse(ExitCode.OK);
   }
 

@@ -45,7 +45,7 @@ final class ConsoleCompleter implements Completer {
     int position = before.size();
     return switch (before.get(0)) {
       case "get", "put", "delete", "cas", "list", "usage" ->
-          position == 1 ? access.knownKeys().all().stream() : Stream.of();
+          position == 1 ? access.knownKeys().all().stream().map(Words::typed) : Stream.of();
       case "member" -> position == 1 ? subcommands("member") : Stream.of();
       case "chaos" -> chaos(before.subList(1, position));
       case "kill" -> kill(before.subList(1, position));

@@ -5,6 +5,7 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -14,6 +15,7 @@ import synod.cli.io.Failures;
 import synod.cli.io.Launcher;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
+import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
 
 /** Runs one line of console input, which is either typed or read from a pipe. */
@@ -51,6 +53,16 @@ final class LineRunner {
   /** Whether the last line was a command to exit. */
   boolean isOver() {
     return over;
+  }
+
+  /** Splits a line into words. Reports a malformed line, and returns empty for it. */
+  Optional<List<String>> split(String line) {
+    try {
+      return Optional.of(Words.of(line));
+    } catch (UsageException e) {
+      complain.accept("synod: not run: " + e.getMessage() + " (help says more)");
+      return Optional.empty();
+    }
   }
 
   /**
@@ -140,6 +152,6 @@ final class LineRunner {
     lines.add(List.of(HISTORY, "Show the history of typed lines."));
     lines.add(List.of(HELP, "Show this list, or the options of a command."));
     lines.add(List.of(String.join(", ", LEAVE), "Exit the console (or press Ctrl-D)."));
-    return Table.render(lines);
+    return Table.render(lines) + System.lineSeparator() + System.lineSeparator() + Words.RULES;
   }
 }

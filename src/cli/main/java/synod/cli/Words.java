@@ -2,20 +2,26 @@ package synod.cli;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import synod.cli.io.UsageException;
 
 /**
- * Splits a line into words as a shell does: at whitespace, except within quotes. Within single
- * quotes, every character is literal. Within double quotes, {@code \"}, {@code \\}, {@code \n} and
- * {@code \t} are escape sequences. Outside quotes, a backslash makes the next character literal. A
- * quoted string may span lines, and a trailing backslash continues the line. A line that begins
- * with {@code #} is a comment.
+ * Splits a line of the console into words. Unlike a shell, it never drops a character from within a
+ * word, so JSON and Windows paths are stored as typed. {@link #RULES} has the syntax.
  */
 final class Words {
+  static final String RULES =
+      """
+      Keys and values are taken exactly as typed, including backslashes and any quotes within a word.
+      Put a word that has spaces or begins with a quote in quotes of the other kind, as in '{"a": 1}'.
+      Only $'...' has escapes: \\n, \\t, \\' and \\\\. A line that begins with # is a comment.\
+      """;
+
+  private static final String ESCAPING = "$'";
+
+  /** What a decoder puts in the place of bytes that are not UTF-8. */
+  private static final char REPLACEMENT = 0xFFFD;
+
   private final String line;
-  private final List<String> words = new ArrayList<>();
-  private @Nullable StringBuilder word;
   private int at;
 
   private Words(String line) {
@@ -23,70 +29,87 @@ final class Words {
   }
 
   /**
-   * Splits a line into words. Returns empty if the line has an unclosed quote or ends with a line
-   * continuation.
+   * Splits one line into words.
+   *
+   * @throws UsageException if the line cannot be taken as typed
    */
-  static Optional<List<String>> of(String line) {
-    Words words = new Words(line);
-    return line.startsWith("#") || words.split() ? Optional.of(words.words) : Optional.empty();
+  static List<String> of(String line) {
+    if (line.startsWith("#")) {
+      return List.of();
+    } else if (line.indexOf(REPLACEMENT) >= 0) {
+      throw new UsageException("the line is not valid UTF-8; put --file stores any bytes");
+    }
+    return new Words(line).split();
   }
 
-  /** Splits the line into words. Returns false if the line is incomplete. */
-  private boolean split() {
+  /** Returns what a user must type for this word. */
+  static String typed(String word) {
+    if (word.matches("(?!\\$?'|\")[^ \t\n]+")) {
+      return word;
+    }
+    String escaped = word.replace("\\", "\\\\").replace("'", "\\'");
+    return ESCAPING + escaped.replace("\n", "\\n").replace("\t", "\\t") + "'";
+  }
+
+  private List<String> split() {
+    List<String> words = new ArrayList<>();
     while (at < line.length()) {
-      char c = line.charAt(at++);
-      if (Character.isWhitespace(c)) {
-        end();
-        continue;
-      }
-      if (c == '\\' && at == line.length()) {
-        return false;
-      }
-      if (c == '\\' && line.charAt(at) == '\n') {
+      char first = line.charAt(at);
+      if (isAtEndOfWord()) {
         at++;
-        continue;
-      }
-      if (word == null) {
-        word = new StringBuilder();
-      }
-      if (c == '\'' || c == '"') {
-        if (!quoted(word, c)) {
-          return false;
-        }
+      } else if (line.startsWith(ESCAPING, at)) {
+        at += ESCAPING.length();
+        words.add(quoted('\'', true));
+      } else if (first == '\'' || first == '"') {
+        at++;
+        words.add(quoted(first, false));
       } else {
-        word.append(c == '\\' ? line.charAt(at++) : c);
+        words.add(bare());
       }
     }
-    end();
-    return true;
+    return words;
   }
 
-  /** Reads a quoted string. Returns false if the closing quote is missing. */
-  private boolean quoted(StringBuilder word, char quote) {
-    while (at < line.length()) {
-      char c = line.charAt(at++);
-      if (c == quote) {
-        return true;
-      }
-      boolean escapes = c == '\\' && quote == '"' && at < line.length();
-      word.append(escapes ? escaped(line.charAt(at++)) : String.valueOf(c));
+  private boolean isAtEndOfWord() {
+    return at == line.length() || line.charAt(at) == ' ' || line.charAt(at) == '\t';
+  }
+
+  private String bare() {
+    int start = at;
+    while (!isAtEndOfWord()) {
+      at++;
     }
-    return false;
+    return line.substring(start, at);
   }
 
-  private static String escaped(char c) {
+  private String quoted(char quote, boolean hasEscapes) {
+    StringBuilder word = new StringBuilder();
+    for (char c = next(quote); c != quote; c = next(quote)) {
+      word.append(hasEscapes && c == '\\' ? escaped(next(quote)) : c);
+    }
+    if (!isAtEndOfWord()) {
+      throw new UsageException(
+          "a word goes on after its closing %s in column %d; put the whole word in other quotes"
+              .formatted(quote, at));
+    }
+    return word.toString();
+  }
+
+  private char next(char quote) {
+    if (at == line.length()) {
+      throw new UsageException(
+          "a word begins with %s, which is not closed on this line; close it, or put the whole word in other quotes"
+              .formatted(quote));
+    }
+    return line.charAt(at++);
+  }
+
+  private static char escaped(char c) {
     return switch (c) {
-      case 'n' -> "\n";
-      case 't' -> "\t";
-      case '"', '\\' -> String.valueOf(c);
-      default -> "\\" + c;
+      case 'n' -> '\n';
+      case 't' -> '\t';
+      case '\'', '\\' -> c;
+      default -> throw new UsageException("$'...' has no escape \\" + c + "; \\\\ is a backslash");
     };
-  }
-
-  private void end() {
-    if (word != null) {
-      words.add(word.toString());
-      word = null;
-    }
   }
 }

@@ -122,7 +122,7 @@ class ConsoleTest {
     Path file = clusterFile(open(RemoteGateway.store()).port());
     int exitCode =
         pipe(
-            "put a 1\n# a comment\n\nput b 'two\nlines'\nget a\nlist\ndelete b\n",
+            "put a 1\n# a comment\n\nput b $'two\\nlines'\nget a\nlist\ndelete b\n",
             "--cluster",
             file.toString());
     assertThat(err.toString()).isEmpty();
@@ -177,11 +177,11 @@ class ConsoleTest {
   }
 
   @Test
-  void anUnclosedQuoteIsAnError() {
+  void anUnclosedQuoteFailsOnlyItsOwnLine() {
     FakeNode node = node(request -> APPLIED);
-    assertThat(pipe("put a 'x\nput b 1\n", "--http", node.address())).isEqualTo(2);
-    assertThat(err.toString()).contains("quotes");
-    assertThat(node.received).isEmpty();
+    assertThat(pipe("put a 'x\nput b it's\n", "--http", node.address())).isEqualTo(2);
+    assertThat(err.toString()).contains("not closed on this line");
+    assertThat(node.values()).containsExactly("it's");
   }
 
   @Test
@@ -250,17 +250,30 @@ class ConsoleTest {
   void aDumbTerminalGetsPlainLinesAndKeepsItsHistory() throws IOException {
     FakeNode node = node(request -> APPLIED);
     Path history = directory.resolve("history");
-    byte[] typed = "put a \"b\nc\"\nput\nhistory\n".getBytes(UTF_8);
+    byte[] typed = "put a {\"b\":\"C:\\new!\"}\nput\nhistory\n".getBytes(UTF_8);
     try (Terminal terminal = new DumbTerminal(new ByteArrayInputStream(typed), out);
         ClusterAccess access = http(node)) {
       assertThat(new Console(terminal, true, history).run(access)).isZero();
     }
-    assertThat(node.values()).containsExactly("b\nc");
+    assertThat(node.values()).containsExactly("{\"b\":\"C:\\new!\"}");
     assertThat(printed())
-        .contains("revision 7, version 2, slot 17", "KEY", "   1  put a \"b", "   3  history")
+        .contains("revision 7, version 2, slot 17", "KEY", "   1  put a {", "   3  history")
         .doesNotContain("\u001b");
     assertThat(history).content().contains("put a", "history");
     assertThat(Files.getPosixFilePermissions(history)).containsOnly(OWNER_READ, OWNER_WRITE);
+  }
+
+  @Test
+  void aHistoryThatCannotBeSavedIsMentionedOnce() throws IOException {
+    FakeNode node = node(request -> APPLIED);
+    Path history = Files.createFile(directory.resolve("not-a-directory")).resolve("history");
+    byte[] typed = "put a 1\nput b 2\n".getBytes(UTF_8);
+    try (Terminal terminal = new DumbTerminal(new ByteArrayInputStream(typed), out);
+        ClusterAccess access = http(node)) {
+      assertThat(new Console(terminal, true, history).run(access)).isZero();
+    }
+    assertThat(node.values()).containsExactly("1", "2");
+    assertThat(printed()).containsOnlyOnce("the history is not saved");
   }
 
   @Test

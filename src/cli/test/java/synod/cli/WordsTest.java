@@ -1,59 +1,56 @@
 package synod.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.constraints.Chars;
 import net.jqwik.api.constraints.NotEmpty;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.cli.io.UsageException;
 
-/** Checks that lines are split into words as a shell would split them. */
+/** Checks that the words of a line are exactly what was typed, or that the line is refused. */
 class WordsTest {
-  private static List<String> words(String line) {
-    return Words.of(line).orElseThrow();
-  }
-
   @Test
   void blanksSeparateAndQuotesJoin() {
-    assertThat(words("  put  a\tb ")).containsExactly("put", "a", "b");
-    assertThat(words("put 'a b' \"c d\"e")).containsExactly("put", "a b", "c de");
-    assertThat(words("put k ''")).containsExactly("put", "k", "");
-    assertThat(words("put k \"\" ")).containsExactly("put", "k", "");
+    assertThat(Words.of("  put  a\tb ")).containsExactly("put", "a", "b");
+    assertThat(Words.of("'{\"a\": 1}' \"it's so\"")).containsExactly("{\"a\": 1}", "it's so");
+    assertThat(Words.of("put '' \"\" ")).containsExactly("put", "", "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"a\":1}", "C:\\temp\\new", "it's", "a\\", "a#b", "$HOME", "5\""})
+  void aWordIsTakenAsTyped(String word) {
+    assertThat(Words.of("put k " + word)).containsExactly("put", "k", word);
   }
 
   @Test
-  void backslashEscapesDependOnTheQuoting() {
-    assertThat(words("a\\ b \"c\\\"d\\\\e\\nf\\tg\\xh\" 'i\\nj'"))
-        .containsExactly("a b", "c\"d\\e\nf\tg\\xh", "i\\nj");
-    assertThat(words("one\\\ntwo")).containsExactly("onetwo");
+  void onlyDollarQuotesHaveEscapes() {
+    assertThat(Words.of("\"C:\\temp\\new\" 'i\\nj' $'a\\n\\t\\'\\\\'"))
+        .containsExactly("C:\\temp\\new", "i\\nj", "a\n\t'\\");
   }
 
   @Test
   void emptyLinesAndCommentsHaveNoWords() {
-    assertThat(words("")).isEmpty();
-    assertThat(words(" \t")).isEmpty();
-    assertThat(words("# it's a comment")).isEmpty();
-    assertThat(words("a#b")).containsExactly("a#b");
+    assertThat(Words.of("")).isEmpty();
+    assertThat(Words.of(" \t")).isEmpty();
+    assertThat(Words.of("# 'tis a comment")).isEmpty();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"put k \"a", "put k 'a", "put k a\\", "put k \"a\\\"", "'"})
-  void anIncompleteLineHasNoWordsYet(String line) {
-    assertThat(Words.of(line)).isEmpty();
+  @ValueSource(strings = {"\"a", "'tis", "\"a\"b", "\"{\\\"a\\\":1}\"", "$'\\x'", "$'\\", "\uFFFD"})
+  void aWordThatWouldBeChangedIsRefused(String word) {
+    assertThatThrownBy(() -> Words.of("put k " + word)).isInstanceOf(UsageException.class);
   }
 
   @Property(tries = 300)
-  void quotedTextIsPreserved(@ForAll @NotEmpty List<String> words) {
-    String line =
-        String.join(" ", words.stream().map(w -> "'" + w.replace("'", "'\\''") + "'").toList());
-    assertThat(words(line)).isEqualTo(words);
-  }
-
-  @Property(tries = 300)
-  void arbitraryInputNeverThrows(@ForAll String line) {
-    assertThat(Words.of(line)).isNotNull();
+  void everyWordCanBeTyped(
+      @ForAll @NotEmpty List<@Chars({'a', ' ', '\t', '\n', '\'', '"', '\\', '$'}) String> words) {
+    assertThat(Words.of(String.join(" ", words.stream().map(Words::typed).toList())))
+        .isEqualTo(words);
   }
 }
