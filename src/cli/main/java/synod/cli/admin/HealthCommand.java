@@ -122,7 +122,7 @@ public final class HealthCommand extends StoreCommand {
           List.of(
               member.path("name").asText(),
               member.path("kind").asText().toLowerCase(Locale.ROOT),
-              member.path("state").asText().replace('_', ' '),
+              state(member),
               member.path("votes").asBoolean() ? "yes" : "no",
               member.path("slotsBehind").asText("-"),
               age.isNumber() ? age.asLong() / 60 + " min ago" : "-",
@@ -133,6 +133,14 @@ public final class HealthCommand extends StoreCommand {
     lines.addAll(findings(health.path("notices")));
     lines.addAll(List.of("", Table.render(table)));
     return String.join(System.lineSeparator(), lines);
+  }
+
+  /** A member keeps the state "voting", which is its right to vote, while its acceptor is down. */
+  private static String state(JsonNode member) {
+    String state = member.path("state").asText();
+    return state.equals("voting") && !member.path("votes").asBoolean()
+        ? "cannot vote now"
+        : state.replace('_', ' ');
   }
 
   private static List<String> findings(JsonNode listed) {

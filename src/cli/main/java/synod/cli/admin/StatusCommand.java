@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -36,6 +38,9 @@ public final class StatusCommand extends StoreCommand {
           "ROUTES",
           "AWAY");
 
+  /** The length of the longest state that the table shows in full. */
+  private static final int BRIEF = 24;
+
   /** The states in which an acceptor does not vote, and that a quorum alone may not end. */
   private static final Set<String> WITHOUT_DATA =
       Set.of("forming", "applying", "catching_up", "damaged", "fenced", "diverged");
@@ -45,18 +50,44 @@ public final class StatusCommand extends StoreCommand {
     List<NodeAnswer> answers = PresentMembers.statuses(access(), timeout());
     print(json(answers), table(answers));
     if (!wantsJson()) {
-      answers.stream()
-          .filter(answer -> isUnsettled(answer.json()))
-          .forEach(
-              answer ->
-                  streams()
-                      .line(answer.node().name() + ": " + answer.json().path("notReady").asText()));
+      explanations(answers).stream().map(Launcher.CURRENT::adapt).forEach(streams()::line);
       tolerance(answers).map(Launcher.CURRENT::adapt).ifPresent(streams()::line);
     }
     boolean serves =
         answers.stream()
             .anyMatch(a -> a.json().path("ready").asBoolean() && !kind(a.json()).equals("witness"));
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
+  }
+
+  /** Returns a line for each state that the table shortens, with the nodes that are in it. */
+  private static List<String> explanations(List<NodeAnswer> answers) {
+    Map<String, List<String>> nodes = new LinkedHashMap<>();
+    for (NodeAnswer answer : answers) {
+      if (!state(answer).equals(briefState(answer))) {
+        nodes.computeIfAbsent(state(answer), any -> new ArrayList<>()).add(answer.node().name());
+      }
+    }
+    return nodes.entrySet().stream()
+        .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
+        .toList();
+  }
+
+  private static String state(NodeAnswer answer) {
+    JsonNode status = answer.json();
+    return Objects.requireNonNullElse(
+        answer.problem(),
+        (status.path("ready").asBoolean() ? "ready" : status.path("notReady").asText(""))
+            + differing(status)
+            + overQuota(status));
+  }
+
+  private static String briefState(NodeAnswer answer) {
+    if (isUnsettled(answer.json())) {
+      return membership(answer.json()).replace('_', ' ');
+    } else if (state(answer).length() <= BRIEF) {
+      return state(answer);
+    }
+    return answer.json().path("ready").asBoolean() ? "ready, but see below" : "see below";
   }
 
   /** Describes how many more acceptors may fail; empty if not all nodes were queried. */
@@ -67,7 +98,9 @@ public final class StatusCommand extends StoreCommand {
             .map(answer -> answer.json().path("config"))
             .filter(known -> known.path("nodes").size() == answers.size())
             .findFirst();
-    if (config.isEmpty()) {
+    // A majority is not enough for a cluster that has not formed.
+    if (config.isEmpty()
+        || answers.stream().filter(NodeAnswer::isOk).allMatch(StatusCommand::isForming)) {
       return Optional.empty();
     }
     long up = answers.stream().filter(StatusCommand::votes).count();
@@ -99,6 +132,10 @@ public final class StatusCommand extends StoreCommand {
             .anyMatch(answer.json().path("node")::equals)
         && answer.json().at("/roles/acceptor/state").asText().equals("up")
         && !lacksData(answer);
+  }
+
+  private static boolean isForming(NodeAnswer answer) {
+    return membership(answer.json()).equals("forming");
   }
 
   private static boolean lacksData(NodeAnswer answer) {
@@ -150,19 +187,13 @@ public final class StatusCommand extends StoreCommand {
   private static List<String> cells(NodeAnswer answer) {
     String name = answer.node().name();
     if (!answer.isOk()) {
-      return List.of(name, "-", answer.problem(), "-", "-", "-", "-", "-", "-", "-");
+      return List.of(name, "-", briefState(answer), "-", "-", "-", "-", "-", "-", "-");
     }
     JsonNode status = answer.json();
-    String notReady =
-        isUnsettled(status)
-            ? membership(status).replace('_', ' ')
-            : status.path("notReady").asText("");
     return List.of(
         name,
         kind(status),
-        (status.path("ready").asBoolean() ? "ready" : notReady)
-            + differing(status)
-            + overQuota(status),
+        briefState(answer),
         ballot(status.path("leader")),
         status.at("/slots/accepted").asText(),
         status.at("/slots/chosen").asText(),

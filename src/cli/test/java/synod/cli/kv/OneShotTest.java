@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.Main;
 import synod.cli.io.Streams;
+import synod.cli.io.Table;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
 import synod.model.KeyRange;
@@ -514,6 +515,18 @@ class OneShotTest {
   // Tests of the status and chaos commands
 
   @Test
+  void statusExplainsALongProblemOnceBelowTheTable() {
+    String detail = "the cluster has not formed yet. ".repeat(8).strip();
+    Reply refusal = Reply.json(503, "{\"detail\": \"" + detail + "\"}");
+    String first = node(refusal).address();
+    String second = node(refusal).address();
+
+    assertThat(runAsIs("status", "--http", first + "," + second)).isOne();
+
+    assertThat(printed().lines()).hasSize(4).endsWith(first + ", " + second + ": " + detail);
+  }
+
+  @Test
   void statusShowsEachNodeAndFailsIfNoneServes() throws IOException {
     Reply status =
         Reply.json(
@@ -525,10 +538,10 @@ class OneShotTest {
     String away = closedAddress();
     assertThat(runAsIs("status", "--http", node.address() + "," + away)).isZero();
     assertThat(printed().lines())
-        .hasSize(3)
-        .anyMatch(
-            line ->
-                line.matches(".* ready +n2, round 4 +9 +8 +7 +6 +- +acceptor \\(back in 120 ms\\)"))
+        .hasSize(4)
+        .allMatch(line -> line.length() <= Table.WIDTH)
+        .anyMatch(line -> line.matches(".* ready +n2, round 4 +9 +8 +7 +6 +- +acceptor \\(back in"))
+        .anyMatch(line -> line.matches(" +120 ms\\)"))
         .anyMatch(line -> line.contains("can't be reached"));
 
     assertThat(runAsIs("status", "--http", away)).isEqualTo(1);

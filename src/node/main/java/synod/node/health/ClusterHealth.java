@@ -45,6 +45,9 @@ public record ClusterHealth(
   /** The state of a member that does not answer. */
   public static final String SILENT = "silent";
 
+  /** The state of another member, for a node that has no cluster yet and therefore polls nobody. */
+  private static final String UNKNOWN = "unknown";
+
   /** The overall result. */
   public enum Verdict {
     HEALTHY,
@@ -62,7 +65,8 @@ public record ClusterHealth(
   /**
    * The health of one member.
    *
-   * @param state a {@link MemberState.Kind#label}, or {@link #SILENT}
+   * @param state a {@link MemberState.Kind#label}, {@link #SILENT}, or "unknown" if the polling
+   *     node has no cluster
    * @param hasLostDisk whether the member is an acceptor whose vote belongs to another disk
    * @param votes whether the member's acceptor can vote now
    * @param slotsBehind the lag behind the most advanced replica; null if the member did not answer
@@ -109,6 +113,18 @@ public record ClusterHealth(
           && isOfCluster()
           && report.progress().leads()
           && (report.progress().hearsLeader() || !report.progress().learns());
+    }
+
+    /** Whether the node that polls has a cluster. Otherwise it has only its own report. */
+    boolean isKnown() {
+      return !members.cluster().isEmpty();
+    }
+
+    String state() {
+      if (report != null) {
+        return report.state().label();
+      }
+      return isKnown() ? SILENT : UNKNOWN;
     }
 
     private boolean isOfCluster() {
@@ -225,7 +241,7 @@ public record ClusterHealth(
     return new MemberHealth(
         member.name(),
         member.node().kind(),
-        member.report() == null ? SILENT : member.report().state().label(),
+        member.state(),
         member.votes(),
         member.hasLostDisk(),
         member.slotsBehind().orElse(null),

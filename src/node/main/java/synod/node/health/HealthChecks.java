@@ -9,9 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import synod.membership.Address;
 import synod.membership.MemberState;
 import synod.membership.Members;
+import synod.membership.PeerReport;
+import synod.node.config.HeapBudget;
 import synod.node.health.ClusterHealth.Finding;
 import synod.node.health.ClusterHealth.Polled;
 import synod.node.message.NodeCondition;
@@ -34,7 +37,18 @@ final class HealthChecks {
   /** Explains why the cluster is unavailable. */
   static Finding outage(List<Polled> all, int acceptors, int voting, int quorum) {
     long lost = all.stream().filter(Polled::hasLostDisk).count();
-    if (acceptors - lost < quorum) {
+    Optional<PeerReport> outsider =
+        all.stream()
+            .filter(one -> !one.isKnown())
+            .flatMap(one -> Stream.ofNullable(one.report()))
+            .findFirst();
+    if (outsider.isPresent()) {
+      return new Finding(
+          "forming",
+          outsider.get().name(),
+          outsider.get().name() + " does not belong to a cluster yet.",
+          "It reports: " + sentence(outsider.get().problem()));
+    } else if (acceptors - lost < quorum) {
       return new Finding(
           "quorum",
           null,
@@ -45,13 +59,15 @@ final class HealthChecks {
           "quorum",
           null,
           "There is no quorum, which needs " + quorum + " acceptors.",
-          "Bring the members below back. Do not delete any data directory. If they are lost permanently, see docs/recovery.md.");
+          all.stream().anyMatch(one -> one.report() == null && one.members().hasVote(one.name()))
+              ? "Bring the members below back. Do not delete any data directory. If they are lost permanently, see docs/recovery.md."
+              : "All acceptors answer; the findings below say why some do not vote. Do not delete any data directory.");
     }
     return new Finding(
         "leader",
         null,
         "There is no leader.",
-        "Wait for the election. If it does not end, check the network between the members.");
+        "Wait for the election, which needs a running proposer. If it does not end, check the network between the members.");
   }
 
   /** Returns the losses of acknowledged writes that no operator has accepted yet. */
@@ -105,8 +121,13 @@ final class HealthChecks {
     if (condition == null && refusal != null) {
       add("refused", "refuses connections: " + refusal, "Check its release and its configuration.");
       return;
+    } else if (!member.isKnown()) {
+      return; // The finding "forming" names the members that are missing.
     } else if (condition == null) {
-      add("silent", "does not answer", "Check its process, its machine and the network.");
+      add(
+          "silent",
+          "does not answer",
+          "Start it if it is not running. Otherwise check its log, its machine and the network.");
       return;
     }
     checkService(condition, isAvailable);
@@ -114,6 +135,7 @@ final class HealthChecks {
     for (NodeCondition.Refusing each : condition.refusing()) {
       add("limit", "refuses clients at its limit \"" + each.limit() + "\"", each.remedy());
     }
+    checkIndex(condition.memory());
     if (!condition.differing().isEmpty()) {
       add(
           "replica",
@@ -160,9 +182,22 @@ final class HealthChecks {
               + (condition.trouble().isEmpty() || !isAvailable
                   ? ""
                   : " It reports: " + sentence(condition.trouble())));
-    } else if (!condition.trouble().isEmpty() && (isAvailable || !member.votes())) {
-      // During an outage, every voter would repeat that it has no leader.
-      add("not_ready", "is not ready: " + condition.trouble(), "If this lasts, read its log.");
+    } else if (!condition.trouble().isEmpty()
+        && (isAvailable || !NotReady.isOutage(condition.trouble()))) {
+      // During an outage, every member would repeat that it has no leader.
+      add(
+          "not_ready",
+          "is not ready: " + condition.trouble(),
+          condition.trouble().endsWith(NotReady.BY_CHAOS)
+              ? "Wait for it. \"synod chaos off\" ends random failures."
+              : "If this lasts, read its log.");
+    } else if (state == MemberState.Kind.VOTING
+        && !member.votes()
+        && !condition.space().nearlyFull()) {
+      add(
+          "not_ready",
+          "does not vote, because its acceptor is not running or cannot write",
+          "Read its log.");
     } else if (member.lags()) {
       add(
           "lag",
@@ -175,14 +210,28 @@ final class HealthChecks {
     if (space.nearlyFull()) {
       add(
           "disk",
-          "has only " + (space.freeBytes() >> 20) + " MiB of free disk space, so puts are refused",
-          "Free space on the disk, but never delete files from the data directory.");
+          "has only "
+              + (space.freeBytes() >> 20)
+              + " MiB of free disk space, less than twice synod.limits.low-space-bytes",
+          "Puts are refused unless a quorum has more. Free space on the disk or lower that setting, but never delete files from the data directory.");
     }
     if (space.quotaBytes() > 0 && space.dataBytes() >= QUOTA_WARNING * space.quotaBytes()) {
       add(
           "quota",
           "uses " + (long) (100.0 * space.dataBytes() / space.quotaBytes()) + "% of its quota",
-          "Delete keys, compact the history or raise the quota. Puts are refused above 100%.");
+          "Delete keys and compact the history, or raise the quota. Puts are refused "
+              + (space.overQuota() ? "until the data is below 90%." : "above 100%."));
+    }
+  }
+
+  private void checkIndex(NodeCondition.Memory memory) {
+    if (memory.indexBytes() > 0
+        && !member.node().isWitness()
+        && memory.indexBytes() >= HeapBudget.indexLimit(memory.heap())) {
+      add(
+          "index",
+          "has a full key index, so new keys and leases are refused",
+          "Delete keys and compact the history, or restart it with a larger heap; see docs/capacity.md.");
     }
   }
 
@@ -217,8 +266,22 @@ final class HealthChecks {
               "version",
               null,
               "The members run different versions (" + versions + ").",
-              "Finish the upgrade or roll it back, one member at a time."));
+              versionAdvice(all)));
     }
+  }
+
+  private static String versionAdvice(List<Polled> all) {
+    List<NodeCondition.Software> running =
+        all.stream()
+            .flatMap(one -> Stream.ofNullable(one.condition()))
+            .map(NodeCondition::software)
+            .toList();
+    int format = running.stream().mapToInt(NodeCondition.Software::clusterFormat).max().orElse(0);
+    return running.stream().allMatch(software -> software.format() >= format)
+        ? "Finish the upgrade or roll it back, one member at a time."
+        : "Upgrade the members that do not support format "
+            + format
+            + ". The upgrade has been finalized, so do not roll it back.";
   }
 
   private void add(String check, String problem, String action) {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Locale;
 import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.node.message.NodeCondition;
@@ -70,20 +69,16 @@ public final class NodeConditions {
         status.backupProblem().orElse(""));
   }
 
+  /** A role that is down may be the cause of an outage, so it takes precedence over the outage. */
   private static String trouble(NodeFacts.View view) {
-    String reason = NotReady.reason(view);
-    if (reason != null) {
+    String reason = requireNonNullElse(NotReady.reason(view), "");
+    if (!reason.isEmpty() && !NotReady.isOutage(reason)) {
       return reason;
     }
     return Arrays.stream(Role.values())
         .filter(role -> view.roles().containsKey(role) && !view.isUp(role))
-        .map(
-            role ->
-                "the "
-                    + role.label()
-                    + " is "
-                    + view.role(role).state().name().toLowerCase(Locale.ROOT))
+        .map(role -> NotReady.describe(role, view.role(role)))
         .findFirst()
-        .orElse("");
+        .orElse(reason);
   }
 }

@@ -11,6 +11,12 @@ import synod.paxos.Role;
 
 /** Explains to clients and operators why a node does not serve requests. */
 public final class NotReady {
+  /** Ends the description of a role that chaos has stopped. */
+  static final String BY_CHAOS = ": chaos has stopped it, and it restarts by itself";
+
+  private static final String NO_LEADER = "no leader is known";
+  private static final String NO_QUORUM = "no leader with a quorum is heard";
+
   private NotReady() {}
 
   /** Returns why the node is not {@linkplain NodeFacts.View#live live}; empty if it is. */
@@ -48,10 +54,7 @@ public final class NotReady {
     }
     for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
       if (view.roles().containsKey(role) && !view.isUp(role)) {
-        NodeFacts.RoleView down = view.role(role);
-        String why = down.detail().isEmpty() ? "" : ": " + down.detail();
-        String verb = down.state() == NodeFacts.RoleState.FAILED ? " has " : " is ";
-        return "the " + role.label() + verb + down.state().name().toLowerCase(Locale.ROOT) + why;
+        return describe(role, view.role(role));
       }
     }
     for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
@@ -65,13 +68,28 @@ public final class NotReady {
       return "the node is stopping";
     }
     if (view.leader().equals(Ballot.NONE)) {
-      return "no leader is known";
+      return NO_LEADER;
     }
     return view.leadership().isHeard()
         ? "the replica is catching up: it has applied slot "
             + view.appliedSlot()
             + " of "
             + view.progress().chosenSlot()
-        : "no leader with a quorum is heard";
+        : NO_QUORUM;
+  }
+
+  /** Describes a role that is not up. */
+  static String describe(Role role, NodeFacts.RoleView down) {
+    String why = down.detail().isEmpty() ? "" : ": " + down.detail();
+    if (why.isEmpty() && down.state() == NodeFacts.RoleState.DOWN && down.stops() > 0) {
+      why = BY_CHAOS;
+    }
+    String verb = down.state() == NodeFacts.RoleState.FAILED ? " has " : " is ";
+    return "the " + role.label() + verb + down.state().name().toLowerCase(Locale.ROOT) + why;
+  }
+
+  /** Whether a {@link #reason} only repeats that the cluster is unavailable. */
+  static boolean isOutage(String reason) {
+    return reason.equals(NO_LEADER) || reason.equals(NO_QUORUM);
   }
 }

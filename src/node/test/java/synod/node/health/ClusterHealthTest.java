@@ -20,6 +20,7 @@ import synod.membership.Progress;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
+import synod.node.config.HeapBudget;
 import synod.node.health.ClusterHealth.Verdict;
 import synod.node.message.NodeCondition;
 import synod.node.message.NodeCondition.Backup;
@@ -44,6 +45,7 @@ class ClusterHealthTest {
     String failure = "";
     String trouble = "";
     Space space = new Space(false, false, 1L << 40, 0, 0);
+    NodeCondition.Memory memory = new NodeCondition.Memory(0, 0, 0);
     String release = "1.0.0";
     int format = 1;
     int clusterFormat = 1;
@@ -59,7 +61,7 @@ class ClusterHealthTest {
               failure,
               trouble,
               space,
-              new NodeCondition.Memory(0, 0, 0),
+              memory,
               new Software(release, format, clusterFormat),
               differing,
               null,
@@ -198,6 +200,51 @@ class ClusterHealthTest {
 
     assertThat(health().voting()).isEqualTo(3);
     assertThat(findings()).containsExactly("not_ready n4", "failed n5");
+  }
+
+  @Test
+  void anOutageNamesTheRolesThatAreDown() {
+    answering.values().forEach(node -> node.trouble = "no leader is known");
+    node("n1").leads = false;
+    node("n2").trouble = "the proposer is down" + NotReady.BY_CHAOS;
+    List.of("n3", "n4", "n5").forEach(name -> node(name).accepts = false);
+
+    assertThat(findings())
+        .containsExactly(
+            "quorum null", "not_ready n2", "not_ready n3", "not_ready n4", "not_ready n5");
+    assertThat(health().findings().get(0).action()).startsWith("All acceptors answer");
+    assertThat(health().findings().get(1).action()).contains("chaos off");
+    assertThat(health().findings().get(2).problem()).contains("its acceptor is not running");
+  }
+
+  @Test
+  void aNodeWithoutAClusterDoesNotCallTheOthersSilent() {
+    members = Members.founding("", "", FIVE.nodes(), FIVE.quorums(), FIVE.votes());
+    answering.keySet().retainAll(List.of("n1"));
+    node("n1").state = Kind.FORMING;
+    node("n1").problem = "waiting for n4, n5";
+
+    assertThat(findings()).containsExactly("forming n1");
+    assertThat(health().findings().get(0).action()).contains("waiting for n4, n5");
+    assertThat(health().members().get(1).state()).isEqualTo("unknown");
+  }
+
+  @Test
+  void aRollbackIsAdvisedOnlyBeforeFinalization() {
+    node("n1").format = 2;
+    assertThat(health().findings().get(0).action()).contains("or roll it back");
+
+    node("n1").clusterFormat = 2;
+    assertThat(health().findings().get(0).action()).contains("do not roll it back");
+  }
+
+  @Test
+  void aFullKeyIndexIsAFinding() {
+    long heap = 1L << 30;
+    node("n2").memory = new NodeCondition.Memory(heap, HeapBudget.indexLimit(heap) - 1, 0);
+    node("n3").memory = new NodeCondition.Memory(heap, HeapBudget.indexLimit(heap), 0);
+
+    assertThat(findings()).containsExactly("index n3");
   }
 
   @Test
