@@ -66,7 +66,7 @@ final class ClusterCommand {
   @Command(
       name = "start",
       description = {
-        "Start all nodes that aren't running, and return once the cluster serves writes.",
+        "Start all nodes that aren't running, and return once the cluster serves writes. Fails if a put would be refused; the nodes then keep running.",
         "The first start in a directory creates the cluster; later starts keep its data and its ports. A new cluster takes free ports if the usual ones are taken.",
         "To add nodes, list them in the cluster.conf in --dir, and start again. To remove nodes, run \"synod member remove\", and delete them from that file."
       })
@@ -83,24 +83,25 @@ final class ClusterCommand {
             cluster.start(START_TIMEOUT, this::say);
           });
     }
-    say("serving after %.1f s", (System.nanoTime() - begin) / 1e9);
+    Optional<LocalNode> gateway =
+        cluster.nodes().stream().filter(node -> node.config().has(Role.GATEWAY)).findFirst();
+    // The nodes keep running if this fails, because the remedy may be to delete keys.
+    String puts = gateway.map(LocalNode::checkPuts).orElse("no node has a gateway for clients");
+    say("serving after %.1f s; %s", (System.nanoTime() - begin) / 1e9, puts);
     for (LocalNode node : cluster.nodes()) {
       String note = node.config().isWitness() ? "  (witness: stores no keys)" : "";
       out().println(node.name() + "  " + node.url() + note);
     }
-    sayHowToReach(cluster);
+    gateway.ifPresent(this::sayHowToReach);
   }
 
-  private void sayHowToReach(LocalCluster cluster) {
+  private void sayHowToReach(LocalNode gateway) {
     Path file = new LocalFiles(directory).cluster();
     if (!LocalCluster.clusterFileHere().equals(Optional.of(file))) {
       say("other commands reach this cluster with --cluster %s", directory.resolve("cluster.conf"));
     }
     // The client port serves etcd's API too, and a running node is sure to own that port.
-    cluster.nodes().stream()
-        .filter(node -> node.config().has(Role.GATEWAY))
-        .findFirst()
-        .ifPresent(node -> say("etcdctl reaches this cluster with --endpoints=%s", node.url()));
+    say("etcdctl reaches this cluster with --endpoints=%s", gateway.url());
   }
 
   @Command(

@@ -22,6 +22,7 @@ import synod.cli.io.Launcher;
 import synod.cli.io.Streams;
 import synod.cli.io.Version;
 import synod.cli.local.NodeLauncher;
+import synod.cli.node.CheckPutCommand;
 import synod.cli.node.ConfigCommand;
 import synod.cli.node.EtcdCommand;
 import synod.cli.node.NodeCommand;
@@ -94,6 +95,7 @@ public final class Main {
             new NodeCommand(),
             new EtcdCommand(),
             new RehearseCommand(),
+            new CheckPutCommand(),
             new ClusterCommand(NodeLauncher.BESIDE_OTHERS),
             new RestoreCommand(),
             new VerifyCommand(),

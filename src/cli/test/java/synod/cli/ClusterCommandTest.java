@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -59,6 +60,15 @@ class ClusterCommandTest {
     assertThat(err.toString())
         .contains("all 1 nodes are running already")
         .doesNotContain("starting");
+  }
+
+  @Test
+  void aStartFailsIfPutsAreRefusedAndLeavesTheNodesRunning() throws IOException {
+    Files.createFile(Files.createDirectories(cluster().resolve("data")).resolve("n1.full"));
+
+    assertThat(run("start", "--nodes", "1", "--free-ports")).isEqualTo(1);
+    assertThat(err.toString()).contains("puts fail: no room").doesNotContain("serving after");
+    assertThat(states()).containsExactly(LocalNode.ProcessState.RUNNING);
   }
 
   @Test

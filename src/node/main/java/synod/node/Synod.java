@@ -24,6 +24,7 @@ import synod.node.state.NodeState;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 import synod.storage.file.FailedStart;
+import synod.storage.file.NetworkFileSystems;
 
 /**
  * A replica of the store in this JVM, with its own actor system and its endpoints. Several replicas
@@ -51,6 +52,7 @@ public final class Synod implements AutoCloseable {
     this.akka = akka;
     this.endpoints = endpoints;
     node = open(config, akka, endpoints.get());
+    NetworkFileSystems.warning(config.dataDirectory()).ifPresent(text -> LOG.warn("{}", text));
     follow(node);
   }
 

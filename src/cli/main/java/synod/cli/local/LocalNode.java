@@ -269,6 +269,11 @@ public final class LocalNode implements HttpNode {
         .or(() -> whyNot("DELETE", "/v1/sessions/" + NO_SESSION + "?timeout=1s", GONE));
   }
 
+  /** See {@link PutCheck#run}. */
+  public String checkPuts() {
+    return PutCheck.run(config, access);
+  }
+
   /** Like {@link #whyNotServing}, but also checks that the answers come from this node. */
   Optional<String> whyNotServingItself() {
     return whyNotServing()

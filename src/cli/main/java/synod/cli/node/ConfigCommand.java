@@ -14,9 +14,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
+import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.EffectiveSetting;
+import synod.node.config.NodeConfig;
 
 /** {@code synod config}: inspects a configuration without starting a node. */
 @Command(
@@ -62,7 +64,9 @@ public final class ConfigCommand {
       String fingerprint = null;
       List<String> problems = List.of();
       try {
-        fingerprint = ConfigReader.read(config, node.name()).fingerprint();
+        NodeConfig read = ConfigReader.read(config, node.name());
+        Addresses.requireReachable(read);
+        fingerprint = read.fingerprint();
       } catch (ConfigurationException e) {
         problems = e.problems();
       }

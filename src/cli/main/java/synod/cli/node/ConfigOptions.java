@@ -34,6 +34,11 @@ class ConfigOptions {
       description = "Override one setting, as in -D synod.limits.pipeline-depth=4.")
   private final Map<String, String> settings = new HashMap<>();
 
+  /** Sets a setting for which an option is the short form. */
+  final void override(String path, String value) {
+    settings.put(path, value);
+  }
+
   /** Whether none of the options was given. */
   boolean isEmpty() {
     return clusterFile == null && configFile == null && data == null && settings.isEmpty();
@@ -44,7 +49,7 @@ class ConfigOptions {
    */
   Config load() {
     if (data != null) {
-      settings.put("synod.data-directory", data.toString());
+      override("synod.data-directory", data.toString());
     }
     return new ConfigFiles(configFile, clusterFile, settings).load();
   }

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Launcher;
 import synod.node.config.NodeConfig;
-import synod.storage.DataDirectory;
 import synod.storage.Restore;
 import synod.storage.StoppedNode;
 import synod.storage.backup.BackupFile;
@@ -73,6 +72,15 @@ record EtcdData(Path directory) {
 
   private Path member() {
     return directory.resolve(EtcdDirectory.MEMBER);
+  }
+
+  /** Creates the directory and any missing parents, as etcd does. */
+  private void create() {
+    try {
+      DurableFiles.createDirectories(directory);
+    } catch (IOException e) {
+      throw failure(e);
+    }
   }
 
   /** Makes etcd fail in this directory. The directory must contain no data of etcd. */
@@ -139,7 +147,7 @@ record EtcdData(Path directory) {
 
   /** Restores a backup into the directory, which must be missing or empty. Blocks. */
   void restore(BackupFile backup, Restore.Revisions revisions) {
-    DataDirectory.makeParent(restored());
+    create();
     try (Stream<Path> files = Files.list(directory)) {
       if (!files.allMatch(this::mayPrecedeRestore)) {
         throw new CommandFailedException(
@@ -263,8 +271,7 @@ record EtcdData(Path directory) {
     try {
       DurableFiles.deleteTree(scratch);
       if (!Files.exists(old)) {
-        DataDirectory.makeParent(old);
-
+        create();
         return;
       }
       DurableFiles.createDirectory(scratch);
@@ -297,7 +304,7 @@ record EtcdData(Path directory) {
     if (EtcdDirectory.exists(directory)) {
       convert();
     }
-    DataDirectory.makeParent(node.dataDirectory());
+    create();
     lockOutEtcd();
     if (Files.exists(restored()) && !Files.exists(node.dataDirectory())) {
       Restore.assign(restored(), node);

@@ -57,6 +57,12 @@ final class NodeProcess {
     String name = config.self().name();
     // The log pattern uses this property to include the node name in each line.
     System.setProperty("synod.node", name);
+    Log.of(NodeProcess.class)
+        .info(
+            "{} is starting with the data in {}. It serves once it has a quorum; a new cluster needs all of {}.",
+            name,
+            config.dataDirectory(),
+            String.join(", ", config.quorums().acceptors()));
     NodeProcess process = new NodeProcess(config);
     process.serve(
         () -> {

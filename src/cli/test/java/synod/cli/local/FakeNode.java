@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * A fake node process for tests of starting and stopping. It takes a node's arguments, listens on
  * the node's HTTP port and answers health probes. A file beside its data directory makes it
  * misbehave: {@code NODE.dies} (prints a line and exits), {@code NODE.idle} (never becomes ready),
- * {@code NODE.stubborn} (ignores SIGTERM).
+ * {@code NODE.stubborn} (ignores SIGTERM), {@code NODE.full} (refuses puts).
  */
 public final class FakeNode {
   private FakeNode() {}
@@ -43,6 +43,8 @@ public final class FakeNode {
         "/health/ready",
         exchange -> answer(exchange, idle ? 503 : 200, "{\"detail\": \"no leader is known\"}"));
     server.createContext("/v1/sessions/", FakeNode::write);
+    int put = Files.exists(data.resolve(name + ".full")) ? 507 : 412;
+    server.createContext("/v1/kv/", exchange -> answer(exchange, put, "{\"detail\": \"no room\"}"));
     server.createContext("/v1/status", exchange -> answer(exchange, 200, status(name)));
     server.createContext(
         "/v1/health",

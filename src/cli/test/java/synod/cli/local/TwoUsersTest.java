@@ -72,6 +72,12 @@ class TwoUsersTest {
   }
 
   @Test
+  void theCheckOfAStartChangesNoKey() {
+    assertThat(first.node("n1").checkPuts()).isEqualTo("the cluster accepts puts");
+    assertThat(run("list synod/" + in(first)).said()).doesNotContain("check");
+  }
+
+  @Test
   void anExplicitAddressIsNotChecked() {
     assertThat(run("get key --http " + first.node("n1").url() + in(second)).said())
         .isEqualTo("first");

@@ -40,14 +40,24 @@ class ConfigCommandTest {
     assertThat(check("n2", "--config", file.toString(), "-D", "synod.timing.drain-time=700ms"))
         .isZero();
     assertThat(out.toString().lines())
-        .anyMatch(line -> line.matches("synod\\.limits\\.pipeline-depth +" + file + ": 2 +4"))
+        .anyMatch(line -> line.matches("synod\\.limits\\.pipeline-depth +/.* 4"))
         .anyMatch(line -> line.matches("synod\\.timing\\.drain-time +command line: 1 +\"700ms\""))
-        .anyMatch(
-            line -> line.matches("synod\\.cluster\\.name +\\S*cluster\\.conf: \\d+ +\"synod\""))
+        .anyMatch(line -> line.matches("synod\\.cluster\\.name +built-in +\"synod\""))
         .anyMatch(
             line ->
                 line.startsWith("n2 can be started with this configuration. Its fingerprint is "));
     assertThat(err.toString()).isEmpty();
+    // The table may wrap a long path.
+    assertThat(check("n2", "--config", file.toString(), "--json")).isZero();
+    assertThat(out.toString()).contains("\"from\":\"" + file + ": 2\"");
+  }
+
+  @Test
+  void chaosOverHttpNeedsItsOption() {
+    assertThat(check("n1")).isZero();
+    assertThat(out.toString()).containsPattern("synod.chaos.http .*\"off\"");
+    assertThat(check("n1", "--chaos")).isZero();
+    assertThat(out.toString()).containsPattern("synod.chaos.http +command line.*\"on\"");
   }
 
   @Test

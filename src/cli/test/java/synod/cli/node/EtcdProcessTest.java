@@ -104,7 +104,8 @@ class EtcdProcessTest {
                 Main.class.getName(),
                 "etcd",
                 "--name=" + name,
-                "--data-dir=" + directory.resolve(name),
+                // As with etcd, missing parents are created.
+                "--data-dir=" + directory.resolve("missing").resolve(name),
                 "--listen-client-urls=http://127.0.0.1:" + ports.http(),
                 "--listen-peer-urls=http://127.0.0.1:" + ports.akka(),
                 "--initial-cluster=" + members)

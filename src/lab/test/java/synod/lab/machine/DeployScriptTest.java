@@ -237,6 +237,7 @@ class DeployScriptTest {
         node ->
             assertThat(line(started, node))
                 .contains("started, serves at https://" + network.address(node) + ":8080, pid "));
+    assertThat(started.said()).contains("the cluster accepts puts");
     assertThat(client("n1", "put", "deployed", "yes")).startsWith("revision 2");
     assertThat(line(deploy(hosts, "start"), "n2")).contains("already running");
     assertThat(deploy(hosts, "install").exitCode()).isZero();

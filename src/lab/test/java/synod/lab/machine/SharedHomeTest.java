@@ -181,6 +181,33 @@ class SharedHomeTest {
   }
 
   @Test
+  void chaosIsAllowedFromTheOptionUntilItsOpposite() throws IOException {
+    Path settings = home.resolve("synod-n1/etc/node.conf");
+    hosts("n1 lab1");
+    succeed("install");
+    assertThat(settings).content().doesNotContain("chaos");
+
+    succeed("install", "--chaos");
+    assertThat(succeed("install", "--config", "/dev/null")).contains("chaos allowed");
+    assertThat(settings).content().contains("synod.chaos.http = on");
+
+    succeed("install", "--no-chaos");
+    assertThat(settings).content().doesNotContain("chaos");
+  }
+
+  @Test
+  void aStartFailsIfPutsAreRefused() throws IOException {
+    script("package/scripts/synod", NODE.replace("exit 0", "{ echo 'the disk is full'; exit 1; }"));
+    hosts("n1 lab1");
+    succeed("install");
+
+    Ended started = deploy("start");
+
+    assertThat(started.exitCode()).isOne();
+    assertThat(started.said()).contains("started, serves at ", "the disk is full");
+  }
+
+  @Test
   void aDirectoryWithOtherFilesIsNotTakenOver() throws IOException {
     script("home/project/app/main.c", "");
     hosts("n1 lab1 dir=project");

@@ -3,11 +3,16 @@ package synod.node.config;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.Hosts;
@@ -34,10 +39,60 @@ public final class Addresses {
       return;
     }
     awaitName(self, "synod.listen.host");
+    requireReachable(config);
     String files = " in cluster.conf or in synod.listen";
     requireFree(self.name(), self.host(), self.peerPort(), "its host and peer-port" + files);
     if (servesHttp) {
       requireFree(self.name(), self.host(), self.clientPort(), "its host and client-port" + files);
+    }
+  }
+
+  /**
+   * Fails if a node would listen only on loopback, although another member is on another machine.
+   * Debian's installer causes this by mapping a machine's own name to 127.0.1.1. A {@code
+   * synod.listen.host} that differs from the node's host passes, since a proxy may forward to it.
+   *
+   * @throws ConfigurationException if the other members cannot reach the node
+   */
+  public static void requireReachable(NodeConfig config) {
+    requireReachable(
+        config, host -> Optional.ofNullable(new InetSocketAddress(host, 0).getAddress()));
+  }
+
+  static void requireReachable(NodeConfig config, Function<String, Optional<InetAddress>> resolve) {
+    Member self = config.self();
+    Optional<InetAddress> own = resolve.apply(self.host()).filter(InetAddress::isLoopbackAddress);
+    if (own.isEmpty() || !config.listening().host().equals(self.host())) {
+      return;
+    }
+    for (Member other : config.nodes()) {
+      if (resolve.apply(other.host()).filter(Addresses::isRemote).isPresent()) {
+        String address = own.get().getHostAddress();
+        boolean isName = !self.host().equals("localhost") && !self.host().matches("[0-9.]+|.*:.*");
+        throw new ConfigurationException(
+            List.of(
+                String.format(
+                    Locale.ROOT,
+                    "synod.cluster.nodes: %s would listen only on the loopback address %s, which %s at %s cannot reach. %s",
+                    self.name(),
+                    address,
+                    other.name(),
+                    other.host(),
+                    isName
+                        ? "This machine maps the name "
+                            + self.host()
+                            + " to that address, probably in /etc/hosts. List the nodes by IP"
+                            + " address, or set synod.listen.host = 0.0.0.0"
+                        : "Set its host to the address of this machine in the network")));
+      }
+    }
+  }
+
+  private static boolean isRemote(InetAddress address) {
+    try {
+      return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null;
+    } catch (SocketException unknown) {
+      return false;
     }
   }
 

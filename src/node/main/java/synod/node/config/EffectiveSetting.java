@@ -1,6 +1,7 @@
 package synod.node.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import java.util.Comparator;
 import java.util.List;
@@ -9,8 +10,8 @@ import java.util.List;
  * A Synod setting with its effective value, for display.
  *
  * @param value the value in configuration file syntax
- * @param from the value's origin: a file and line, {@code command line} or {@code system
- *     properties}
+ * @param from the value's origin: a file and line, {@code built-in}, {@code command line} or {@code
+ *     system properties}
  */
 public record EffectiveSetting(String path, String value, String from) {
   /**
@@ -26,8 +27,13 @@ public record EffectiveSetting(String path, String value, String from) {
                 new EffectiveSetting(
                     entry.getKey(),
                     entry.getValue().render(ConfigRenderOptions.concise()),
-                    Settings.place(entry.getValue().origin())))
+                    place(entry.getValue().origin())))
         .sorted(Comparator.comparing(EffectiveSetting::path))
         .toList();
+  }
+
+  /** The path of Synod's jar would only make every row longer. */
+  private static String place(ConfigOrigin origin) {
+    return origin.resource() == null ? Settings.place(origin) : "built-in";
   }
 }
