@@ -13,7 +13,8 @@ final class Words {
       """
       Keys and values are taken exactly as typed, including backslashes and any quotes within a word.
       Put a word that has spaces or begins with a quote in quotes of the other kind, as in '{"a": 1}'.
-      Only $'...' has escapes: \\n, \\t, \\' and \\\\. A line that begins with # is a comment.\
+      Only $'...' has escapes: \\n, \\t, \\' and \\\\. A line that begins with # is a comment.
+      Results are shown with such escapes, so a stored backslash appears twice.\
       """;
 
   private static final String ESCAPING = "$'";
