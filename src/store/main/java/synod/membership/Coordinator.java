@@ -36,7 +36,7 @@ final class Coordinator {
   private long submittedAt;
 
   /** Returns the nodes that this node's configuration would add to the cluster, or move. */
-  static List<String> endorsed(Knowledge known) {
+  static List<String> endorsed(StepInputs known) {
     Members members = known.latest();
     MembershipSettings settings = known.settings();
     Stream<Member> added =
@@ -55,7 +55,7 @@ final class Coordinator {
   }
 
   /** The nodes without a cluster that answer at their own address, and that nobody has removed. */
-  private static Stream<Member> applicants(Knowledge known) {
+  private static Stream<Member> applicants(StepInputs known) {
     Members members = known.latest();
     return known.fresh().stream()
         .filter(peer -> peer.isConnected && peer.report.cluster().isEmpty())
@@ -70,7 +70,7 @@ final class Coordinator {
    *
    * @param answering the members that answer, including this node, by name
    */
-  Optional<MembershipEffect> step(Knowledge known, Map<String, Peer> answering) {
+  Optional<MembershipEffect> step(StepInputs known, Map<String, Peer> answering) {
     Members members = known.latest();
     Progress progress = known.progress();
     long awake = known.table().awake();
@@ -80,30 +80,30 @@ final class Coordinator {
       return Optional.empty();
     }
     // One kind of change that cannot be made now must not hold up the others.
-    List<Predicate<Draft>> kinds =
+    List<Predicate<NextEpochBuilder>> kinds =
         List.of(
-            draft -> confirmRestarts(known, draft),
-            draft -> recordLosses(draft, answering),
-            draft -> replaceDisks(known, draft),
-            draft -> recordNames(known, draft, answering),
-            draft -> add(known, draft),
-            draft -> promote(known, draft, Member.Kind.VOTER),
-            draft -> promote(known, draft, Member.Kind.WITNESS));
-    for (Predicate<Draft> kind : kinds) {
-      Draft draft = new Draft(known, answering);
-      Optional<Members> next = kind.test(draft) ? viable(draft) : Optional.empty();
+            builder -> confirmRestarts(known, builder),
+            builder -> recordLosses(builder, answering),
+            builder -> replaceDisks(known, builder),
+            builder -> recordNames(known, builder, answering),
+            builder -> add(known, builder),
+            builder -> promote(known, builder, Member.Kind.VOTER),
+            builder -> promote(known, builder, Member.Kind.WITNESS));
+    for (Predicate<NextEpochBuilder> kind : kinds) {
+      NextEpochBuilder builder = new NextEpochBuilder(known, answering);
+      Optional<Members> next = kind.test(builder) ? viable(builder) : Optional.empty();
       if (next.isPresent()) {
         submittedIn = members.epoch();
         submittedAt = awake;
-        return next.map(draft::submit);
+        return next.map(builder::submit);
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<Members> viable(Draft draft) {
+  private static Optional<Members> viable(NextEpochBuilder builder) {
     try {
-      return Optional.of(draft.build(0, 0)).filter(next -> draft.objection(next).isEmpty());
+      return Optional.of(builder.build(0, 0)).filter(next -> builder.objection(next).isEmpty());
     } catch (IllegalArgumentException invalid) {
       return Optional.empty(); // For example, a witness must wait for its second voter.
     }
@@ -113,11 +113,11 @@ final class Coordinator {
    * Names the new processes of restarted acceptors. That is safe whatever their disks have lost,
    * because they enter the next epoch only with all earlier slots, and have never voted in it.
    */
-  private static boolean confirmRestarts(Knowledge known, Draft draft) {
+  private static boolean confirmRestarts(StepInputs known, NextEpochBuilder builder) {
     Members members = known.latest();
     boolean isDue = false;
     for (Member node : members.nodes()) {
-      Peer peer = draft.peer(node.name()).orElse(null);
+      Peer peer = builder.peer(node.name()).orElse(null);
       Members.Vote vote = members.votes().get(node.name());
       if (peer == null
           || vote == null
@@ -126,16 +126,16 @@ final class Coordinator {
         continue;
       }
       Member self = peer.report.self();
-      boolean moves = !self.address().equals(node.address()) && isEndorsed(self, members, draft);
+      boolean moves = !self.address().equals(node.address()) && isEndorsed(self, members, builder);
       if (moves
           || peer.address.equals(node.address())
           || peer.report.process() == known.process()) {
         Member updated = updated(node, self, moves);
-        draft.nodes.set(draft.nodes.indexOf(node), updated);
-        draft.giveVote(peer);
+        builder.nodes.set(builder.nodes.indexOf(node), updated);
+        builder.giveVote(peer);
         isDue |=
             !updated.equals(node)
-                || (members.votes().size() > 1 && draft.whyUnfit(node.name()).isEmpty());
+                || (members.votes().size() > 1 && builder.whyUnfit(node.name()).isEmpty());
       }
     }
     return isDue;
@@ -154,25 +154,25 @@ final class Coordinator {
         recorded.roles());
   }
 
-  private static boolean isEndorsed(Member node, Members members, Draft draft) {
+  private static boolean isEndorsed(Member node, Members members, NextEpochBuilder builder) {
     long endorsements =
         members.nodes().stream()
-            .flatMap(member -> draft.peer(member.name()).stream())
+            .flatMap(member -> builder.peer(member.name()).stream())
             .filter(peer -> peer.report.endorsed().contains(PeerReport.endorsement(node)))
             .count();
     return 2 * endorsements > members.nodes().size();
   }
 
-  private static boolean recordLosses(Draft draft, Map<String, Peer> answering) {
+  private static boolean recordLosses(NextEpochBuilder builder, Map<String, Peer> answering) {
     boolean isDue = false;
     for (Map.Entry<String, Peer> each : answering.entrySet()) {
       Peer peer = each.getValue();
-      Members.Loss recorded = draft.losses.get(each.getKey());
+      Members.Loss recorded = builder.losses.get(each.getKey());
       if (peer.report.state() == MemberState.Kind.DIVERGED
           && peer.fork != null
           && Recovery.holdsLostWrites(peer.progress(), peer.fork)
           && (recorded == null || !recorded.disk().equals(peer.report.disk()))) {
-        draft.losses.put(
+        builder.losses.put(
             each.getKey(),
             new Members.Loss(peer.report.disk(), peer.progress().lastWrite(), false));
         isDue = true;
@@ -181,21 +181,21 @@ final class Coordinator {
     return isDue;
   }
 
-  private static boolean replaceDisks(Knowledge known, Draft draft) {
+  private static boolean replaceDisks(StepInputs known, NextEpochBuilder builder) {
     Members members = known.latest();
     List<Peer> replacements =
         members.nodes().stream()
-            .filter(node -> members.hasVote(node.name()) && draft.whyUnfit(node.name()).isEmpty())
+            .filter(node -> members.hasVote(node.name()) && builder.whyUnfit(node.name()).isEmpty())
             .flatMap(
                 node ->
-                    draft
+                    builder
                         .peer(node.name())
                         .filter(peer -> peer.address.equals(node.address()))
                         .stream())
             .filter(peer -> !members.admits(peer.report.name(), peer.report.disk()))
             .filter(peer -> known.settings().repairs() && peer.report.repairs())
             .toList();
-    replacements.forEach(draft::giveVote);
+    replacements.forEach(builder::giveVote);
     return !replacements.isEmpty();
   }
 
@@ -203,7 +203,8 @@ final class Coordinator {
    * Gives a member that was added by its address the name, and the kind, of the node that runs
    * there.
    */
-  private static boolean recordNames(Knowledge known, Draft draft, Map<String, Peer> answering) {
+  private static boolean recordNames(
+      StepInputs known, NextEpochBuilder builder, Map<String, Peer> answering) {
     Members members = known.latest();
     for (Member node : members.nodes()) {
       Peer peer = answering.get(node.name());
@@ -213,8 +214,8 @@ final class Coordinator {
           && members.node(peer.report.name()).isEmpty()) {
         Member self = peer.report.self();
         Set<Role> roles = self.isWitness() && node.has(Role.ACCEPTOR) ? self.roles() : node.roles();
-        draft.nodes.set(
-            draft.nodes.indexOf(node),
+        builder.nodes.set(
+            builder.nodes.indexOf(node),
             new Member(
                 self.name(),
                 node.host(),
@@ -222,22 +223,22 @@ final class Coordinator {
                 self.clientPort(),
                 self.etcdPort(),
                 roles));
-        draft.addedAs.put(self.name(), node.name());
+        builder.addedAs.put(self.name(), node.name());
         return true;
       }
     }
     return false;
   }
 
-  private static boolean add(Knowledge known, Draft draft) {
-    return draft.nodes.addAll(
+  private static boolean add(StepInputs known, NextEpochBuilder builder) {
+    return builder.nodes.addAll(
         applicants(known)
-            .filter(node -> isEndorsed(node, known.latest(), draft))
+            .filter(node -> isEndorsed(node, known.latest(), builder))
             .limit(1)
             .toList());
   }
 
-  private static boolean promote(Knowledge known, Draft draft, Member.Kind kind) {
+  private static boolean promote(StepInputs known, NextEpochBuilder builder, Member.Kind kind) {
     Members members = known.latest();
     List<Peer> ready =
         members.nodes().stream()
@@ -245,11 +246,11 @@ final class Coordinator {
                 node ->
                     members.isJoining(node)
                         && node.kind() == kind
-                        && draft.whyUnfit(node.name()).isEmpty())
-            .map(node -> draft.peer(node.name()).orElseThrow())
+                        && builder.whyUnfit(node.name()).isEmpty())
+            .map(node -> builder.peer(node.name()).orElseThrow())
             .filter(peer -> peer.heardAt - requireNonNull(peer.keepsUpSince) >= PROBATION)
             .toList();
-    ready.forEach(draft::giveVote);
+    ready.forEach(builder::giveVote);
     return !ready.isEmpty();
   }
 }

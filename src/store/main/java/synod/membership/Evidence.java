@@ -19,7 +19,7 @@ final class Evidence {
    *
    * @param hasListened whether the node's own peers have had the time to report
    */
-  static NodeRecord next(Knowledge known, boolean hasListened) {
+  static NodeRecord next(StepInputs known, boolean hasListened) {
     NodeRecord stored = known.stored();
     Lineage own = known.progress().lineage();
     if (own != null && known.table().compare(stored.clusterId(), own) && known.reached() != null) {
@@ -34,7 +34,7 @@ final class Evidence {
     return withFork(known.with(stored));
   }
 
-  private static NodeRecord withLatestEpoch(Knowledge known) {
+  private static NodeRecord withLatestEpoch(StepInputs known) {
     Members reached = known.reached();
     Members latest =
         reached != null && reached.epoch() >= known.latest().epoch() ? reached : known.latest();
@@ -52,7 +52,7 @@ final class Evidence {
    * A peer's first report after it has heard of this process covers all votes of earlier processes.
    * Only its applied slots count, because chosen slots may have gaps.
    */
-  private static NodeRecord withChosenElsewhere(Knowledge known) {
+  private static NodeRecord withChosenElsewhere(StepInputs known) {
     long slot = known.stored().chosenElsewhere();
     for (Peer peer : known.ownPeers()) {
       if (peer.isCompared && !peer.isNoted) {
@@ -77,7 +77,7 @@ final class Evidence {
    * Returns the claim on this node, given the stored claim and the recent reports. Only a later
    * epoch of the claiming cluster withdraws a claim, never silence.
    */
-  static NodeRecord.@Nullable Claim claim(Knowledge known) {
+  static NodeRecord.@Nullable Claim claim(StepInputs known) {
     NodeRecord stored = known.stored();
     List<PeerReport> reports =
         known.fresh().stream()
@@ -115,7 +115,7 @@ final class Evidence {
    * fence. A peer that a serving cluster claims too is on a foreign disk itself, and confirms
    * nothing.
    */
-  private static NodeRecord withFence(Knowledge known, boolean hasListened) {
+  private static NodeRecord withFence(StepInputs known, boolean hasListened) {
     NodeRecord.Claim claim = claim(known);
     if (claim == null) {
       return known.stored().withClaim(null);
@@ -144,7 +144,7 @@ final class Evidence {
 
   // Forks of the log
 
-  private static NodeRecord withFork(Knowledge known) {
+  private static NodeRecord withFork(StepInputs known) {
     NodeRecord stored = known.stored();
     for (Peer peer : known.fresh()) {
       if (stored.fork() == null && peer.fork != null && yieldsTo(known, peer)) {
@@ -159,7 +159,7 @@ final class Evidence {
    * leader. Both can have one only if their members differ, because old disks from before a change
    * were a quorum by themselves.
    */
-  private static boolean yieldsTo(Knowledge known, Peer peer) {
+  private static boolean yieldsTo(StepInputs known, Peer peer) {
     Members own = known.latest();
     Members other = peer.report.cluster().orElseThrow();
     String name = peer.report.name();

@@ -46,7 +46,7 @@ final class Formation {
   }
 
   /** See {@link PeerReport#founders}. */
-  static String founders(Knowledge known) {
+  static String founders(StepInputs known) {
     Quorums quorums = known.settings().founders();
     if (quorums == null || known.stored().claim() != null) {
       return "";
@@ -54,14 +54,14 @@ final class Formation {
     return quorums + " " + acceptors(known).stream().map(node -> node.kind().label()).toList();
   }
 
-  private static List<Member> acceptors(Knowledge known) {
+  private static List<Member> acceptors(StepInputs known) {
     return known.settings().listed().stream()
         .filter(node -> node.has(Role.ACCEPTOR))
         .sorted(Comparator.comparing(Member::name))
         .toList();
   }
 
-  private static Member founder(Knowledge known) {
+  private static Member founder(StepInputs known) {
     return acceptors(known).stream().filter(node -> !node.isWitness()).findFirst().orElseThrow();
   }
 
@@ -71,13 +71,13 @@ final class Formation {
    * @param hasListened whether the listed peers, and the nodes that know this node, have had the
    *     time to report
    */
-  NodeRecord next(Knowledge known, boolean hasListened) {
+  NodeRecord next(StepInputs known, boolean hasListened) {
     NodeRecord stored = known.stored();
     Optional<Members> formed = formedWithThisDisk(known);
     if (formed.isPresent()) {
       return stored.in(NodeRecord.Stage.FORMED, formed.get(), stored.disk());
     }
-    Knowledge claimed = known.with(stored.withClaim(claim(known)));
+    StepInputs claimed = known.with(stored.withClaim(claim(known)));
     Members earlier = proposal;
     proposal = null;
     Optional<Members> admitting = hasListened ? admitting(claimed) : Optional.empty();
@@ -97,7 +97,7 @@ final class Formation {
    * to which the disk has agreed last: a founder may form a cluster, lose its disk, and propose
    * another cluster before this node has heard of the first one.
    */
-  private static Optional<Members> formedWithThisDisk(Knowledge known) {
+  private static Optional<Members> formedWithThisDisk(StepInputs known) {
     NodeRecord stored = known.stored();
     Members agreed = stored.members();
     if (agreed == null) {
@@ -116,7 +116,7 @@ final class Formation {
   /**
    * A restored node ignores all claims, because an operator has decided that it starts a cluster.
    */
-  private static NodeRecord.@Nullable Claim claim(Knowledge known) {
+  private static NodeRecord.@Nullable Claim claim(StepInputs known) {
     NodeRecord.Claim claim = known.stored().origin().isEmpty() ? Evidence.claim(known) : null;
     boolean isGone =
         claim != null
@@ -134,7 +134,7 @@ final class Formation {
   // Joining a running cluster
 
   /** Returns the cluster that this node joins now. */
-  private static Optional<Members> admitting(Knowledge known) {
+  private static Optional<Members> admitting(StepInputs known) {
     return candidate(known)
         .filter(members -> obstacle(known, members).isEmpty())
         .filter(
@@ -149,7 +149,7 @@ final class Formation {
    * Returns the running cluster that this node is meant to join: the cluster of its listed peers
    * or, if they know none, a cluster that has recorded the node as an acceptor.
    */
-  static Optional<Members> candidate(Knowledge known) {
+  static Optional<Members> candidate(StepInputs known) {
     SortedMap<String, Members> clusters = Clusters.latest(known.reports());
     List<Member> listed = known.settings().listedPeers();
     Map<String, Integer> counts = new TreeMap<>();
@@ -169,7 +169,7 @@ final class Formation {
   }
 
   /** Returns why an epoch does not admit this node; empty if it does. */
-  private static String obstacle(Knowledge known, Members members) {
+  private static String obstacle(StepInputs known, Members members) {
     Member self = known.settings().self();
     String origin = known.stored().origin();
     Optional<Member> named = members.node(self.name());
@@ -187,7 +187,7 @@ final class Formation {
           + ", not at "
           + self.address()
           + ". If it has moved, run "
-          + Advice.update(self)
+          + OperatorAdvice.update(self)
           + "; otherwise give this node another name";
     } else if (named.isPresent()) {
       return named.get().isWitness() == self.isWitness()
@@ -208,11 +208,11 @@ final class Formation {
               + ". Start this node with that name";
     } else if (members.hasRemoved(self.name()) || members.hasRemoved(self.address())) {
       return "an operator has removed a member with this name or address, so this node is not added automatically. To add it, run "
-          + Advice.add(self)
+          + OperatorAdvice.add(self)
           + OR_ETCDCTL;
     }
     return "this node is not a member of the running cluster. To add it, run "
-        + Advice.add(self)
+        + OperatorAdvice.add(self)
         + OR_ETCDCTL
         + (known.settings().admitsListed()
             ? ", or list it in the configuration of a majority of the members"
@@ -221,7 +221,7 @@ final class Formation {
 
   // Forming a new cluster
 
-  private NodeRecord found(Knowledge known, @Nullable Members earlier) {
+  private NodeRecord found(StepInputs known, @Nullable Members earlier) {
     NodeRecord stored = known.stored();
     SortedMap<String, Members.Vote> votes = new TreeMap<>();
     votes.put(known.name(), new Members.Vote(stored.disk(), known.process()));
@@ -253,7 +253,7 @@ final class Formation {
     return haveAllAgreed ? stored.in(NodeRecord.Stage.FORMED, proposed, stored.disk()) : stored;
   }
 
-  private static NodeRecord agree(Knowledge known) {
+  private static NodeRecord agree(StepInputs known) {
     NodeRecord stored = known.stored();
     Member founder = founder(known);
     Members proposed =
@@ -266,7 +266,7 @@ final class Formation {
   }
 
   /** Returns why this node cannot form a cluster with another listed acceptor; empty if it can. */
-  private static String objection(Knowledge known, Member node) {
+  private static String objection(StepInputs known, Member node) {
     PeerReport report = known.freshAt(node.address()).map(peer -> peer.report).orElse(null);
     if (report == null) {
       return "waiting for " + node.name();
@@ -307,7 +307,7 @@ final class Formation {
   // The state
 
   /** Explains what a node without a cluster is waiting for. */
-  static MemberState state(Knowledge known) {
+  static MemberState state(StepInputs known) {
     Optional<Members> running = candidate(known);
     if (formedWithThisDisk(known).isPresent()) {
       return new MemberState.Forming("this node is recording that the cluster has formed");
@@ -347,11 +347,11 @@ final class Formation {
                         + "; docs/recovery.md says what to do if that is impossible"));
   }
 
-  private static String withoutQuorum(Knowledge known, Members members) {
+  private static String withoutQuorum(StepInputs known, Members members) {
     return (members.hasVote(known.name())
             ? "this acceptor has lost its data, and waits"
             : "this node waits")
         + " until a quorum of the acceptors of its cluster have confirmed that it is a member. "
-        + Advice.LOST_MAJORITY;
+        + OperatorAdvice.LOST_MAJORITY;
   }
 }

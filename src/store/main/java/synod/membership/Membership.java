@@ -37,7 +37,7 @@ import synod.store.Lineage;
  *
  * <ol>
  *   <li>{@link Formation} or {@link Evidence} updates the record.
- *   <li>The state follows from the record, and {@link Companions} adds the right to vote.
+ *   <li>The state follows from the record, and {@link ProvisionalVoting} adds the right to vote.
  *   <li>{@link Recovery}, {@link Coordinator} and {@link OperatorChange} may start a repair or a
  *       change.
  * </ol>
@@ -60,7 +60,7 @@ public final class Membership {
   private final Supplier<String> newDisk;
   private final PeerTable table;
   private final Formation formation;
-  private final Companions companions = new Companions();
+  private final ProvisionalVoting voting = new ProvisionalVoting();
   private final Coordinator coordinator = new Coordinator();
   private final Polls polls = new Polls();
   private final Map<Long, OperatorChange> changes = new LinkedHashMap<>();
@@ -109,7 +109,7 @@ public final class Membership {
     wanted = stored;
     reportAt = listensSince;
     LocalState none = new LocalState(Epoch.FIRST, Progress.NONE, "", "", new byte[0]);
-    Knowledge known = new Knowledge(settings, process, stored, none, null, table);
+    StepInputs known = new StepInputs(settings, process, stored, none, null, table);
     view =
         view(
             known,
@@ -219,7 +219,7 @@ public final class Membership {
   // One step
 
   private void step(LocalState local, long now) {
-    Knowledge known = learn(local, now);
+    StepInputs known = learn(local, now);
     MemberState state = state(known);
     Map<String, Peer> answering = answering(known, report(known, state), now);
     view = view(known, state, answering);
@@ -249,13 +249,13 @@ public final class Membership {
   }
 
   /** Updates the record from the reports, and saves it. */
-  private Knowledge learn(LocalState local, long now) {
+  private StepInputs learn(LocalState local, long now) {
     if (local.epoch().number() == 0) {
       reached = durable.isFormed() ? wanted.founding() : null;
     } else if (reached == null || reached.epoch() != local.epoch().number()) {
       reached = Members.of(local.epoch());
     }
-    Knowledge known = new Knowledge(settings, process, wanted, local, reached, table);
+    StepInputs known = new StepInputs(settings, process, wanted, local, reached, table);
     hasListened = hasListened || hasListened(known, now);
     if (!wanted.isFormed()) {
       wanted = formation.next(known, hasListened);
@@ -272,7 +272,7 @@ public final class Membership {
   }
 
   /** Whether every node that could know better has reported, or has missed the deadline. */
-  private boolean hasListened(Knowledge known, long now) {
+  private boolean hasListened(StepInputs known, long now) {
     Quorums quorums = wanted.isFormed() ? wanted.latest().quorums() : settings.founders();
     boolean isAlone = quorums != null && quorums.size() == 1;
     if (isAlone && now - listensSince < LISTEN) {
@@ -285,7 +285,7 @@ public final class Membership {
             .allMatch(address -> table.at(address).filter(isComplete).isPresent());
   }
 
-  private void act(Knowledge known, Map<String, Peer> answering, long now) {
+  private void act(StepInputs known, Map<String, Peer> answering, long now) {
     changes
         .entrySet()
         .removeIf(
@@ -306,7 +306,7 @@ public final class Membership {
   }
 
   /** The members that answer now, by name. This node is always among them. */
-  private Map<String, Peer> answering(Knowledge known, PeerReport own, long now) {
+  private Map<String, Peer> answering(StepInputs known, PeerReport own, long now) {
     Map<String, Peer> answering = new TreeMap<>();
     if (known.stored().isFormed()) {
       known
@@ -325,7 +325,7 @@ public final class Membership {
 
   // The state
 
-  private MemberState state(Knowledge known) {
+  private MemberState state(StepInputs known) {
     if (!known.stored().isFormed()) {
       return Formation.state(known);
     }
@@ -334,8 +334,7 @@ public final class Membership {
       return isolated.get();
     }
     boolean isChecking = !hasChecked && !known.isConfirmed();
-    VotingRight right =
-        known.holdsVotes() && !isChecking ? companions.right(known) : VotingRight.NONE;
+    VotingRight right = known.holdsVotes() && !isChecking ? voting.right(known) : VotingRight.NONE;
     Members latest = known.latest();
     Member self = latest.node(known.name()).orElse(null);
     if (self == null) {
@@ -352,7 +351,7 @@ public final class Membership {
         : new MemberState.Provisional(right, whyProvisional(known, self));
   }
 
-  private Optional<MemberState> isolated(Knowledge known) {
+  private Optional<MemberState> isolated(StepInputs known) {
     NodeRecord.Claim claim = wanted.claim() != null ? wanted.claim() : durable.claim();
     Long fork = wanted.fork();
     return claim != null
@@ -364,14 +363,14 @@ public final class Membership {
    * The new members need the removed acceptors until they have a leader. A peer with a later epoch
    * may be about to show that the node has been added again.
    */
-  private static boolean isReleased(Knowledge known) {
+  private static boolean isReleased(StepInputs known) {
     long epoch = known.latest().epoch();
     List<Peer> peers = known.ownPeers();
     return peers.stream().anyMatch(peer -> peer.progress().leader().epoch() >= epoch)
         && peers.stream().allMatch(peer -> peer.report.cluster().orElseThrow().epoch() <= epoch);
   }
 
-  private static MemberState catchingUp(Knowledge known) {
+  private static MemberState catchingUp(StepInputs known) {
     Members latest = known.latest();
     if (!latest.hasVote(known.name()) || latest.admits(known.name(), known.stored().disk())) {
       return new MemberState.CatchingUp(
@@ -390,7 +389,7 @@ public final class Membership {
                     + "\""));
   }
 
-  private static String whyProvisional(Knowledge known, Member recorded) {
+  private static String whyProvisional(StepInputs known, Member recorded) {
     long chosen = known.stored().chosenElsewhere();
     boolean isHeld =
         Stream.concat(Stream.of(known.progress()), known.ownPeers().stream().map(Peer::progress))
@@ -400,14 +399,14 @@ public final class Membership {
           + chosen
           + " as chosen, but this disk and all reachable members lack it,"
           + " so a disk was rolled back. "
-          + Advice.LOST_MAJORITY;
+          + OperatorAdvice.LOST_MAJORITY;
     } else if (!recorded.address().equals(known.address())) {
       return "this node is at "
           + known.address()
           + ", but is recorded at "
           + recorded.address()
           + ". If it has moved, run "
-          + Advice.update(known.settings().self())
+          + OperatorAdvice.update(known.settings().self())
           + "; otherwise two processes have the same name";
     }
     return "this acceptor has restarted, and waits until the other members have confirmed it."
@@ -416,7 +415,7 @@ public final class Membership {
 
   // What the rest of the node and the peers see
 
-  private PeerReport report(Knowledge known, MemberState state) {
+  private PeerReport report(StepInputs known, MemberState state) {
     NodeRecord stored = known.stored();
     Members proposal = stored.isFormed() ? null : formation.proposal();
     return new PeerReport(
@@ -437,7 +436,7 @@ public final class Membership {
         known.local().condition());
   }
 
-  private MembershipView view(Knowledge known, MemberState state, Map<String, Peer> answering) {
+  private MembershipView view(StepInputs known, MemberState state, Map<String, Peer> answering) {
     Members latest = known.stored().isFormed() ? known.latest() : null;
     boolean communicates = latest != null && !state.kind().isIsolated();
     return new MembershipView(
@@ -458,7 +457,7 @@ public final class Membership {
     return Collections.unmodifiableSortedMap(reports);
   }
 
-  private SortedMap<String, MembershipView.Route> routes(Knowledge known) {
+  private SortedMap<String, MembershipView.Route> routes(StepInputs known) {
     SortedMap<String, MembershipView.Route> routes = new TreeMap<>();
     List<Member> members = members(known).toList();
     for (Member node : Stream.concat(members.stream(), known.latest().former().stream()).toList()) {
@@ -481,7 +480,7 @@ public final class Membership {
   }
 
   /** The members of the latest epoch, and then those of the epoch that the roles are still in. */
-  private Stream<Member> members(Knowledge known) {
+  private Stream<Member> members(StepInputs known) {
     return Stream.of(known.stored().members(), reached)
         .filter(Objects::nonNull)
         .flatMap(each -> each.nodes().stream());
@@ -490,7 +489,7 @@ public final class Membership {
   /**
    * A node without a cluster also contacts the members that it hears of, since they decide on it.
    */
-  private List<Address> contacts(Knowledge known) {
+  private List<Address> contacts(StepInputs known) {
     NodeRecord.Claim claim = known.stored().claim();
     Stream<Members> others =
         Stream.concat(
@@ -506,7 +505,7 @@ public final class Membership {
         .toList();
   }
 
-  private static MembershipView.@Nullable VoterAhead voterAhead(Knowledge known) {
+  private static MembershipView.@Nullable VoterAhead voterAhead(StepInputs known) {
     return known.latest().nodes().stream()
         .filter(node -> node.kind() == Member.Kind.VOTER)
         .flatMap(node -> known.verified(node).stream())
@@ -529,7 +528,7 @@ public final class Membership {
    * point is stored by enough replicas, so a witness need not hold it. The trim points of all
    * acceptors count, because the voters that have trimmed a slot may since have lost their disks.
    */
-  private static long skippable(Knowledge known, Progress voter) {
+  private static long skippable(StepInputs known, Progress voter) {
     long trimmedBelow =
         known.latest().nodes().stream()
             .flatMap(node -> known.verified(node).stream())
@@ -540,7 +539,7 @@ public final class Membership {
   }
 
   /** A witness that lags needs the whole lineage of a voter. Other peers need only its end. */
-  private static boolean isWitnessLagging(Knowledge known) {
+  private static boolean isWitnessLagging(StepInputs known) {
     return known.ownPeers().stream()
         .filter(peer -> peer.report.self().isWitness())
         .anyMatch(

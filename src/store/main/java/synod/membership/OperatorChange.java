@@ -36,7 +36,7 @@ final class OperatorChange {
   private final long deadline;
   private Stage stage = Stage.NEW;
   private Map<String, Peer> answers = Map.of();
-  private @Nullable Draft draft;
+  private @Nullable NextEpochBuilder builder;
   private @Nullable Members next;
   private long resendAt;
 
@@ -47,7 +47,7 @@ final class OperatorChange {
 
   /** Advances the change, and returns its result once it has ended. */
   Optional<ChangeResult> step(
-      Knowledge known, Polls polls, long now, List<MembershipEffect> effects) {
+      StepInputs known, Polls polls, long now, List<MembershipEffect> effects) {
     if (stage == Stage.SUBMITTED && known.latest().epoch() >= requireNonNull(next).epoch()) {
       if (isInEffect(known.latest())) {
         stage = Stage.CHOSEN;
@@ -76,7 +76,7 @@ final class OperatorChange {
         && now - resendAt >= 0
         && !known.progress().leader().equals(Ballot.NONE)) {
       resendAt = now + known.settings().reportInterval();
-      effects.add(requireNonNull(draft).submit(requireNonNull(next)));
+      effects.add(requireNonNull(builder).submit(requireNonNull(next)));
     }
     return Optional.empty();
   }
@@ -86,7 +86,7 @@ final class OperatorChange {
     stage = Stage.POLLED;
   }
 
-  private Optional<ChangeResult> timedOut(Knowledge known) {
+  private Optional<ChangeResult> timedOut(StepInputs known) {
     return switch (stage) {
       case SUBMITTED ->
           end(known, UNKNOWN, "no answer in time: the change may still take effect" + KEEP_RUNNING);
@@ -102,7 +102,7 @@ final class OperatorChange {
   /**
    * Whether this node, or one of its peers, knows a leader of the given epoch or of a later one.
    */
-  static boolean hasLeader(Knowledge known, long epoch) {
+  static boolean hasLeader(StepInputs known, long epoch) {
     return known.progress().leader().epoch() >= epoch
         || known.ownPeers().stream().anyMatch(peer -> peer.progress().leader().epoch() >= epoch);
   }
@@ -120,7 +120,7 @@ final class OperatorChange {
   }
 
   /** Prepares the next epoch, or returns why the change is refused. */
-  private Optional<ChangeResult> plan(Knowledge known) {
+  private Optional<ChangeResult> plan(StepInputs known) {
     Members present = known.latest();
     if (present.epoch() < request.from()) {
       return end(
@@ -128,12 +128,12 @@ final class OperatorChange {
     } else if (present.listedSince() > request.from()) {
       return end(known, OTHER_EPOCH, "the members have changed meanwhile");
     }
-    draft = new Draft(known, answers);
+    builder = new NextEpochBuilder(known, answers);
     try {
-      String objection = edit(present, draft);
+      String objection = edit(present, builder);
       if (objection.isEmpty()) {
-        next = draft.build(request.phase1(), request.phase2());
-        objection = draft.objection(next);
+        next = builder.build(request.phase1(), request.phase2());
+        objection = builder.objection(next);
       }
       return objection.isEmpty() ? Optional.empty() : end(known, REFUSED, objection);
     } catch (IllegalArgumentException e) {
@@ -142,19 +142,19 @@ final class OperatorChange {
   }
 
   /**
-   * Applies the request to a draft, and returns why that is impossible now; empty if it is done.
+   * Applies the request to a builder, and returns why that is impossible now; empty if it is done.
    */
-  private String edit(Members present, Draft draft) {
-    draft.nodes.clear();
-    draft.nodes.addAll(request.nodes());
-    draft.votes.clear();
-    request.unnamed().forEach(name -> draft.addedAs.put(name, name));
+  private String edit(Members present, NextEpochBuilder builder) {
+    builder.nodes.clear();
+    builder.nodes.addAll(request.nodes());
+    builder.votes.clear();
+    request.unnamed().forEach(name -> builder.addedAs.put(name, name));
     for (String name : request.acknowledged()) {
-      Members.Loss loss = draft.losses.get(name);
+      Members.Loss loss = builder.losses.get(name);
       if (loss == null) {
         throw new IllegalArgumentException("no loss is recorded for " + name);
       }
-      draft.losses.put(name, new Members.Loss(loss.disk(), loss.upTo(), true));
+      builder.losses.put(name, new Members.Loss(loss.disk(), loss.upTo(), true));
     }
     for (Member node : request.nodes()) {
       Member before = present.node(node.name()).orElse(null);
@@ -171,16 +171,16 @@ final class OperatorChange {
       }
       Members.Vote vote = present.votes().get(node.name());
       String disk = request.disks().get(node.name());
-      Peer peer = draft.peer(node.name()).orElse(null);
+      Peer peer = builder.peer(node.name()).orElse(null);
       if (vote != null && (disk == null || disk.equals(vote.disk()))) {
-        draft.votes.put(node.name(), vote);
+        builder.votes.put(node.name(), vote);
       } else if (peer == null) {
         return node.name()
             + " "
-            + draft.whyUnfit(node.name())
+            + builder.whyUnfit(node.name())
             + ": it gets a vote only once it runs and has caught up";
       } else {
-        draft.votes.put(
+        builder.votes.put(
             node.name(),
             new Members.Vote(disk == null ? peer.report.disk() : disk, peer.report.process()));
       }
@@ -189,7 +189,7 @@ final class OperatorChange {
   }
 
   private static Optional<ChangeResult> end(
-      Knowledge known, ChangeResult.Status status, String detail) {
+      StepInputs known, ChangeResult.Status status, String detail) {
     return Optional.of(new ChangeResult(status, known.latest(), detail));
   }
 }

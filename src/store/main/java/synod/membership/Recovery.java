@@ -21,7 +21,7 @@ final class Recovery {
   }
 
   /** Returns the effect that repairs this node, if it may be repaired now. */
-  static Optional<MembershipEffect.Discard> discard(Knowledge known, Supplier<String> newDisk) {
+  static Optional<MembershipEffect.Discard> discard(StepInputs known, Supplier<String> newDisk) {
     NodeRecord stored = known.stored();
     NodeRecord.Claim claim = stored.claim();
     Long fork = stored.fork();
@@ -51,7 +51,7 @@ final class Recovery {
   }
 
   /** A vote that has not been applied may be a write that was acknowledged just before a crash. */
-  private static boolean isUnwritten(Knowledge known) {
+  private static boolean isUnwritten(StepInputs known) {
     Progress progress = known.progress();
     return known.stored().origin().isEmpty()
         && progress.learns()
@@ -59,13 +59,13 @@ final class Recovery {
         && progress.accepted() <= progress.applied();
   }
 
-  private static boolean isAcknowledged(Knowledge known) {
+  private static boolean isAcknowledged(StepInputs known) {
     Members cluster = Clusters.latest(known.reports()).get(known.stored().clusterId());
     Members.Loss loss = cluster == null ? null : cluster.losses().get(known.name());
     return loss != null && loss.isAcknowledged() && loss.disk().equals(known.stored().disk());
   }
 
-  static MemberState fenced(Knowledge known, NodeRecord.Claim claim) {
+  static MemberState fenced(StepInputs known, NodeRecord.Claim claim) {
     Members other = claim.members();
     return new MemberState.Fenced(
         "this node does not serve, because the cluster "
@@ -78,7 +78,7 @@ final class Recovery {
             + " To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory");
   }
 
-  static MemberState diverged(Knowledge known, long fork) {
+  static MemberState diverged(StepInputs known, long fork) {
     if (!holdsLostWrites(known.progress(), fork)) {
       return new MemberState.Diverged(
           "this node does not serve, because its log differs from the cluster's log. "
@@ -96,22 +96,22 @@ final class Recovery {
                 : ". " + known.local().cannotDiscard()));
   }
 
-  static MemberState damaged(Knowledge known, VotingRight right) {
+  static MemberState damaged(StepInputs known, VotingRight right) {
     return new MemberState.Damaged(
         right, "this node's data is damaged: " + known.local().damage() + ". " + repair(known));
   }
 
   /** Says what a repair is waiting for. */
-  private static String repair(Knowledge known) {
+  private static String repair(StepInputs known) {
     Members members = known.latest();
     if (members.nodes().size() == 1) {
       return "No other node has a copy. Restore a backup (docs/recovery.md)";
     } else if (!known.settings().repairs()) {
-      return Advice.repairByHand(known.name());
+      return OperatorAdvice.repairByHand(known.name());
     } else if (!known.local().cannotDiscard().isEmpty()) {
       return known.local().cannotDiscard();
     }
     return "The node repairs itself as soon as the other acceptors have a quorum. "
-        + Advice.LOST_MAJORITY;
+        + OperatorAdvice.LOST_MAJORITY;
   }
 }

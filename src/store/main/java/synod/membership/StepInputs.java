@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param stored the node's record, including changes that are not durable yet
  * @param reached see {@link MembershipView#reached}
  */
-record Knowledge(
+record StepInputs(
     MembershipSettings settings,
     long process,
     NodeRecord stored,
@@ -18,8 +18,8 @@ record Knowledge(
     @Nullable Members reached,
     PeerTable table) {
 
-  Knowledge with(NodeRecord next) {
-    return new Knowledge(settings, process, next, local, reached, table);
+  StepInputs with(NodeRecord next) {
+    return new StepInputs(settings, process, next, local, reached, table);
   }
 
   String name() {

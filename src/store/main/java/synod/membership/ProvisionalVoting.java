@@ -17,7 +17,7 @@ import synod.paxos.VotingRight;
  * restarted" from "one is slow and one was rolled back", so a companion that cannot vote is dropped
  * after a deadline. What a peer has reported as chosen is never dropped.
  */
-final class Companions {
+final class ProvisionalVoting {
   /**
    * Number of {@linkplain MembershipSettings#silence silences} without progress after which all
    * companions are dropped. A companion may answer this node, but have a stalled disk or no
@@ -35,7 +35,7 @@ final class Companions {
   private long progressAt;
 
   /** Returns the right of an acceptor whose disk has a vote in the epoch that it has reached. */
-  VotingRight right(Knowledge known) {
+  VotingRight right(StepInputs known) {
     Members reached = requireNonNull(known.reached());
     long awake = known.table().awake();
     SortedSet<String> next = new TreeSet<>();
@@ -68,7 +68,7 @@ final class Companions {
     return new VotingRight.Provisional(companions, appliedElsewhere, chosen);
   }
 
-  private boolean isCompanion(Knowledge known, Members reached, String name) {
+  private boolean isCompanion(StepInputs known, Members reached, String name) {
     Member member = known.latest().node(name).or(() -> reached.node(name)).orElseThrow();
     Peer peer = known.answering(member).orElse(null);
     if (peer != null && peer.report.stage() != NodeRecord.Stage.AGREED) {

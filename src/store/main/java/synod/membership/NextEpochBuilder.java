@@ -19,8 +19,8 @@ import synod.store.log.CommandCodec;
 import synod.store.log.SessionCommand;
 
 /** The members of the next epoch, while a change is being put together. */
-final class Draft {
-  private final Knowledge known;
+final class NextEpochBuilder {
+  private final StepInputs known;
   private final Members present;
 
   /** The reports of the members that answer, including this node, by name. */
@@ -31,7 +31,7 @@ final class Draft {
   final SortedMap<String, String> addedAs;
   final SortedMap<String, Members.Loss> losses;
 
-  Draft(Knowledge known, Map<String, Peer> answering) {
+  NextEpochBuilder(StepInputs known, Map<String, Peer> answering) {
     this.known = known;
     this.answering = answering;
     present = known.latest();

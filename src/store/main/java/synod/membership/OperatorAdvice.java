@@ -1,11 +1,11 @@
 package synod.membership;
 
 /** Remedies that several states name. They must hold for every launcher. */
-final class Advice {
+final class OperatorAdvice {
   static final String LOST_MAJORITY =
       "Start the other members. If their disks are lost too, see \"Recover from the loss of a majority\" in docs/recovery.md";
 
-  private Advice() {}
+  private OperatorAdvice() {}
 
   static String repairByHand(String name) {
     return "Automatic repairs are off. Stop the node, empty its data directory, start it, and run \"synod member replace "
