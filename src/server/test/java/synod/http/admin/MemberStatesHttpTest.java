@@ -87,7 +87,16 @@ class MemberStatesHttpTest {
         .doesNotContain("errors", "isLearner");
     assertThat(json("w", "GET /v1/status").at("/config/nodes/2/kind").asText())
         .isEqualTo("witness");
-    assertRefusesData("w", "is a witness");
+    // etcd's clients try another endpoint only after exactly the error of a learner.
+    assertThat(DATA_REQUESTS.lines())
+        .allSatisfy(
+            line ->
+                assertThat(send("w", line).body())
+                    .as(line)
+                    .contains(
+                        line.contains(" /v3/")
+                            ? "\"etcdserver: rpc not supported for learner\""
+                            : "is a witness"));
     assertThat(send("w", "GET /v1/snapshot?consistency=stale").body()).contains("is a witness");
     assertThat(send("w", "GET /v1/digest").body()).contains("is a witness");
     for (String asked : List.of("n1", "w")) {
