@@ -96,7 +96,7 @@ public final class Lineage {
    * Whether a command may change keys, leases or users. Sessions, compactions and the nodes' own
    * commands do not count, because losing them loses no data.
    */
-  static boolean isWrite(Command sent) {
+  public static boolean isWrite(Command sent) {
     Command command = sent.bare();
     if (command instanceof Command.Internal) {
       return command instanceof Command.SetAccess;

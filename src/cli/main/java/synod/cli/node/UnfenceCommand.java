@@ -1,15 +1,10 @@
 package synod.cli.node;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.cli.io.CommandFailedException;
 import synod.membership.NodeRecord;
 import synod.storage.DataDirectory;
 import synod.storage.file.Identity;
@@ -33,7 +28,7 @@ public final class UnfenceCommand implements Runnable {
 
   @Override
   public void run() {
-    Path path = nodeDirectory();
+    Path path = NodeDirectory.find(directory);
     Identity owner = Identity.read(path);
     try (DataDirectory data = DataDirectory.open(path, owner.cluster(), owner.node())) {
       spec.commandLine().getOut().println(unfence(data.identity()));
@@ -53,31 +48,5 @@ public final class UnfenceCommand implements Runnable {
     identity.save(stored.ignoringClaim());
     return "%s now ignores the cluster %s. Start it, and it serves the data of the cluster %s"
         .formatted(identity.node(), claim.members().cluster(), stored.clusterId());
-  }
-
-  /** Returns the given directory, or its only subdirectory that belongs to a node. */
-  private Path nodeDirectory() {
-    if (isOfNode(directory)) {
-      return directory;
-    } else if (!Files.isDirectory(directory)) {
-      throw new CommandFailedException(directory + " is not a directory");
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      List<Path> nodes = files.filter(UnfenceCommand::isOfNode).sorted().toList();
-      if (nodes.size() != 1) {
-        throw new CommandFailedException(
-            directory
-                + (nodes.isEmpty()
-                    ? " holds no data of a node"
-                    : " holds the data of several nodes; name one of " + nodes));
-      }
-      return nodes.get(0);
-    } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be read: " + e, e);
-    }
-  }
-
-  private static boolean isOfNode(Path path) {
-    return Files.exists(path.resolve(Identity.FILE));
   }
 }
