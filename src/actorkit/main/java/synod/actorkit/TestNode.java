@@ -108,10 +108,10 @@ final class TestNode {
     Members members = Members.founding("test", "", config.nodes(), config.quorums(), votes);
     NodeRecord stored =
         new NodeRecord(
-            NodeRecord.Stage.FORMED, self, "", List.of(), members, members, 0, null, null);
+            NodeRecord.Stage.FORMED, self, "", List.of(), members, members, 0, null, null, false);
     MemberState voting = new MemberState.Voting(VotingRight.FULL);
     return new MembershipView(
-        self, voting, stored, members, members, peers, new TreeMap<>(), List.of(), null);
+        self, voting, stored, members, members, peers, new TreeMap<>(), List.of(), 0, null);
   }
 
   void spawnRoles(ActorTestKit kit) {

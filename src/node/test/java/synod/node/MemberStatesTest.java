@@ -98,7 +98,8 @@ class MemberStatesTest {
     return switch (kind) {
       case FORMING -> NodeRecord.empty(disk);
       case APPLYING ->
-          new NodeRecord(NodeRecord.Stage.EMPTY, disk, "", List.of(), null, null, 0, claim, null);
+          new NodeRecord(
+              NodeRecord.Stage.EMPTY, disk, "", List.of(), null, null, 0, claim, null, false);
       case CHECKING, PROVISIONAL, DAMAGED -> formed(all, disk, null, null);
       case VOTING -> formed(members(nodes.subList(0, 1), "n1"), disk, null, null);
       case REPLICATING -> formed(members(List.of(replica, nodes.get(1)), "n2"), disk, null, null);
@@ -121,6 +122,6 @@ class MemberStatesTest {
   private static NodeRecord formed(
       Members members, String disk, NodeRecord.Claim claim, Long fork) {
     return new NodeRecord(
-        NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, 0, claim, fork);
+        NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, 0, claim, fork, false);
   }
 }

@@ -43,7 +43,8 @@ public final class TestMembers {
         members,
         0,
         null,
-        null);
+        null,
+        false);
   }
 
   /** Makes a node a voting member of its configured cluster. */
@@ -73,6 +74,7 @@ public final class TestMembers {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 List.of(),
+                0,
                 null));
   }
 }

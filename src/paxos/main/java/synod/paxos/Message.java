@@ -51,8 +51,9 @@ public sealed interface Message {
   record Rejected(Ballot ballot, Ballot promised) implements Message {}
 
   /**
-   * A reply from an acceptor that votes {@linkplain VotingRight.Provisional provisionally}, with
-   * the conditions under which the reply counts.
+   * A reply with the conditions under which it counts. Its acceptor votes {@linkplain
+   * VotingRight.Provisional provisionally}, or knows that slots which the reply concerns are
+   * chosen.
    *
    * @param companions the acceptors whose replies to the same request must count too
    * @param chosenElsewhere the slot up to which all slots are known to be chosen, or 0

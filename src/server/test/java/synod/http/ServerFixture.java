@@ -163,7 +163,7 @@ public final class ServerFixture implements AutoCloseable {
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),
-        new NodeConfig.Joining(false, true, List.of(), Optional.empty()),
+        new NodeConfig.Joining(false, true, List.of(), Duration.ZERO, Optional.empty()),
         false,
         "3.5.30",
         new NodeConfig.Timing(

@@ -138,7 +138,7 @@ public final class NodeControls {
     Members members = members(config);
     NodeRecord stored =
         new NodeRecord(
-            NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, 0, null, null);
+            NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, 0, null, null, false);
     state
         .membership()
         .view(
@@ -151,6 +151,7 @@ public final class NodeControls {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 List.of(),
+                0,
                 null));
   }
 

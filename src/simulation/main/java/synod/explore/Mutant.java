@@ -53,4 +53,11 @@ public interface Mutant {
   default boolean rereadsDisk() {
     return false;
   }
+
+  /**
+   * Returns the slot that an acceptor guards, given the applied slot that its node has heard of.
+   */
+  default long guarded(long heard) {
+    return heard;
+  }
 }

@@ -84,6 +84,8 @@ final class Story {
       return "restarts on its own disk";
     } else if (input == Input.DROP) {
       return "stops waiting for a";
+    } else if (input == Input.HEAR) {
+      return "hears that a has applied the slots";
     }
     String message = text(cast.messages.message(Input.message(input)));
     return "takes "

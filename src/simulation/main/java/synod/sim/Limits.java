@@ -1,11 +1,13 @@
 package synod.sim;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import synod.membership.MemberState;
 import synod.membership.Members;
-import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.sim.node.Computer;
@@ -13,8 +15,8 @@ import synod.sim.node.SimDisk;
 import synod.sim.rule.Epochs;
 
 /**
- * Keeps a random schedule within what the protocol guarantees, so that all rules apply without
- * exceptions. A {@link Story} lifts these limits.
+ * Keeps the bad disks of a random schedule a minority, as the guarantee assumes. A {@link Story}
+ * lifts these limits.
  *
  * <p>A quorum of intact disks remains in every epoch that may still be needed:
  *
@@ -24,22 +26,21 @@ import synod.sim.rule.Epochs;
  *   <li>submitted epochs that may still be chosen, since any acceptor may hold them.
  * </ul>
  *
- * <p>A node on an old or foreign disk waits for its peers only until a deadline, and may then lose
- * writes. The replies with which it could do that are therefore lost after the deadline.
+ * <p>No promise, vote or report is ever withheld. {@link synod.sim.rule.DiskGuarantee} judges the
+ * losses that result.
  */
 public final class Limits {
-  /** Number of silences without progress after which a restarted acceptor drops its companions. */
-  private static final int STALLED_AFTER = 4;
-
   private final Schedule sim;
   private final Epochs epochs;
   private final Set<Members> submitted = new LinkedHashSet<>();
+
+  /** The number of mounts at which each node was last seen with its full vote. */
+  private final Map<Computer, Integer> confirmedAt = new HashMap<>();
 
   /** The highest epoch in which a leader has been elected. */
   private long led;
 
   private boolean areLifted;
-  private long delay;
 
   Limits(Schedule sim) {
     this.sim = sim;
@@ -77,39 +78,6 @@ public final class Limits {
     return true;
   }
 
-  /** Whether a role's message may leave its node. */
-  public boolean admit(Computer from, Message message) {
-    SimDisk disk = from.disk();
-    if (areLifted
-        || !disk.mayHaveForgotten(from.epoch())
-        || from.uptime() < from.silence()
-        || !Message.Provisional.wraps(Message.Provisional.unwrap(message).getClass())) {
-      return true;
-    } else if (disk.isForeign()) {
-      return false;
-    }
-    Quorums quorums = epochs.of(from.epoch()).quorums();
-    Set<String> unheard = new HashSet<>(quorums.acceptors());
-    if (message instanceof Message.Provisional provisional) {
-      provisional.companions().stream()
-          .filter(name -> !sim.node(name).disk().mayHaveForgotten(from.epoch()))
-          .forEach(unheard::remove);
-    }
-    boolean isSafe = !quorums.isPhase1(unheard) && !quorums.isPhase2(unheard);
-    if (!isSafe && sim.isHealed()) {
-      delay = STALLED_AFTER * from.silence();
-    }
-    return isSafe;
-  }
-
-  /**
-   * How long replies that were lost after the end of the faults may hold up the recovery, in
-   * nanoseconds. Restarted acceptors wait that long for an acceptor that reports but does not vote.
-   */
-  long delay() {
-    return delay;
-  }
-
   /** Whether clients use a node. They notice if it has another cluster's ID. */
   public boolean admitClients(Computer node) {
     return areLifted || !node.disk().isForeign();
@@ -133,6 +101,7 @@ public final class Limits {
     for (Computer node : sim.present()) {
       if (node != without
           && isIntact(node, members)
+          && (without == null || !node.disk().mayHaveForgotten(0) || hasBeenConfirmed(node))
           && (!node.isWitness() || without == null || canRelyOn(node, members, without))) {
         left.add(node.name());
       }
@@ -149,6 +118,16 @@ public final class Limits {
         && members.admits(node.name(), disk.id())
         && disk.damage() == SimDisk.Damage.NONE
         && !disk.mayHaveForgotten(members.epoch());
+  }
+
+  /**
+   * Until an epoch has named a process on an old copy, that process may wait for every acceptor.
+   */
+  private boolean hasBeenConfirmed(Computer node) {
+    if (node.is(MemberState.Kind.VOTING) && !node.disk().membership().isRolledBack()) {
+      confirmedAt.put(node, node.disk().mounts());
+    }
+    return confirmedAt.getOrDefault(node, -1) == node.disk().mounts();
   }
 
   /**

@@ -1,5 +1,7 @@
 package synod.sim;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
 import synod.paxos.Quorums;
@@ -29,6 +32,8 @@ final class MachineFaults {
   /** The machines that have a disk set aside, which was written under their present name. */
   private final Set<Computer> unmounted = new HashSet<>();
 
+  private boolean isHiding;
+
   MachineFaults(Schedule sim) {
     this.sim = sim;
     this.random = sim.random();
@@ -40,19 +45,77 @@ final class MachineFaults {
     if ((!epochs.isFormed() && fault != Swarm.Fault.DISK_LOSS)
         || (fault == Swarm.Fault.ROLLBACK && unmounted.contains(victim))) {
       return;
+    } else if (fault == Swarm.Fault.HIDDEN_ROLLBACK) {
+      hideRollback(sim.anyNode());
     } else if (fault == Swarm.Fault.ROLLBACK && !copies.containsKey(victim)) {
       victim.crash();
       copies.put(victim, victim.disk().image());
     } else if (fault == Swarm.Fault.TWIN || fault == Swarm.Fault.RENAME) {
       outsider(victim)
           .ifPresent(machine -> reuse(machine, fault == Swarm.Fault.TWIN ? victim : null));
-    } else if (sim.limits().canDoWithout(victim)) {
-      victim.crash();
-      // The crash may have completed a write that has chosen another epoch.
-      if (sim.limits().canDoWithout(victim)) {
-        changeDisk(fault, victim);
+    } else if (crashIfSpare(victim)) {
+      changeDisk(fault, victim);
+    }
+  }
+
+  private void hideRollback(Computer victim) {
+    Members members = epochs.latest();
+    if (isHiding || !victim.isIn(members) || !members.admits(victim.name(), victim.disk().id())) {
+      return;
+    }
+    isHiding = true;
+    List<Computer> others = new ArrayList<>(sim.present());
+    others.removeIf(node -> node == victim || !node.isIn(members) || !members.hasVote(node.name()));
+    Collections.rotate(others, random.nextInt(members.quorums().size()));
+    int count = Math.min(others.size(), members.quorums().size() - members.quorums().phase2());
+    List<Computer> behind = others.subList(0, count);
+    List<Computer> holders = new ArrayList<>(sim.nodes());
+    holders.removeIf(node -> node == victim || behind.contains(node));
+    SimDisk.Image copy = victim.disk().image();
+    int mounts = victim.disk().mounts();
+    // The acceptors that fall behind can prove the rollback only if they are cut off later.
+    Nemesis nemesis = sim.nemesis();
+    long before = random.nextBoolean() ? 0 : nemesis.millis(1, 400);
+    long missed = nemesis.millis(100, 700);
+    List<Computer> serving = Stream.concat(holders.stream(), Stream.of(victim)).toList();
+    nemesis.afterwards(before, () -> cut(behind, serving, true, missed));
+    nemesis.afterwards(
+        before + missed,
+        () -> {
+          long hidden = nemesis.millis(1_000, 2_500);
+          nemesis.afterwards(hidden, () -> isHiding = false);
+          if (victim.disk().mounts() == mounts
+              && !unmounted.contains(victim)
+              && crashIfSpare(victim)) {
+            victim.disk().mount(copy.outdatedIn(epochs.latest().epoch()));
+            cut(List.of(victim), holders, true, hidden);
+            // With a cut in one direction, they hear the holders, but cannot fetch from them.
+            cut(behind, holders, random.nextBoolean(), hidden);
+          }
+        });
+  }
+
+  private void cut(
+      List<Computer> senders, List<Computer> receivers, boolean isMutual, long lasting) {
+    for (Computer from : senders) {
+      for (Computer to : receivers) {
+        sim.network().cut(from, to, 1);
+        sim.nemesis().afterwards(lasting, () -> sim.network().cut(from, to, -1));
       }
     }
+    if (isMutual) {
+      cut(receivers, senders, false, lasting);
+    }
+  }
+
+  /** Crashes a node if the cluster can do without its disk, and returns whether it still can. */
+  private boolean crashIfSpare(Computer victim) {
+    if (!sim.limits().canDoWithout(victim)) {
+      return false;
+    }
+    victim.crash();
+    // The crash may have completed a write that has chosen another epoch.
+    return sim.limits().canDoWithout(victim);
   }
 
   private void changeDisk(Swarm.Fault fault, Computer victim) {
@@ -104,7 +167,8 @@ final class MachineFaults {
       replica.store.flush();
     }
     NodeRecord stored =
-        new NodeRecord(NodeRecord.Stage.FORMED, id, "", List.of(), members, members, 0, null, null);
+        new NodeRecord(
+            NodeRecord.Stage.FORMED, id, "", List.of(), members, members, 0, null, null, false);
     return new SimDisk.Image(
         stored, new MemoryAcceptorLog(), replica.store, 0, -1, SimDisk.Damage.NONE);
   }

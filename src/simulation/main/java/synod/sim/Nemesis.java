@@ -95,6 +95,7 @@ public final class Nemesis {
           DISK_LOSS,
           MACHINE_LOSS,
           ROLLBACK,
+          HIDDEN_ROLLBACK,
           LATE_MOUNT,
           TWIN,
           DAMAGE,
@@ -267,7 +268,7 @@ public final class Nemesis {
   // End of the fault phase
 
   /** Schedules an action, which is skipped if the fault phase has ended by then. */
-  private void afterwards(long delay, Runnable action) {
+  void afterwards(long delay, Runnable action) {
     sim.queue()
         .after(
             delay,
@@ -289,7 +290,7 @@ public final class Nemesis {
     }
   }
 
-  private long millis(int least, int most) {
+  long millis(int least, int most) {
     return (least + random.nextInt(most - least)) * MILLI;
   }
 }

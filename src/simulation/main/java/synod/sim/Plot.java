@@ -67,11 +67,15 @@ class Plot {
     script.awaitVotes(a, b);
   }
 
-  /** Only a and c get the key "paid". Returns a copy of the disk of c from before that write. */
-  private SimDisk.Image payWithoutB() {
-    SimDisk.Image old = script.copy(c);
+  /**
+   * Only a and c get the key "paid". Returns a copy of the disk of c from before that write, which
+   * is so recent that b cannot prove a rollback to it.
+   */
+  SimDisk.Image payWithoutB() {
+    script.restart(c);
     script.awaitVotes(a, b, c);
     script.isolate(b);
+    SimDisk.Image old = c.disk().image();
     script.write(a, "paid");
     return old;
   }
@@ -79,6 +83,9 @@ class Plot {
   /** The member with the only copy answers c, but cannot send the write. */
   void slowMember() {
     rollBackWhileAIsSlow(payWithoutB());
+    // As the leader, c could recover the write from the votes of a.
+    script.await("c runs a proposer", () -> c.proposer().isPresent());
+    c.stop(Role.PROPOSER, FOREVER);
     sim.network().cut(a, b, 1);
     script.reconnect(b);
     script.refuses(b, Script.put("later"), 1_000 * Swarm.MILLI);
@@ -155,9 +162,9 @@ class Plot {
     SimDisk.Image old = payWithoutB();
     script.isolate(a);
     script.rollBack(c, old);
-    sim.watch().allowForks();
     script.reconnect(b);
     script.write(b, "later");
+    script.require("the guarantee allows the loss", sim.watch().allowsForks());
     if (sim.random().nextBoolean()) {
       script.restart(a);
     }
@@ -228,6 +235,29 @@ class Plot {
     staysFencedUntilEmptied(c);
     script.awaitVotes(a, b, c);
     script.read(c, "first", true);
+  }
+
+  void foreignDiskAndLateNetwork() {
+    sim.operator().useEtcdFlags();
+    script.isolate(c);
+    script.restart(c, disk -> disk.mount(MachineFaults.foreignDisk(c, true)));
+    script.during(A_WHILE, "the foreign data is not served", () -> !c.isLeading());
+    script.require("c says for whom it waits", c.view().state().problem().contains("lists a, b"));
+    script.reconnect(c);
+    staysFencedUntilEmptied(c);
+    script.awaitVotes(a, b, c);
+  }
+
+  /** The configuration of the last member still lists the members that were removed. */
+  void shrunkCluster() {
+    sim.operator().useEtcdFlags();
+    sim.operator().pin(a, b.member(), c.member());
+    script.change(a, nodes -> nodes.filter(node -> node.name().equals("a")));
+    script.write(a, "alone");
+    b.lose();
+    c.lose();
+    script.restart(a);
+    script.read(a, "alone", true);
   }
 
   private void staysFencedUntilEmptied(SimNode node) {

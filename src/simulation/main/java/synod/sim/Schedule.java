@@ -1,5 +1,6 @@
 package synod.sim;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -73,6 +74,7 @@ public abstract class Schedule {
    * @param hash a hash of all events
    * @param changes the number of membership changes that were chosen
    * @param undecided whether the linearizability check ran out of budget
+   * @param excused whether the run ended early, with a loss that the guarantee about disks allows
    */
   public record RunStatistics(
       long hash,
@@ -84,6 +86,7 @@ public abstract class Schedule {
       int operations,
       long unknown,
       boolean undecided,
+      boolean excused,
       String trace) {}
 
   /**
@@ -141,14 +144,17 @@ public abstract class Schedule {
       nemesis.start();
     }
     long end = queue.now() + FAULTS_FOR;
-    while (queue.now() < end && !workload.isUsedUp() && changes() < swarm.changes()) {
+    while (queue.now() < end
+        && !workload.isUsedUp()
+        && changes() < swarm.changes()
+        && !watchers.allowsForks()) {
       step();
     }
     heal();
     long deadline =
         allAwakeAt() + TIMEOUTS_TO_FINISH * swarm.settings().electionTimeoutMax().toNanos();
-    while (!isFinished()) {
-      if (queue.now() > deadline + limits().delay()) {
+    while (!watchers.allowsForks() && !isFinished()) {
+      if (queue.now() > deadline) {
         throw new SimulationFailure("what is pending comes to its end", "%s", pending());
       }
       step();
@@ -179,6 +185,10 @@ public abstract class Schedule {
     disk = disk.healthy();
     nemesis.stop();
     machines.heal();
+    if (present().size() < nodes.size()) {
+      // The operator follows the advice for a member that will not return.
+      operator.waitForAbsentMembers(Duration.ZERO);
+    }
     for (Computer node : replicas()) {
       Iterator<Operation> last = lastOperations(node == replicas().get(0)).iterator();
       Function<Client, Optional<Operation>> plan =
@@ -234,10 +244,18 @@ public abstract class Schedule {
 
   private Verdict judge() {
     Verdict verdict = LinearizabilityChecker.check(history, BUDGET);
-    if (verdict.status() == Verdict.Status.VIOLATION) {
-      throw new SimulationFailure("the history is linearizable", "%s", verdict);
+    if (verdict.status() == Verdict.Status.VIOLATION && !watchers.allowsForks()) {
+      if (!excusesHistory()) {
+        throw new SimulationFailure("the history is linearizable", "%s", verdict);
+      }
+      watchers.allowForks();
     }
     return verdict;
+  }
+
+  /** Whether a history that is not linearizable may be due to a loss that the guarantee allows. */
+  protected boolean excusesHistory() {
+    return false;
   }
 
   private RunStatistics report(Verdict verdict) {
@@ -251,6 +269,7 @@ public abstract class Schedule {
         verdict.operations(),
         verdict.open(),
         verdict.status() == Verdict.Status.UNDECIDED,
+        watchers.allowsForks(),
         trace.text());
   }
 

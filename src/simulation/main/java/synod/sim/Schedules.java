@@ -21,6 +21,7 @@ public final class Schedules {
   private long next;
   private long run;
   private long undecided;
+  private long excused;
   private long events;
   private long elections;
   private long installed;
@@ -112,6 +113,7 @@ public final class Schedules {
   private void add(Schedule.RunStatistics report) {
     run++;
     undecided += report.undecided() ? 1 : 0;
+    excused += report.excused() ? 1 : 0;
     events += report.events();
     elections += report.elections();
     installed += report.installed();
@@ -141,6 +143,7 @@ public final class Schedules {
       sums.next = number(kept, "next-seed");
       sums.run = number(kept, "schedules");
       sums.undecided = number(kept, "undecided");
+      sums.excused = number(kept, "excused");
       sums.events = number(kept, "events");
       sums.elections = number(kept, "elections");
       sums.installed = number(kept, "installed");
@@ -172,6 +175,7 @@ public final class Schedules {
     kept.setProperty("next-seed", "" + next);
     kept.setProperty("schedules", "" + run);
     kept.setProperty("undecided", "" + undecided);
+    kept.setProperty("excused", "" + excused);
     kept.setProperty("events", "" + events);
     kept.setProperty("elections", "" + elections);
     kept.setProperty("installed", "" + installed);
@@ -226,7 +230,7 @@ public final class Schedules {
 
   @Override
   public String toString() {
-    return "%,d schedules (%.0f a second), each with %,d events, %.0f operations (%.0f %% of unknown outcome) and %.1f elections; %,d snapshots installed; %,d changes of members in %,d schedules; %d histories undecided"
+    return "%,d schedules (%.0f a second), each with %,d events, %.0f operations (%.0f %% of unknown outcome) and %.1f elections; %,d snapshots installed; %,d changes of members in %,d schedules; %d histories undecided; %d ended with a loss that the guarantee allows"
         .formatted(
             run,
             perSecond(),
@@ -237,6 +241,7 @@ public final class Schedules {
             installed,
             changes,
             changed,
-            undecided);
+            undecided,
+            excused);
   }
 }

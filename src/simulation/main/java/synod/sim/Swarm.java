@@ -80,6 +80,11 @@ public record Swarm(
     MACHINE_LOSS,
     /** A node's disk is copied, or is replaced with its earlier copy. */
     ROLLBACK,
+    /**
+     * Some acceptors miss writes. Another acceptor then returns to a copy from before these writes,
+     * and cannot reach the acceptors that hold them.
+     */
+    HIDDEN_ROLLBACK,
     /** A node starts with an empty disk instead of its own, or gets its own disk back. */
     LATE_MOUNT,
     /** A second machine runs under a member's name, with a cloned or an empty disk. */

@@ -58,6 +58,20 @@ class RollbackTest {
     assertUnsafe(DROPPED, weakened(PHASE_2, RollbackTest::withoutEvidence));
   }
 
+  @Test
+  void anIntactAcceptorThatHasHeardOfAnAppliedSlotKeepsItsValue() {
+    World heard = DROPPED.with(Option.HEARD);
+    assertSafe(heard);
+    assertUnsafe(
+        heard,
+        new Mutant() {
+          @Override
+          public long guarded(long slot) {
+            return 0;
+          }
+        });
+  }
+
   /** This is the limit of what a slot number can prove: it does not identify the value. */
   @Test
   @Tag("slow")

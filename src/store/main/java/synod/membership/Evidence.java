@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.store.Lineage;
 
 /**
  * Records what the peers' reports prove about a node that belongs to a cluster. The node's own disk
@@ -15,23 +14,22 @@ final class Evidence {
   private Evidence() {}
 
   /**
-   * Returns the next record.
+   * Returns the next record, and changes nothing.
    *
    * @param hasListened whether the node's own peers have had the time to report
+   * @param loaded the position of the disk when this process started; null until it is known
    */
-  static NodeRecord next(StepInputs known, boolean hasListened) {
-    NodeRecord stored = known.stored();
-    Lineage own = known.progress().lineage();
-    if (own != null && known.table().compare(stored.clusterId(), own) && known.reached() != null) {
-      // Whatever this node has only heard may have come from the other side of the fork.
-      stored = stored.withMembers(known.reached(), stored.founding()).withChosenElsewhere(0);
-      // The peers on this side must therefore be noted again.
-      known.ownPeers().forEach(peer -> peer.isNoted = false);
-    }
-    stored = withLatestEpoch(known.with(stored));
+  static NodeRecord next(StepInputs known, boolean hasListened, @Nullable DiskPosition loaded) {
+    NodeRecord stored = withLatestEpoch(known);
     stored = withChosenElsewhere(known.with(stored));
+    stored = withRollback(known.with(stored), loaded);
     stored = withFence(known.with(stored), hasListened);
     return withFork(known.with(stored));
+  }
+
+  /** Returns the record without what the node has only heard, perhaps from the other side. */
+  static NodeRecord afterFork(NodeRecord stored, Members reached) {
+    return stored.withMembers(reached, stored.founding()).withChosenElsewhere(0);
   }
 
   private static NodeRecord withLatestEpoch(StepInputs known) {
@@ -56,7 +54,6 @@ final class Evidence {
     long slot = known.stored().chosenElsewhere();
     for (Peer peer : known.ownPeers()) {
       if (peer.isCompared && !peer.isNoted) {
-        peer.isNoted = peer.report.echoOf(known.process()).isPresent();
         // An old copy may be from before this disk got its vote.
         boolean mayHaveVoted =
             known.holdsVotes()
@@ -69,6 +66,17 @@ final class Evidence {
       }
     }
     return known.stored().withChosenElsewhere(slot);
+  }
+
+  /** The proof is void once an epoch names this process, which has never voted in that epoch. */
+  private static NodeRecord withRollback(StepInputs known, @Nullable DiskPosition loaded) {
+    NodeRecord stored = known.stored();
+    boolean isProved =
+        loaded != null
+            && known.verifiedPeers().stream()
+                .flatMap(peer -> peer.report.observations().disks().stream())
+                .anyMatch(seen -> seen.provesRollbackOf(loaded));
+    return stored.withRolledBack((stored.isRolledBack() || isProved) && !known.isConfirmed());
   }
 
   // Claims of other clusters

@@ -1,5 +1,6 @@
 package synod.membership;
 
+import synod.paxos.acceptor.AcceptorLog;
 import synod.store.Epoch;
 
 /**
@@ -7,9 +8,24 @@ import synod.store.Epoch;
  * value with every call.
  *
  * @param epoch the epoch whose number is {@link Progress#epoch}
+ * @param durableSlot the highest slot that the acceptor's log has durably voted for or trimmed: see
+ *     {@link #durableSlotOf}
+ * @param announced see {@link synod.paxos.learner.Learner#announcedUpTo}
  * @param damage why the node's data must not be served; empty if it is intact
  * @param cannotDiscard why the node's data cannot be moved aside; empty if it can
  * @param condition further details for the node's reports, which the core does not read
  */
 public record LocalState(
-    Epoch epoch, Progress progress, String damage, String cannotDiscard, byte[] condition) {}
+    Epoch epoch,
+    Progress progress,
+    long durableSlot,
+    long announced,
+    String damage,
+    String cannotDiscard,
+    byte[] condition) {
+
+  /** Returns the {@link #durableSlot} of a log. Does not block. */
+  public static long durableSlotOf(AcceptorLog log) {
+    return Math.max(log.lastSlot(), log.trimmedBelow() - 1);
+  }
+}

@@ -6,15 +6,7 @@ import synod.paxos.VotingRight;
 /**
  * A node's place in its cluster. Whether the node votes, serves and is ready, and what it reports
  * to operators, are functions of this state. {@link Membership} is its only writer.
- *
- * <pre>
- * empty disk:    Forming ─────────────────────────────────► Voting
- *                   └──► Applying ──► CatchingUp ─────────► Voting
- *                            └──────► Replicating
- * every restart: Checking ──► Provisional ────────────────► Voting
- * from any state with data:   Removed, Fenced, Diverged, Damaged
- * Fenced, Diverged, Damaged ──(the data is moved aside)───► Applying
- * </pre>
+ * docs/membership.md shows the transitions, which the simulator checks.
  */
 public sealed interface MemberState {
   /** The kinds of states, as reports carry them. The order is part of the wire format. */
@@ -86,15 +78,15 @@ public sealed interface MemberState {
   }
 
   /** The process has just started, and asks its peers whether they know more than its disk. */
-  record Checking() implements MemberState {
-    @Override
-    public Kind kind() {
-      return Kind.CHECKING;
+  record Checking(String problem) implements MemberState {
+    /** Creates the state of a process that waits for nobody in particular. */
+    public Checking() {
+      this("this node has just started, and asks the other members whether its disk is up to date");
     }
 
     @Override
-    public String problem() {
-      return "this node has just started, and asks the other members whether its disk is up to date";
+    public Kind kind() {
+      return Kind.CHECKING;
     }
   }
 

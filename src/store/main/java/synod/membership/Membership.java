@@ -61,6 +61,7 @@ public final class Membership {
   private final PeerTable table;
   private final Formation formation;
   private final ProvisionalVoting voting = new ProvisionalVoting();
+  private final SlotGuard guard = new SlotGuard();
   private final Coordinator coordinator = new Coordinator();
   private final Polls polls = new Polls();
   private final Map<Long, OperatorChange> changes = new LinkedHashMap<>();
@@ -74,6 +75,9 @@ public final class Membership {
   private NodeRecord wanted;
   private @Nullable NodeRecord saving;
   private @Nullable Members reached;
+
+  /** The position of the disk before this process changed it; null until the log is replayed. */
+  private @Nullable DiskPosition loaded;
 
   /** Whether the peers have had the time to report since the start. Never reset. */
   private boolean hasListened;
@@ -108,7 +112,7 @@ public final class Membership {
     durable = stored;
     wanted = stored;
     reportAt = listensSince;
-    LocalState none = new LocalState(Epoch.FIRST, Progress.NONE, "", "", new byte[0]);
+    LocalState none = new LocalState(Epoch.FIRST, Progress.NONE, 0, 0, "", "", new byte[0]);
     StepInputs known = new StepInputs(settings, process, stored, none, null, table);
     view =
         view(
@@ -260,15 +264,58 @@ public final class Membership {
     if (!wanted.isFormed()) {
       wanted = formation.next(known, hasListened);
     } else if (durable.isFormed()) {
-      wanted = Evidence.next(known, hasListened);
+      weighEvidence(known);
     }
     if (saving == null && !wanted.equals(durable)) {
       saving = wanted;
       effects.add(new MembershipEffect.Save(wanted));
     }
-    hasChecked |=
-        hasListened && durable.isFormed() && saving == null && local.progress().lineage() != null;
+    hasChecked =
+        hasChecked
+            || (hasListened
+                && loaded != null
+                && saving == null
+                && unknownListed(known.with(wanted)).isEmpty());
     return known.with(durable.isFormed() ? wanted : durable);
+  }
+
+  /** Draws the conclusions from the reports, for a node that belongs to a cluster. */
+  private void weighEvidence(StepInputs before) {
+    Lineage own = before.progress().lineage();
+    if (own != null && loaded == null) {
+      // A log that has had no vote for a while forgets its votes for applied slots.
+      long slot = Math.max(before.local().durableSlot(), own.applied());
+      loaded = new DiskPosition(wanted.disk(), process, before.progress().epoch(), slot);
+    }
+    if (own != null && table.compare(wanted.clusterId(), own)) {
+      guard.forget(before.local());
+      if (reached != null) {
+        wanted = Evidence.afterFork(wanted, reached);
+        table.forgetNoted();
+      }
+    }
+    wanted = Evidence.next(before.with(wanted), hasListened, loaded);
+    StepInputs known = before.with(wanted);
+    table.note(known.ownPeers());
+    table.rememberDisks(known.verifiedPeers(), known.latest());
+    guard.update(known);
+  }
+
+  /**
+   * Returns the listed members that a cluster of one has never heard of, and that do not answer.
+   * The disk may be left over from a trial, in which case their reports will fence it. An operator
+   * has chosen the data of a restored or forced cluster, whose members keep their old lists.
+   */
+  private static List<String> unknownListed(StepInputs known) {
+    Members own = known.latest();
+    if (!known.settings().awaitsListed() || own.nodes().size() > 1 || !own.origin().isEmpty()) {
+      return List.of();
+    }
+    return known.settings().listedPeers().stream()
+        .filter(node -> !own.hasRemoved(node.name()) && !own.hasRemoved(node.address()))
+        .filter(node -> known.freshAt(node.address()).isEmpty())
+        .map(Member::name)
+        .toList();
   }
 
   /** Whether every node that could know better has reported, or has missed the deadline. */
@@ -344,11 +391,23 @@ public final class Membership {
     } else if (!known.holdsVotes()) {
       return self.has(Role.ACCEPTOR) ? catchingUp(known) : new MemberState.Replicating();
     } else if (isChecking) {
-      return new MemberState.Checking();
+      return checking(known);
     }
     return known.isConfirmed() || right == VotingRight.FULL
         ? new MemberState.Voting(right)
-        : new MemberState.Provisional(right, whyProvisional(known, self));
+        : new MemberState.Provisional(right, whyProvisional(known, self, right));
+  }
+
+  private static MemberState checking(StepInputs known) {
+    List<String> unknown = unknownListed(known);
+    return unknown.isEmpty()
+        ? new MemberState.Checking()
+        : new MemberState.Checking(
+            "this node's data belongs to a cluster of one, but --initial-cluster also lists "
+                + String.join(", ", unknown)
+                + ". The data may be left over from another cluster, so the node waits for them."
+                + " To join them, stop the node, move its data directory aside and start it."
+                + " To serve this data, list only this node in --initial-cluster");
   }
 
   private Optional<MemberState> isolated(StepInputs known) {
@@ -389,17 +448,10 @@ public final class Membership {
                     + "\""));
   }
 
-  private static String whyProvisional(StepInputs known, Member recorded) {
-    long chosen = known.stored().chosenElsewhere();
-    boolean isHeld =
-        Stream.concat(Stream.of(known.progress()), known.ownPeers().stream().map(Peer::progress))
-            .anyMatch(progress -> Math.max(progress.applied(), progress.accepted()) >= chosen);
-    if (!isHeld) {
-      return "a member has reported slot "
-          + chosen
-          + " as chosen, but this disk and all reachable members lack it,"
-          + " so a disk was rolled back. "
-          + OperatorAdvice.LOST_MAJORITY;
+  private String whyProvisional(StepInputs known, Member recorded, VotingRight right) {
+    WaitNotice waiting = WaitNotice.of(known, right, guard).orElse(null);
+    if (waiting != null) {
+      return "this node " + waiting.reason() + ". " + waiting.remedy();
     } else if (!recorded.address().equals(known.address())) {
       return "this node is at "
           + known.address()
@@ -433,7 +485,24 @@ public final class Membership {
         stored.isFormed() ? Coordinator.endorsed(known) : List.of(),
         polls.number(),
         table.echoes(),
-        known.local().condition());
+        known.local().condition(),
+        stored.isFormed() ? observations(known, state) : PeerObservations.NONE);
+  }
+
+  private PeerObservations observations(StepInputs known, MemberState state) {
+    List<String> silent =
+        known.latest().nodes().stream()
+            .filter(
+                node -> table.awake() >= settings.silence() && !node.name().equals(known.name()))
+            .filter(
+                node ->
+                    known.verified(node).filter(peer -> table.isFresh(peer, settings)).isEmpty())
+            .map(Member::name)
+            .toList();
+    WaitNotice waiting =
+        state.kind().isIsolated() ? null : WaitNotice.of(known, state.right(), guard).orElse(null);
+    return new PeerObservations(
+        known.local().durableSlot(), known.stored().isRolledBack(), table.disks(), silent, waiting);
   }
 
   private MembershipView view(StepInputs known, MemberState state, Map<String, Peer> answering) {
@@ -448,6 +517,7 @@ public final class Membership {
         communicates ? routes(known) : Collections.emptySortedMap(),
         reports(answering),
         contacts(known),
+        guard.upTo(),
         communicates && settings.self().isWitness() ? voterAhead(known) : null);
   }
 

@@ -1,5 +1,6 @@
 package synod.membership;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ import synod.paxos.Quorums;
  * @param allowed patterns of the form {@code NAME@HOST:PORT} for further nodes that this node
  *     endorses. A {@code *} matches any characters except a period, an at sign and a colon
  * @param repairs whether a lost or damaged disk is replaced without an operator
+ * @param awaitsListed whether a cluster of one waits for listed members that it has never heard of.
+ *     This fits configurations that list only nodes that are members already
+ * @param absentMemberWait how long a restarted acceptor waits for another acceptor before it votes
+ *     without it, up to {@link #FOREVER}. It waits for at least one {@link #silence}
  * @param paxos the timeouts from which the protocol's deadlines are derived
  */
 public record MembershipSettings(
@@ -27,7 +32,15 @@ public record MembershipSettings(
     boolean admitsListed,
     List<String> allowed,
     boolean repairs,
+    boolean awaitsListed,
+    Duration absentMemberWait,
     PaxosSettings paxos) {
+
+  /** The longest {@link #absentMemberWait}, which no process outlives. */
+  public static final Duration FOREVER = Duration.ofDays(36_500);
+
+  /** Number of the longest election timeouts that make a {@link #silence}. */
+  public static final int TIMEOUTS_PER_SILENCE = 3;
 
   public MembershipSettings {
     listed = List.copyOf(listed);
@@ -67,6 +80,15 @@ public record MembershipSettings(
 
   /** The time in nanoseconds after which a peer that sends no report counts as unreachable. */
   public long silence() {
-    return 6 * reportInterval();
+    return TIMEOUTS_PER_SILENCE * paxos.electionTimeoutMax().toNanos();
+  }
+
+  /** The effective {@link #absentMemberWait}, in nanoseconds. */
+  public long waitNanos() {
+    return Math.max(silence(), absentMemberWait.toNanos());
+  }
+
+  boolean waitsForever() {
+    return absentMemberWait.equals(FOREVER);
   }
 }

@@ -22,6 +22,8 @@ import synod.store.Lineage;
  * @param peers the nodes with which the roles may communicate, by name
  * @param reports the latest reports of this node and of the members that answer, by name
  * @param contacts the addresses from which the node needs reports
+ * @param guardedUpTo the slot up to which the acceptor and the proposer must guard the log: see
+ *     {@link synod.paxos.acceptor.Acceptor#guard}
  * @param ahead set if this node is a witness and a voter is ahead of it
  */
 public record MembershipView(
@@ -33,6 +35,7 @@ public record MembershipView(
     SortedMap<String, Route> peers,
     SortedMap<String, PeerReport> reports,
     List<Address> contacts,
+    long guardedUpTo,
     @Nullable VoterAhead ahead) {
 
   /**
@@ -58,6 +61,7 @@ public record MembershipView(
     return state.kind() != before.state.kind()
         || !state.right().equals(before.state.right())
         || !Objects.equals(reached, before.reached)
+        || guardedUpTo != before.guardedUpTo
         || ahead != null;
   }
 

@@ -27,6 +27,8 @@ import synod.bytes.CodecException;
  *     of it. A node with a claim forms no cluster and serves no client
  * @param fork the slot from which this node's log differs from its cluster's log; null if it does
  *     not
+ * @param isRolledBack whether a peer has proved that this disk is an older copy, and no epoch has
+ *     named a process on it since
  */
 public record NodeRecord(
     Stage stage,
@@ -37,7 +39,8 @@ public record NodeRecord(
     @Nullable Members founding,
     long chosenElsewhere,
     @Nullable Claim claim,
-    @Nullable Long fork) {
+    @Nullable Long fork,
+    boolean isRolledBack) {
 
   /** How far a disk has come in joining a cluster. */
   public enum Stage {
@@ -71,7 +74,7 @@ public record NodeRecord(
    * @param replaced the IDs of the clusters that the restored cluster replaces
    */
   public static NodeRecord restored(String disk, String origin, List<String> replaced) {
-    return new NodeRecord(Stage.EMPTY, disk, origin, replaced, null, null, 0, null, null);
+    return new NodeRecord(Stage.EMPTY, disk, origin, replaced, null, null, 0, null, null, false);
   }
 
   /** Returns the record of an emptied disk that must return to this cluster. */
@@ -98,34 +101,53 @@ public record NodeRecord(
     List<String> more = new ArrayList<>(ignored);
     more.add(requireNonNull(claim).members.cluster());
     return new NodeRecord(
-        stage, disk, origin, more, members, founding, chosenElsewhere, null, fork);
+        stage, disk, origin, more, members, founding, chosenElsewhere, null, fork, isRolledBack);
   }
 
   NodeRecord in(Stage next, Members cluster, String nextDisk) {
     Members first = cluster.epoch() == 0 ? cluster : null;
-    return new NodeRecord(next, nextDisk, origin, ignored, cluster, first, 0, null, null);
+    return new NodeRecord(next, nextDisk, origin, ignored, cluster, first, 0, null, null, false);
   }
 
   NodeRecord withMembers(Members latest, @Nullable Members first) {
     return new NodeRecord(
-        stage, disk, origin, ignored, latest, first, chosenElsewhere, claim, fork);
+        stage, disk, origin, ignored, latest, first, chosenElsewhere, claim, fork, isRolledBack);
   }
 
   NodeRecord withChosenElsewhere(long slot) {
-    return new NodeRecord(stage, disk, origin, ignored, members, founding, slot, claim, fork);
+    return new NodeRecord(
+        stage, disk, origin, ignored, members, founding, slot, claim, fork, isRolledBack);
   }
 
   NodeRecord withClaim(@Nullable Claim next) {
     return new NodeRecord(
-        stage, disk, origin, ignored, members, founding, chosenElsewhere, next, fork);
+        stage, disk, origin, ignored, members, founding, chosenElsewhere, next, fork, isRolledBack);
   }
 
   NodeRecord withFork(long slot) {
     return new NodeRecord(
-        stage, disk, origin, ignored, members, founding, chosenElsewhere, claim, slot);
+        stage,
+        disk,
+        origin,
+        ignored,
+        members,
+        founding,
+        chosenElsewhere,
+        claim,
+        slot,
+        isRolledBack);
   }
 
-  /** Encodes this record. The data directory's format version covers the encoding. */
+  /** Returns this record with another value of {@link #isRolledBack}. */
+  public NodeRecord withRolledBack(boolean isProved) {
+    return new NodeRecord(
+        stage, disk, origin, ignored, members, founding, chosenElsewhere, claim, fork, isProved);
+  }
+
+  /**
+   * Encodes this record. The data directory's format version covers the encoding. The caller must
+   * store {@link #isRolledBack} separately, because release 0.11.0 refuses further fields.
+   */
   public byte[] encode() {
     ByteWriter to = new ByteWriter().oneByte(stage.ordinal()).string(disk).string(origin);
     return to.list(ignored, ByteWriter::string)
@@ -156,7 +178,8 @@ public record NodeRecord(
                   boolean wasServing = in.bool();
                   return new Claim(Members.read(in), wasServing);
                 }),
-            from.optional(ByteReader::varint));
+            from.optional(ByteReader::varint),
+            false);
     from.end();
     return decoded;
   }

@@ -28,6 +28,7 @@ import synod.bytes.CodecException;
  * @param poll the number of the sender's latest poll, which every peer echoes
  * @param echoes what the sender has concluded from the reports of other nodes
  * @param condition details for the cluster's health and for admission control, opaque to the core
+ * @param observations what the sender has seen of the members' disks and connections
  */
 public record PeerReport(
     Member self,
@@ -44,7 +45,8 @@ public record PeerReport(
     List<String> endorsed,
     long poll,
     List<Echo> echoes,
-    byte[] condition) {
+    byte[] condition,
+    PeerObservations observations) {
 
   /** Maximum number of list elements in a report. */
   private static final int MAX_ELEMENTS = 10_000;
@@ -90,7 +92,17 @@ public record PeerReport(
   /** The parts whose change is reported at once. */
   List<Object> essence() {
     return Arrays.asList(
-        self, stage, disk, members, founders, state, progress.essence(), endorsed, poll, echoes);
+        self,
+        stage,
+        disk,
+        members,
+        founders,
+        state,
+        progress.essence(),
+        endorsed,
+        poll,
+        echoes,
+        observations.silent());
   }
 
   public byte[] encode() {
@@ -107,7 +119,8 @@ public record PeerReport(
                 .varint(echo.poll)
                 .bool(echo.isCompared)
                 .optional(echo.fork, ByteWriter::varint));
-    return to.bytes(condition).toBytes();
+    observations.write(to.bytes(condition));
+    return to.toBytes();
   }
 
   /**
@@ -133,6 +146,7 @@ public record PeerReport(
         from.varint(),
         from.list(
             in -> new Echo(in.varint(), in.varint(), in.bool(), in.optional(ByteReader::varint))),
-        from.bytes());
+        from.bytes(),
+        from.remaining() == 0 ? PeerObservations.NONE : PeerObservations.read(from));
   }
 }

@@ -6,12 +6,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import synod.store.Lineage;
 
 /** The latest report from each address. Its times are in nanoseconds. */
 final class PeerTable {
   private final long process;
   private final Map<Address, Peer> peers = new LinkedHashMap<>();
+
+  // The positions of the acceptors' disks, by disk ID.
+  private final Map<String, DiskPosition> present = new TreeMap<>();
+  private final Map<String, DiskPosition> earlier = new TreeMap<>();
+
   private long awake;
   private long lastStep;
 
@@ -66,6 +74,38 @@ final class PeerTable {
       }
     }
     return isNew;
+  }
+
+  /** Makes every peer's applied slot count again for {@link NodeRecord#chosenElsewhere}. */
+  void forgetNoted() {
+    peers.values().forEach(peer -> peer.isNoted = false);
+  }
+
+  /** Records that the applied slots of the peers that have heard of this process are noted. */
+  void note(List<Peer> own) {
+    own.forEach(peer -> peer.isNoted |= peer.isCompared && peer.report.echoOf(process).isPresent());
+  }
+
+  /**
+   * Remembers how far the disks of these peers have come, if they have a vote. Each disk has two
+   * positions at most: that of its present process, and the furthest one of its earlier processes.
+   */
+  void rememberDisks(List<Peer> verified, Members members) {
+    for (Peer peer : verified) {
+      DiskPosition reported = DiskPosition.of(peer.report);
+      DiskPosition before = present.put(reported.disk(), reported);
+      if (before != null && before.process() != reported.process()) {
+        earlier.merge(before.disk(), before, BinaryOperator.maxBy(DiskPosition.ORDER));
+      }
+    }
+    List<String> voting = members.votes().values().stream().map(Members.Vote::disk).toList();
+    present.keySet().retainAll(voting);
+    earlier.keySet().retainAll(voting);
+  }
+
+  /** See {@link PeerObservations#disks}. */
+  List<DiskPosition> disks() {
+    return Stream.concat(earlier.values().stream(), present.values().stream()).toList();
   }
 
   /** Forgets the silent nodes at addresses that this node does not need. */

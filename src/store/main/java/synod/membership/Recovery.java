@@ -87,10 +87,9 @@ final class Recovery {
     return new MemberState.Diverged(
         "this node does not serve, because it holds acknowledged writes, up to slot "
             + known.progress().lastWrite()
-            + ", that its cluster has lost. The data is kept: save it with \"synod backup --stale FILE --http ADDRESS\", with this node's client address. Then run"
-            + " \"synod member acknowledge-loss "
-            + known.name()
-            + "\", and the node rejoins"
+            + ", that its cluster has lost. The writes are kept. "
+            + OperatorAdvice.saveLostWrites(known.name(), known.settings().self().isWitness())
+            + ", and the node rejoins"
             + (known.local().cannotDiscard().isEmpty()
                 ? ""
                 : ". " + known.local().cannotDiscard()));

@@ -73,6 +73,14 @@ record StepInputs(
     return moved.filter(this::isAnswering).or(() -> recorded).or(() -> moved);
   }
 
+  /** The recently heard processes that speak for the other members of the latest epoch. */
+  List<Peer> verifiedPeers() {
+    return latest().nodes().stream()
+        .flatMap(node -> verified(node).stream())
+        .filter(peer -> table.isFresh(peer, settings))
+        .toList();
+  }
+
   private Optional<Peer> verifiedAt(Address address, String name) {
     return table
         .at(address)

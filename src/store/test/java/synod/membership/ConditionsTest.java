@@ -97,7 +97,7 @@ class ConditionsTest {
     core =
         new Membership(
             settings(List.of(N1)), NodeRecord.empty("empty"), 1, now, () -> "new", () -> "next");
-    local = new LocalState(Epoch.FIRST, Progress.NONE, "", "", new byte[0]);
+    local = new LocalState(Epoch.FIRST, Progress.NONE, 0, 0, "", "", new byte[0]);
 
     receive(healthy(N2));
     core.disconnected(N2.address());
@@ -134,7 +134,8 @@ class ConditionsTest {
     NodeRecord stored = NodeRecord.empty("n1").in(NodeRecord.Stage.FORMED, members, "n1");
     core = new Membership(settings(listed), stored, 1, now, () -> "new", () -> "next");
     local =
-        new LocalState(members.toEpoch(), progress(leaderEpoch, SLOT, true), "", "", new byte[0]);
+        new LocalState(
+            members.toEpoch(), progress(leaderEpoch, SLOT, true), 0, 0, "", "", new byte[0]);
   }
 
   private void receive(PeerReport report) {
@@ -158,6 +159,8 @@ class ConditionsTest {
         true,
         List.of(),
         true,
+        false,
+        Duration.ZERO,
         paxos);
   }
 
@@ -221,6 +224,7 @@ class ConditionsTest {
         List.of(),
         0,
         List.of(new PeerReport.Echo(1, 1, true, null)),
-        new byte[0]);
+        new byte[0],
+        PeerObservations.NONE);
   }
 }

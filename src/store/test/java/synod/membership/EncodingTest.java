@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -63,7 +64,8 @@ class EncodingTest {
           FIRST,
           20,
           new NodeRecord.Claim(FIRST, true),
-          9L);
+          9L,
+          false);
   private static final PeerReport REPORT =
       new PeerReport(
           N1,
@@ -81,7 +83,13 @@ class EncodingTest {
           List.of("n3@host:1"),
           8,
           List.of(new PeerReport.Echo(1, 2, true, 3L), new PeerReport.Echo(4, 5, false, null)),
-          new byte[] {1, 2});
+          new byte[] {1, 2},
+          new PeerObservations(
+              21,
+              true,
+              List.of(new DiskPosition("d2", 3, 4, 22)),
+              List.of("w"),
+              new WaitNotice("waits", "Start it")));
 
   private static Lineage lineage() {
     Replica replica = new Replica();
@@ -107,7 +115,8 @@ class EncodingTest {
             List.of(),
             0,
             List.of(),
-            new byte[0]);
+            new byte[0],
+            PeerObservations.NONE);
     for (PeerReport sent : List.of(REPORT, empty)) {
       assertThat(PeerReport.decode(sent.encode())).usingRecursiveComparison().isEqualTo(sent);
     }
@@ -136,6 +145,21 @@ class EncodingTest {
         .isInstanceOf(CodecException.class);
   }
 
+  @Test
+  void aReportOfThePreviousReleaseHasNoObservations() {
+    PeerReport read = PeerReport.decode(withoutObservations());
+
+    assertThat(read.observations()).isEqualTo(PeerObservations.NONE);
+    assertThat(read).usingRecursiveComparison().ignoringFields("observations").isEqualTo(REPORT);
+  }
+
+  private static byte[] withoutObservations() {
+    ByteWriter end = new ByteWriter();
+    REPORT.observations().write(end);
+    byte[] whole = REPORT.encode();
+    return Arrays.copyOf(whole, whole.length - end.toBytes().length);
+  }
+
   private static byte[] extended(byte[] whole) {
     return Arrays.copyOf(whole, whole.length + 1);
   }
@@ -156,6 +180,7 @@ class EncodingTest {
   @MethodSource("encodings")
   void missingBytesAreRefused(byte[] whole, Consumer<byte[]> decode) {
     IntStream.range(0, whole.length)
+        .filter(length -> !Arrays.equals(Arrays.copyOf(whole, length), withoutObservations()))
         .forEach(
             length ->
                 assertThatThrownBy(() -> decode.accept(Arrays.copyOf(whole, length)))
@@ -183,7 +208,7 @@ class EncodingTest {
   void aVoteOfANodeThatIsNotAMemberIsRefused() {
     Members odd = Members.founding("cluster", "", List.of(N2), FIRST.quorums(), FIRST.votes());
     byte[] stored =
-        new NodeRecord(NodeRecord.Stage.FORMED, "d", "", List.of(), odd, null, 0, null, null)
+        new NodeRecord(NodeRecord.Stage.FORMED, "d", "", List.of(), odd, null, 0, null, null, false)
             .encode();
 
     assertThatThrownBy(() -> NodeRecord.decode(stored))

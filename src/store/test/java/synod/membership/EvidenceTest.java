@@ -33,7 +33,7 @@ class EvidenceTest {
               "n3", new Members.Vote("n3", 3)));
 
   private final LocalState local =
-      new LocalState(Epoch.FIRST, progress(AUTHOR, 10), "", "", new byte[0]);
+      new LocalState(Epoch.FIRST, progress(AUTHOR, 10), 0, 0, "", "", new byte[0]);
   private final Membership core =
       new Membership(
           settings(),
@@ -68,7 +68,8 @@ class EvidenceTest {
             List.of(),
             0,
             List.of(new PeerReport.Echo(PROCESS, 0, true, null)),
-            new byte[0]);
+            new byte[0],
+            PeerObservations.NONE);
     List<MembershipEffect> effects = core.received(node.address(), report, local, 0);
     while (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
       effects = core.saved(local, 0);
@@ -90,6 +91,6 @@ class EvidenceTest {
         new PaxosSettings(
             second.dividedBy(10), second.dividedBy(2), second, second, 1, 1 << 10, 1 << 10);
     return new MembershipSettings(
-        N1, MEMBERS.nodes(), MEMBERS.quorums(), true, List.of(), true, paxos);
+        N1, MEMBERS.nodes(), MEMBERS.quorums(), true, List.of(), true, false, Duration.ZERO, paxos);
   }
 }

@@ -128,7 +128,16 @@ class MemberRulesTest {
     PaxosSettings paxos =
         new PaxosSettings(any, any.multipliedBy(3), any.multipliedBy(6), any, 1, 1 << 10, 1 << 10);
     MembershipSettings settings =
-        new MembershipSettings(voter("n1"), List.of(), null, true, List.of(pattern), true, paxos);
+        new MembershipSettings(
+            voter("n1"),
+            List.of(),
+            null,
+            true,
+            List.of(pattern),
+            true,
+            false,
+            Duration.ZERO,
+            paxos);
 
     assertThat(settings.allows(new Member(name, host, port, 0, new Member.EtcdPort(0, false), ALL)))
         .isEqualTo(isAllowed);

@@ -286,6 +286,7 @@ final class EtcdSettings {
     addBrowserRules(settings);
     addLimits(settings);
     addBackups(settings);
+    addAbsentMemberWait(settings);
     settings.putAll(RetentionFlags.settings(flags));
     if (!isForced()) {
       data().setForced(false);
@@ -299,6 +300,18 @@ final class EtcdSettings {
       data().setForced(true);
     }
     return cluster.config(settings);
+  }
+
+  private void addAbsentMemberWait(Map<String, String> settings) {
+    String flag = "absent-member-wait";
+    flags
+        .text(flag)
+        .map(
+            text ->
+                Set.of("auto", "forever").contains(text)
+                    ? text
+                    : flags.duration(flag).orElseThrow().toMillis() + " ms")
+        .ifPresent(wait -> settings.put("synod." + flag, wait));
   }
 
   private void addBackups(Map<String, String> settings) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
+import synod.membership.MembershipSettings;
 import synod.model.internal.RequestLimits;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
@@ -84,6 +85,18 @@ class EtcdSettingsTest {
         .isEqualTo(new NodeConfig.Retention(Duration.ofMinutes(90), 0, false));
     assertThat(node.housekeeping().historyBytes()).isEqualTo(Long.MAX_VALUE);
     assertThat(node.housekeeping().historyRevisions()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void theFlagsSayWhomAMemberWaitsForAndHowLong() {
+    MembershipSettings timed = node(flags(Map.of(), "--absent-member-wait=1m30s")).membership();
+    assertThat(timed.absentMemberWait()).isEqualTo(Duration.ofSeconds(90));
+    assertThat(timed.awaitsListed()).isTrue();
+    assertThat(
+            node(flags(Map.of("ETCD_ABSENT_MEMBER_WAIT", "forever")))
+                .membership()
+                .absentMemberWait())
+        .isEqualTo(MembershipSettings.FOREVER);
   }
 
   @Test

@@ -48,7 +48,8 @@ class UnfenceCommandTest {
                   null,
                   0,
                   new NodeRecord.Claim(cluster("other"), true),
-                  null));
+                  null,
+                  false));
       return data.path();
     }
   }

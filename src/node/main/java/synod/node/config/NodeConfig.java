@@ -63,10 +63,15 @@ public record NodeConfig(
    * @param isAutomatic whether members repair themselves and new nodes join without an operator
    * @param formsCluster whether this node may form a new cluster with the listed acceptors
    * @param allowed see {@link MembershipSettings#allowed}
+   * @param absentMemberWait see {@link MembershipSettings#absentMemberWait}
    * @param file the file that lists the nodes, which a running node reads again when it changes
    */
   public record Joining(
-      boolean isAutomatic, boolean formsCluster, List<String> allowed, Optional<Path> file) {}
+      boolean isAutomatic,
+      boolean formsCluster,
+      List<String> allowed,
+      Duration absentMemberWait,
+      Optional<Path> file) {}
 
   /**
    * The protocol's timeouts and intervals.
@@ -319,6 +324,8 @@ public record NodeConfig(
         joining.isAutomatic() && !usesEtcdFlags,
         joining.isAutomatic() ? allowed : List.of(),
         joining.isAutomatic(),
+        usesEtcdFlags,
+        joining.absentMemberWait(),
         paxos());
   }
 }

@@ -13,6 +13,7 @@ import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.PeerReport;
+import synod.membership.WaitNotice;
 import synod.node.message.NodeCondition;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
@@ -149,6 +150,10 @@ public record ClusterHealth(
           && members.hasVote(name())
           && !members.admits(name(), report.disk())
           && report.state() != MemberState.Kind.FORMING;
+    }
+
+    @Nullable WaitNotice waiting() {
+      return report != null && isOfCluster() ? report.observations().waiting() : null;
     }
 
     Optional<Long> slotsBehind() {

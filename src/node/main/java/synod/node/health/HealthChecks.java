@@ -11,9 +11,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.membership.Address;
+import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.Members;
+import synod.membership.OperatorAdvice;
 import synod.membership.PeerReport;
+import synod.membership.WaitNotice;
 import synod.node.config.HeapBudget;
 import synod.node.health.ClusterHealth.Finding;
 import synod.node.health.ClusterHealth.Polled;
@@ -62,6 +65,12 @@ final class HealthChecks {
           all.stream().anyMatch(one -> one.report() == null && one.members().hasVote(one.name()))
               ? "Bring the members below back. Do not delete any data directory. If they are lost permanently, see docs/recovery.md."
               : "All acceptors answer; the findings below say why some do not vote. Do not delete any data directory.");
+    } else if (all.stream().anyMatch(member -> member.waiting() != null)) {
+      return new Finding(
+          "leader",
+          null,
+          "There is no leader, because the running acceptors wait for an absent member.",
+          "See the findings below. Do not delete any data directory.");
     }
     return new Finding(
         "leader",
@@ -84,9 +93,10 @@ final class HealthChecks {
                         + " holds them, up to its slot "
                         + loss.getValue().upTo()
                         + ".",
-                    "Save them with \"synod backup --stale FILE --http ADDRESS\", with that node's client address. Then run \"synod member acknowledge-loss "
-                        + loss.getKey()
-                        + "\"."))
+                    OperatorAdvice.saveLostWrites(
+                            loss.getKey(),
+                            members.node(loss.getKey()).filter(Member::isWitness).isPresent())
+                        + "."))
         .toList();
   }
 
@@ -131,6 +141,10 @@ final class HealthChecks {
       return;
     }
     checkService(condition, isAvailable);
+    WaitNotice waiting = member.waiting();
+    if (waiting != null && !isAvailable) {
+      add("waiting", waiting.reason(), sentence(waiting.remedy()));
+    }
     checkSpace(condition.space());
     for (NodeCondition.Refusing each : condition.refusing()) {
       add("limit", "refuses clients at its limit \"" + each.limit() + "\"", each.remedy());
@@ -213,7 +227,11 @@ final class HealthChecks {
           "has only "
               + (space.freeBytes() >> 20)
               + " MiB of free disk space, less than twice synod.limits.low-space-bytes",
-          "Puts are refused unless a quorum has more. Free space on the disk or lower that setting, but never delete files from the data directory.");
+          "Puts are refused unless a quorum has more. "
+              + (member.node().isWitness()
+                  ? "A witness keeps its log until the voters have stored it, so start or replace any missing voter. Otherwise free"
+                  : "Free")
+              + " space on the disk or lower that setting, but never delete files from the data directory.");
     }
     if (space.quotaBytes() > 0 && space.dataBytes() >= QUOTA_WARNING * space.quotaBytes()) {
       add(

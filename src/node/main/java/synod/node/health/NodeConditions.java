@@ -41,7 +41,8 @@ public final class NodeConditions {
             state.space().exceedsQuota(),
             disk.freeBytes(),
             replica.dataBytes(),
-            config.limits().quotaBytes()),
+            config.limits().quotaBytes(),
+            config.limits().lowSpaceBytes()),
         new NodeCondition.Memory(
             config.admission().heap(),
             state.heaps().indexBytes(),

@@ -224,6 +224,8 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
     return new LocalState(
         epoch,
         progress,
+        LocalState.durableSlotOf(node.storage().acceptorLog()),
+        membership.announced(),
         membership.damage(),
         node.state().space().whyNoRepair(),
         condition.encode());

@@ -1,14 +1,19 @@
 package synod.node.membership;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
 import synod.membership.MemberState;
@@ -19,6 +24,7 @@ import synod.node.health.NodeEvent;
 import synod.node.message.NodeCondition;
 import synod.node.runtime.NodeContext;
 import synod.node.state.AccessKnowledge;
+import synod.node.state.LogReserve;
 import synod.node.state.MemberHeaps;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
@@ -54,7 +60,10 @@ final class PeerConditions {
     view.verifiedReports()
         .forEach(report -> conditions.put(report.name(), NodeCondition.of(report)));
     SortedSet<String> refusing = refusingPuts(members.quorums(), conditions);
-    String reason = whyNoPuts(refusing, conditions);
+    Optional<LogReserve> reserve = logReserve(members, votingDisks(members, view, conditions));
+    node.state().space().logReserve(reserve);
+    String reason =
+        reserve.map(LogReserve::reason).orElseGet(() -> whyNoPuts(refusing, conditions));
     if (!reason.equals(node.state().space().whyNoPuts())) {
       node.state().space().whyNoPuts(reason);
       node.state().space().overQuota(refusing);
@@ -98,6 +107,57 @@ final class PeerConditions {
       refusing.addAll(nearlyFull);
     }
     return refusing;
+  }
+
+  /**
+   * Returns the limit on writes while a quorum needs a nearly full acceptor, and too few voters run
+   * for its log to be trimmed.
+   *
+   * @param voting the disks that have a vote and answer, by the name of their member
+   */
+  static Optional<LogReserve> logReserve(Members members, Map<String, NodeCondition.Space> voting) {
+    Quorums quorums = members.quorums();
+    Set<String> full = having(voting, NodeCondition.Space::nearlyFull);
+    if (full.isEmpty() || quorums.isPhase2(having(voting, space -> !space.nearlyFull()))) {
+      return Optional.empty();
+    }
+    Set<String> voters = new TreeSet<>(members.nodesWith(Role.LEARNER));
+    voters.retainAll(quorums.acceptors());
+    Set<String> missing = new TreeSet<>(voters);
+    missing.removeAll(voting.keySet());
+    voters.removeAll(missing);
+    if (quorums.blocksPhase1(voters)) {
+      return Optional.empty();
+    }
+    Set<String> withRoom =
+        having(voting, space -> !LogReserve.isReachedBy(space.freeBytes(), space.lowBytes()));
+    return Optional.of(
+        new LogReserve(
+            !quorums.isPhase2(withRoom),
+            String.format(
+                Locale.ROOT,
+                "the disk of %s is nearly full, and its log cannot be trimmed without %s: start or replace %2$s, or free or add disk space",
+                String.join(", ", full),
+                String.join(", ", missing))));
+  }
+
+  private static Map<String, NodeCondition.Space> votingDisks(
+      Members members, MembershipView view, Map<String, NodeCondition> conditions) {
+    Map<String, NodeCondition.Space> voting = new TreeMap<>();
+    conditions.forEach(
+        (name, condition) -> {
+          if (members.admits(name, requireNonNull(view.reports().get(name)).disk())) {
+            voting.put(name, condition.space());
+          }
+        });
+    return voting;
+  }
+
+  private static Set<String> having(
+      Map<String, NodeCondition.Space> disks, Predicate<NodeCondition.Space> condition) {
+    Set<String> names = new TreeSet<>(disks.keySet());
+    names.removeIf(name -> !condition.test(disks.get(name)));
+    return names;
   }
 
   /**

@@ -43,9 +43,16 @@ public record NodeCondition(
    * @param overQuota whether the data has exceeded the quota, and not yet dropped to 10% below it
    * @param dataBytes the size that counts against the quota
    * @param quotaBytes 0 for no quota
+   * @param lowBytes the free space below which the acceptor refuses all values; 0 if there is no
+   *     such limit, or if the node runs release 0.11.0
    */
   public record Space(
-      boolean nearlyFull, boolean overQuota, long freeBytes, long dataBytes, long quotaBytes) {}
+      boolean nearlyFull,
+      boolean overQuota,
+      long freeBytes,
+      long dataBytes,
+      long quotaBytes,
+      long lowBytes) {}
 
   /** The node's heap, and the sizes that it expects the other members to support, in bytes. */
   public record Memory(long heap, long indexBytes, int maxRequestBytes) {}
@@ -115,6 +122,7 @@ public record NodeCondition(
                     .bool(each.hasJoined)
                     .string(each.fallback))
         .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
+        .varint(space.lowBytes)
         .toBytes();
   }
 
@@ -125,20 +133,42 @@ public record NodeCondition(
    */
   public static NodeCondition of(PeerReport report) {
     ByteReader from = new ByteReader(report.condition());
+    String failure = from.string();
+    String trouble = from.string();
+    Space space =
+        new Space(from.bool(), from.bool(), from.varint(), from.varint(), from.varint(), 0);
+    Memory memory = new Memory(from.varint(), from.varint(), from.intVarint());
+    Software software = new Software(from.string(), from.intVarint(), from.intVarint());
+    List<String> differing = from.list(ByteReader::string);
+    Users users = from.optional(in -> new Users(in.varint(), in.bool()));
+    Long certificate = from.optional(ByteReader::varint);
+    Backup backup =
+        from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string()));
+    Akka akka = from.optional(in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string()));
+    List<Refusing> refusing = List.of();
+    // The reports of 0.11.0 end here.
+    if (from.remaining() > 0) {
+      refusing = from.list(in -> new Refusing(in.string(), in.string()));
+      space =
+          new Space(
+              space.nearlyFull,
+              space.overQuota,
+              space.freeBytes,
+              space.dataBytes,
+              space.quotaBytes,
+              from.varint());
+    }
     return new NodeCondition(
-        from.string(),
-        from.string(),
-        new Space(from.bool(), from.bool(), from.varint(), from.varint(), from.varint()),
-        new Memory(from.varint(), from.varint(), from.intVarint()),
-        new Software(from.string(), from.intVarint(), from.intVarint()),
-        from.list(ByteReader::string),
-        from.optional(in -> new Users(in.varint(), in.bool())),
-        from.optional(ByteReader::varint),
-        from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string())),
-        from.optional(in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string())),
-        // The reports of 0.11.0 end here.
-        from.remaining() == 0
-            ? List.of()
-            : from.list(in -> new Refusing(in.string(), in.string())));
+        failure,
+        trouble,
+        space,
+        memory,
+        software,
+        differing,
+        users,
+        certificate,
+        backup,
+        akka,
+        refusing);
   }
 }

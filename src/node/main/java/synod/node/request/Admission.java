@@ -104,6 +104,11 @@ final class Admission {
     if (!(operation instanceof Operation.Write write)) {
       return Optional.empty();
     }
+    Optional<String> full =
+        state.space().logReserve().flatMap(reserve -> reserve.refusal(write.command()));
+    if (full.isPresent()) {
+      return Optional.of(new Outcome.Refused(Reason.QUOTA_EXCEEDED, full.get()));
+    }
     MemberHeaps.Heap smallest = heaps.smallest();
     Command command = write.command().bare();
     // Opening a session may use the reserved part of the memory budget, because a client needs a

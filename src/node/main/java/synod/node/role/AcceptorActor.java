@@ -116,6 +116,7 @@ public final class AcceptorActor extends RoleActor {
    */
   private Optional<Message.Prepare> enterEpoch() {
     MembershipView view = node.membership().view();
+    acceptor.guard(view.guardedUpTo());
     return acceptor.enter(view.configuration(), view.state().right());
   }
 

@@ -43,6 +43,7 @@ final class LearnerFacts {
 
   /** Publishes only the progress, as for a witness. */
   void show(Learner learner, long applied, long stateRevision) {
+    node.membership().announced(learner.announcedUpTo());
     NodeFacts.View seen = node.facts().view();
     leaderHeard &= node.now() - leaderHeardAt < LEADER_SILENCE * electionTimeoutNanos();
     // Clients see this revision, so it must not decrease while a reopened state is behind.

@@ -90,6 +90,7 @@ public final class ProposerActor extends RoleActor {
             ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch),
             bound -> node.random().nextLong(bound),
             node.now());
+    proposer.guard(node.membership().view().guardedUpTo(), node.now());
   }
 
   private long progressTime() {
@@ -154,6 +155,11 @@ public final class ProposerActor extends RoleActor {
             gateway,
             Role.GATEWAY,
             new Message.Unusable(submit.incarnation(), submit.id(), problem)));
+  }
+
+  @Override
+  List<Effect> membersChanged(long now) {
+    return proposer.guard(node.membership().view().guardedUpTo(), now);
   }
 
   @Override

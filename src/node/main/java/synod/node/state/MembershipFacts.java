@@ -22,6 +22,7 @@ public final class MembershipFacts {
   private volatile @Nullable MembershipView view;
   private volatile Epoch reached = Epoch.FIRST;
   private volatile @Nullable Lineage lineage;
+  private volatile long announced;
   private volatile String damage = "";
 
   MembershipFacts(NodeConfig config, NodeFacts facts) {
@@ -83,6 +84,15 @@ public final class MembershipFacts {
     if (isFirst) {
       facts.changed();
     }
+  }
+
+  /** See {@link synod.paxos.learner.Learner#announcedUpTo}. */
+  public long announced() {
+    return announced;
+  }
+
+  public void announced(long upTo) {
+    announced = upTo;
   }
 
   /** Why the node's data must not be served; empty if no damage has been found. */

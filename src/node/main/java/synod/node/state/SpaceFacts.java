@@ -1,6 +1,7 @@
 package synod.node.state;
 
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedSet;
 import synod.storage.file.DiskUse;
 
@@ -15,6 +16,7 @@ public final class SpaceFacts {
   private volatile String whyNoRepair = "";
   private volatile String whyNoPuts = "";
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
+  private volatile Optional<LogReserve> logReserve = Optional.empty();
   private volatile long resultLimit = Long.MAX_VALUE;
 
   /**
@@ -54,6 +56,15 @@ public final class SpaceFacts {
 
   public void whyNoPuts(String reason) {
     whyNoPuts = reason;
+  }
+
+  /** The limit on all writes; empty unless a needed log is nearly full and cannot be trimmed. */
+  public Optional<LogReserve> logReserve() {
+    return logReserve;
+  }
+
+  public void logReserve(Optional<LogReserve> reserve) {
+    logReserve = reserve;
   }
 
   /** The nodes that exceed their disk quota. Puts are refused while there are any. */

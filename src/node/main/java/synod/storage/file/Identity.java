@@ -35,6 +35,10 @@ public final class Identity {
 
   public static final String FILE = "identity";
   private static final String HEADER = "synod-format";
+
+  /** The line for {@link NodeRecord#isRolledBack}. Earlier releases ignore unknown lines. */
+  private static final String ROLLED_BACK = "rolled-back";
+
   private static final Pattern FORMAT_LINE = Pattern.compile(HEADER + "=([0-9]{1,9})\n");
 
   private final Path file;
@@ -101,7 +105,8 @@ public final class Identity {
           file,
           fields.getOrDefault("cluster", "(none)"),
           fields.getOrDefault("node", "(none)"),
-          NodeRecord.decode(Base64.getDecoder().decode(fields.getOrDefault("membership", ""))));
+          NodeRecord.decode(Base64.getDecoder().decode(fields.getOrDefault("membership", "")))
+              .withRolledBack(fields.containsKey(ROLLED_BACK)));
     } catch (IllegalArgumentException | CodecException e) {
       throw damaged(directory, "its membership can't be read");
     }
@@ -260,7 +265,8 @@ public final class Identity {
             + node
             + "\nmembership="
             + Base64.getEncoder().encodeToString(next.encode())
-            + "\n";
+            + "\n"
+            + (next.isRolledBack() ? ROLLED_BACK + "=true\n" : "");
     DurableFiles.replace(file, text + checksumLine(text));
   }
 }

@@ -15,8 +15,10 @@ import synod.membership.Member;
 import synod.membership.MemberState.Kind;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
+import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
 import synod.membership.Progress;
+import synod.membership.WaitNotice;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -44,7 +46,7 @@ class ClusterHealthTest {
     String problem = "";
     String failure = "";
     String trouble = "";
-    Space space = new Space(false, false, 1L << 40, 0, 0);
+    Space space = new Space(false, false, 1L << 40, 0, 0, 0);
     NodeCondition.Memory memory = new NodeCondition.Memory(0, 0, 0);
     String release = "1.0.0";
     int format = 1;
@@ -54,6 +56,7 @@ class ClusterHealthTest {
     Backup backup;
     NodeCondition.Akka akka;
     List<NodeCondition.Refusing> refusing = List.of();
+    WaitNotice waiting;
 
     PeerReport report(Member self) {
       NodeCondition condition =
@@ -87,7 +90,8 @@ class ClusterHealthTest {
           List.of(),
           0,
           List.of(),
-          condition.encode());
+          condition.encode(),
+          new PeerObservations(0, false, List.of(), List.of(), waiting));
     }
   }
 
@@ -122,6 +126,20 @@ class ClusterHealthTest {
     assertThat(health().findings().get(0).action())
         .endsWith("If they are lost permanently, see docs/recovery.md.");
     assertThat(stoppable()).isEmpty();
+  }
+
+  @Test
+  void anOutageNamesTheMemberForWhichTheAcceptorsWait() {
+    node("n2").waiting = new WaitNotice("waits for n5", "Bring n5 back");
+    answering.remove("n5");
+    assertThat(findings()).containsExactly("silent n5");
+
+    node("n1").leads = false;
+    assertThat(findings()).containsExactly("leader null", "waiting n2", "silent n5");
+    assertThat(health().findings().get(0).problem()).contains("wait for an absent member");
+    assertThat(health().findings().get(1))
+        .isEqualTo(
+            new ClusterHealth.Finding("waiting", "n2", "n2 waits for n5.", "Bring n5 back."));
   }
 
   @Test
@@ -299,7 +317,7 @@ class ClusterHealthTest {
 
   @Test
   void warningsDegradeTheClusterButAllowARestart() {
-    node("n2").space = new Space(true, false, 0, 90, 100);
+    node("n2").space = new Space(true, false, 0, 90, 100, 0);
     node("n2").release = "1.1.0";
     node("n2").differing = List.of("n3");
     node("n2").certificateSeconds = 29 * 24 * HOUR;
@@ -325,7 +343,7 @@ class ClusterHealthTest {
 
   @Test
   void valuesJustWithinTheLimitsAreHealthy() {
-    node("n2").space = new Space(false, false, 1, 89, 100);
+    node("n2").space = new Space(false, false, 1, 89, 100, 0);
     node("n2").certificateSeconds = 30 * 24 * HOUR;
     node("n2").backup = new Backup(HOUR, 2 * HOUR, "");
     node("n2").applied = SLOT - 1000;

@@ -9,13 +9,14 @@ import org.junit.jupiter.api.Test;
 import synod.bytes.CodecException;
 import synod.membership.MemberState;
 import synod.membership.NodeRecord;
+import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
 import synod.membership.Progress;
 import synod.node.role.RoleActorTest;
 
 class NodeConditionTest {
   private static final NodeCondition.Space SPACE =
-      new NodeCondition.Space(true, false, Long.MAX_VALUE, 2, 3);
+      new NodeCondition.Space(true, false, Long.MAX_VALUE, 2, 3, 64);
   private static final NodeCondition.Memory MEMORY =
       new NodeCondition.Memory(4, 5, Integer.MAX_VALUE);
   private static final NodeCondition.Software SOFTWARE = new NodeCondition.Software("1.2.3", 6, 5);
@@ -40,10 +41,12 @@ class NodeConditionTest {
           "", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null, null, List.of());
 
   @Test
-  void theConditionOfANodeThatReportsNoRefusalsIsRead() {
+  void theConditionOfThePreviousReleaseIsRead() {
     byte[] whole = BARE.encode();
+    NodeCondition read = decode(Arrays.copyOf(whole, whole.length - 2));
 
-    assertThat(decode(Arrays.copyOf(whole, whole.length - 1))).isEqualTo(BARE);
+    assertThat(read.space().lowBytes()).isZero();
+    assertThat(read).usingRecursiveComparison().ignoringFields("space.lowBytes").isEqualTo(BARE);
   }
 
   @Test
@@ -61,7 +64,7 @@ class NodeConditionTest {
   @Test
   void aTruncatedConditionIsRefused() {
     byte[] whole = BARE.encode();
-    for (int length = 0; length < whole.length - 1; length++) {
+    for (int length = 0; length < whole.length - 2; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);
     }
@@ -84,6 +87,7 @@ class NodeConditionTest {
             List.of(),
             0,
             List.of(),
-            condition));
+            condition,
+            PeerObservations.NONE));
   }
 }

@@ -125,7 +125,7 @@ public class RoleActorTest {
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),
-        new NodeConfig.Joining(false, true, List.of(), Optional.empty()),
+        new NodeConfig.Joining(false, true, List.of(), Duration.ZERO, Optional.empty()),
         false,
         "3.5.30",
         new NodeConfig.Timing(

@@ -45,6 +45,20 @@ class IdentityTest {
     assertThat(read().membership()).isEqualTo(formed);
   }
 
+  @Test
+  void theProofOfARollbackIsStoredOutsideTheRecordThatEarlierReleasesRead() {
+    Identity identity = Identity.create(directory, "synod", "n1");
+    NodeRecord formed = TestMembers.formed(identity.membership(), "c1");
+    NodeRecord proved = formed.withRolledBack(true);
+
+    identity.save(proved);
+    assertThat(read().membership()).isEqualTo(proved);
+    assertThat(proved.encode()).isEqualTo(formed.encode());
+
+    identity.save(formed);
+    assertThat(read().membership().isRolledBack()).isFalse();
+  }
+
   private Identity read() {
     return Identity.read(directory, "synod", "n1");
   }

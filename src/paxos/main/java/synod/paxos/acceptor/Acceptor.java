@@ -49,6 +49,9 @@ public final class Acceptor {
 
   private VotingRight right = VotingRight.NONE;
 
+  /** See {@link #guard}. */
+  private long guardedUpTo;
+
   /**
    * The prepare request with the highest ballot received for a future epoch, deferred until that
    * epoch begins; null if there is none.
@@ -125,6 +128,16 @@ public final class Acceptor {
     Message.Prepare kept = early;
     early = null;
     return Optional.of(kept);
+  }
+
+  /**
+   * Sets the slot up to which this node knows <em>all</em> slots to be chosen, or 0. From now on,
+   * the acceptor's replies do not count for a proposer that would put a no-op or a new value there.
+   * That matters only if another acceptor has lost votes, because every quorum of intact disks
+   * reports a vote for a chosen slot.
+   */
+  public void guard(long upTo) {
+    guardedUpTo = upTo;
   }
 
   public Ballot promised() {
@@ -298,7 +311,7 @@ public final class Acceptor {
     }
     Message.Promise promise = promise(prepare);
     release.add(new Effect.Publish(new ProtocolEvent.PromiseSent(ballot, promise.entries())));
-    release.add(countedReply(from, promise));
+    release.add(countedReply(from, promise, prepare.from()));
     int bytes = promise.entries().stream().mapToInt(entry -> entry.value().length).sum();
     pendingBytes.add(persist(records, release, effects), Math.max(bytes, settings.partBytes()));
   }
@@ -359,7 +372,7 @@ public final class Acceptor {
 
   private List<Effect.Released> votes(String proposer, Entry entry) {
     return List.of(
-        countedReply(proposer, new Message.Accepted(entry.ballot(), entry.slot())),
+        countedReply(proposer, new Message.Accepted(entry.ballot(), entry.slot()), entry.slot()),
         new Effect.Send(node, Role.LEARNER, new Message.AcceptedEntries(List.of(entry))),
         new Effect.Publish(new ProtocolEvent.EntryAccepted(entry)));
   }
@@ -373,7 +386,8 @@ public final class Acceptor {
     if (!answers(ballot)) {
       return;
     }
-    effects.add(countedReply(from, new Message.HeartbeatAck(ballot, heartbeat.nonce(), promised)));
+    Message ack = new Message.HeartbeatAck(ballot, heartbeat.nonce(), promised);
+    effects.add(countedReply(from, ack, lastSlot() + 1));
     if (from.equals(node) && pendingBytes.isStalled(settings.diskTimeout().toNanos(), now)) {
       effects.add(toProposer(node, new Message.DiskStalled()));
     }
@@ -390,15 +404,24 @@ public final class Acceptor {
     return lastWrite;
   }
 
-  /** Addresses a reply that counts towards a quorum, with the conditions of a provisional right. */
-  private Effect.Send countedReply(String proposer, Message reply) {
+  /**
+   * Addresses a reply that counts towards a quorum, with the conditions under which it counts.
+   *
+   * @param from the first slot that the proposer could regard as free because of the reply
+   */
+  private Effect.Send countedReply(String proposer, Message reply, long from) {
     if (!(right instanceof VotingRight.Provisional provisional)) {
-      return toProposer(proposer, reply);
+      return toProposer(
+          proposer,
+          from > guardedUpTo
+              ? reply
+              : new Message.Provisional(new TreeSet<>(), guardedUpTo, reply));
     }
     SortedSet<String> companions = new TreeSet<>(provisional.companions());
     companions.retainAll(requireNonNull(configuration).quorums().acceptors());
     long chosen = Math.max(provisional.chosenElsewhere(), provisional.appliedElsewhere());
-    return toProposer(proposer, new Message.Provisional(companions, chosen, reply));
+    return toProposer(
+        proposer, new Message.Provisional(companions, Math.max(chosen, guardedUpTo), reply));
   }
 
   private static Effect.Send toProposer(String node, Message message) {

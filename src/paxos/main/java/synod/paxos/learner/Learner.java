@@ -79,6 +79,9 @@ public final class Learner {
    */
   private long reportedUpTo;
 
+  /** See {@link #announcedUpTo}. */
+  private long announcedUpTo;
+
   /**
    * When to resume applying values after a pause caused by the log's write backlog; {@link
    * Long#MAX_VALUE} if not paused.
@@ -212,6 +215,14 @@ public final class Learner {
     return Math.max(Math.max(applied, reportedUpTo), buffer.highestChosen());
   }
 
+  /**
+   * The slot up to which a leader has told this learner that all slots are chosen. Unlike {@link
+   * #chosenUpTo}, it has no gaps and is not hearsay.
+   */
+  public long announcedUpTo() {
+    return announcedUpTo;
+  }
+
   /** The highest ballot of any known leader. */
   public Ballot leader() {
     return leader;
@@ -342,6 +353,7 @@ public final class Learner {
       reportLeader(effects);
     }
     reportedUpTo = Math.max(reportedUpTo, notice.upTo());
+    announcedUpTo = Math.max(announcedUpTo, notice.upTo());
     if (notice.upTo() > applied && notice.upTo() >= notice.from()) {
       buffer.addNotice(notice);
     }

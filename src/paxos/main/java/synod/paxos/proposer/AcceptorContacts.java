@@ -56,7 +56,8 @@ final class AcceptorContacts {
   }
 
   void voted(Voter acceptor, long slot, long now) {
-    heard(acceptor, now);
+    // An acceptor that only guards the slot has voted all the same, so it holds up no recovery.
+    heard(acceptor.companions().isEmpty() ? Voter.full(acceptor.name()) : acceptor, now);
     votedUpTo.merge(acceptor.name(), slot, Math::max);
   }
 

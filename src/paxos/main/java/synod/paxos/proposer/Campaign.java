@@ -68,6 +68,7 @@ final class Campaign implements ProposerState {
   }
 
   ProposerState promised(Voter acceptor, Message.Promise promise, long now, List<Effect> effects) {
+    phase1.guard(context.guardedUpTo());
     if (phase1.promise(acceptor, promise)) {
       effects.addAll(phase1.prepares());
     }

@@ -216,6 +216,17 @@ final class Leadership implements ProposerState {
     }
   }
 
+  /** Steps down if this leader regards a slot as free that its own node knows to be chosen. */
+  ProposerState checkGuard(long now, List<Effect> effects) {
+    long guarded = context.guardedUpTo();
+    if (recovery != null) {
+      recovery.phase1.guard(guarded);
+    }
+    return phase2.isUnawareOf(guarded)
+        ? stepDown("this node knows that slot " + guarded + " is chosen", now, effects)
+        : this;
+  }
+
   // Leadership transfer
 
   void handOver(long now, List<Effect> effects) {

@@ -60,6 +60,9 @@ final class Phase1 {
    */
   private long trimmedBelow;
 
+  /** See {@link Proposer#guard}. */
+  private long guardedUpTo;
+
   /** For each slot, the reported entry with the highest ballot (§2.2, P2c). */
   private TreeMap<Long, Entry> highest = new TreeMap<>();
 
@@ -83,6 +86,11 @@ final class Phase1 {
 
   Ballot ballot() {
     return ballot;
+  }
+
+  /** Sets the slot up to which no piece may have a gap. */
+  void guard(long upTo) {
+    guardedUpTo = upTo;
   }
 
   /** Whether a phase-1 quorum has reported the current piece of the log. */
@@ -215,7 +223,7 @@ final class Phase1 {
           promises.counted(
               voter ->
                   reported.getOrDefault(voter.name(), 0L) >= end
-                      && !lacksVotes(voter.chosenElsewhere(), end));
+                      && !lacksVotes(Math.max(voter.chosenElsewhere(), guardedUpTo), end));
       if (quorums.isPhase1(reachingEnd)) {
         return end;
       }

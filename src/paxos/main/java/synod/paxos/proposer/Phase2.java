@@ -206,10 +206,18 @@ final class Phase2 {
    * are chosen. A higher ballot has then chosen the slot, or phase 1 relied on a lost vote.
    */
   boolean isUnawareOf(long chosenElsewhere) {
-    boolean isNextSlotFree = isAllReported && nextSlot > recoverUpTo && lastOfEpoch == 0;
-    return (isNextSlotFree && nextSlot <= chosenElsewhere)
+    long lastToRecover = Math.min(chosenElsewhere, recoverUpTo);
+    return (isAllReported && Math.max(nextSlot, recoverUpTo + 1) <= chosenElsewhere && !endsEpoch())
+        || recovered.headMap(lastToRecover, true).size() <= lastToRecover - nextSlot
         || inFlight.headMap(chosenElsewhere, true).values().stream()
             .anyMatch(proposal -> !proposal.wasReported);
+  }
+
+  /** Whether this leader has proposed the value that ends the epoch, or is about to recover it. */
+  private boolean endsEpoch() {
+    return lastOfEpoch > 0
+        || (!recovered.isEmpty()
+            && values.endsEpoch(recovered.lastEntry().getValue().value(), ballot.epoch()));
   }
 
   void submit(String gateway, Message.Submit submit) {

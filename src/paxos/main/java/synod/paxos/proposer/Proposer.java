@@ -204,6 +204,24 @@ public final class Proposer {
     return effects;
   }
 
+  /**
+   * Sets the slot up to which this node has heard <em>all</em> slots to be chosen, or 0. The
+   * proposer puts neither a no-op nor a new value there, nor into a slot that its learner has
+   * applied, whatever the promises report. A leader that would do so steps down.
+   */
+  public List<Effect> guard(long upTo, long now) {
+    context.guard(upTo);
+    List<Effect> effects = new ArrayList<>();
+    checkGuard(now, effects);
+    return effects;
+  }
+
+  private void checkGuard(long now, List<Effect> effects) {
+    if (state instanceof Leadership leadership) {
+      state = leadership.checkGuard(now, effects);
+    }
+  }
+
   /** Whether a leadership transfer is in progress. */
   public boolean isHandingOver() {
     return state instanceof Leadership leadership && leadership.isHandingOver();
@@ -383,6 +401,7 @@ public final class Proposer {
       if (reported.epoch() > context.configuration().epoch()) {
         enter(reported, now, effects);
       }
+      checkGuard(now, effects);
     } else if (state instanceof Leadership leadership && leadership.isSuccessor(learner)) {
       leadership.successorReported(progress, now, effects);
     } else if (progress.highestChosen() >= context.firstUnchosen()) {

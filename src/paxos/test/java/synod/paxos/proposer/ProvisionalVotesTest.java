@@ -72,6 +72,60 @@ class ProvisionalVotesTest {
         .containsExactly(provisional(new Message.HeartbeatAck(OLD, 9, Ballot.NONE), 2));
   }
 
+  // Guards
+
+  @Test
+  void anIntactAcceptorStatesItsGuardOnlyInRepliesThatConcernGuardedSlots() {
+    Acceptor acceptor = acceptor(VotingRight.FULL);
+    acceptor.guard(2);
+
+    assertThat(replies(acceptor, new Message.Prepare(OLD, 2)))
+        .containsExactly(provisional(new Message.Promise(OLD, 2, List.of(), 0, 1), 2));
+    assertThat(replies(acceptor, new Message.Prepare(OLD, 3)))
+        .containsExactly(new Message.Promise(OLD, 3, List.of(), 0, 1));
+    assertThat(replies(acceptor, new Message.Heartbeat(OLD, 8)))
+        .containsExactly(provisional(new Message.HeartbeatAck(OLD, 8, OLD), 2));
+    assertThat(replies(acceptor, new Message.Accept(OLD, 2, value("v"))))
+        .containsExactly(provisional(new Message.Accepted(OLD, 2), 2));
+    assertThat(replies(acceptor, new Message.Heartbeat(OLD, 9)))
+        .containsExactly(new Message.HeartbeatAck(OLD, 9, OLD));
+    assertThat(replies(acceptor, new Message.Accept(OLD, 3, value("w"))))
+        .containsExactly(new Message.Accepted(OLD, 3));
+  }
+
+  @Test
+  void aCandidateWaitsForAVoteInEverySlotThatItsNodeHasHeardOfOrApplied() {
+    List<Runnable> sources =
+        List.of(
+            () -> proposer.guard(1, now),
+            () -> receive("p", new Message.Progress(2, 0, configuration)));
+    for (Runnable source : sources) {
+      campaign();
+      source.run();
+      receive("b", promise());
+      receive("c", promise());
+      assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+
+      receive(
+          "a",
+          new Message.Promise(proposer.ballot(), 1, List.of(new Entry(1, OLD, value("v"))), 0, 1));
+      assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+    }
+  }
+
+  @Test
+  void aLeaderStepsDownWhenItsNodeHearsOfASlotThatItRegardsAsFree() {
+    lead();
+    submit(1);
+    receive("a", vote(1));
+    receive("b", vote(1));
+    proposer.guard(1, now);
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+
+    proposer.guard(2, now);
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
   // Companions
 
   @Test

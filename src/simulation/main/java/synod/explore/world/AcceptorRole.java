@@ -26,6 +26,9 @@ final class AcceptorRole extends LocalRole {
   /** The right of the acceptor's process. This value survives crashes of the role. */
   private VotingRight right = VotingRight.FULL;
 
+  /** The applied slot that the acceptor's node has heard of. It survives crashes of the role. */
+  private long heard;
+
   AcceptorRole(World world, Mutant mutant, Messages messages) {
     super(world, mutant, messages);
     begin();
@@ -34,6 +37,7 @@ final class AcceptorRole extends LocalRole {
   @Override
   void begin() {
     core = new Acceptor("acceptor", world.settings(), disk, 0);
+    core.guard(mutant.guarded(heard));
     core.enter(world.configuration(epoch), right);
   }
 
@@ -49,8 +53,12 @@ final class AcceptorRole extends LocalRole {
       restart();
     } else if (input == Input.DROP) {
       long applied = world.has(World.Option.APPLIED) ? world.slots() : 0;
-      right = new VotingRight.Provisional(new TreeSet<>(List.of("b")), applied, world.slots());
+      long chosen = world.has(World.Option.HEARD) ? 0 : world.slots();
+      right = new VotingRight.Provisional(new TreeSet<>(List.of("b")), applied, chosen);
       core.enter(world.configuration(epoch), right);
+    } else if (input == Input.HEAR) {
+      heard = world.slots();
+      core.guard(mutant.guarded(heard));
     } else {
       String from = World.PROPOSERS.get(Input.from(input));
       mutant.deliver(from, messages.message(Input.message(input)), disk.promised(), this::receive);
@@ -112,7 +120,7 @@ final class AcceptorRole extends LocalRole {
 
   @Override
   List<Object> state() {
-    return List.of(core, epoch, right);
+    return List.of(core, epoch, right, heard);
   }
 
   @Override

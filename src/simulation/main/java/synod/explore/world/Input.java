@@ -26,6 +26,9 @@ public final class Input {
   /** The provisional acceptor stops waiting for acceptor a. */
   public static final int DROP = -6;
 
+  /** The acceptor's node hears that all slots are applied. */
+  public static final int HEAR = -7;
+
   private static final int CAMPAIGN = -100;
   private static final int SLOTS = 16;
   private static final int KINDS = 4;

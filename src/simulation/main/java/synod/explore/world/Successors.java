@@ -80,6 +80,14 @@ public final class Successors {
     Block block = base.blocks[place];
     ofAcceptor = true;
     actor = place;
+    if (place == World.HEARING
+        && world.has(World.Option.HEARD)
+        && cast.acceptors.step(block.local(), Input.HEAR).to() != block.local()) {
+      if (base.header.chosenUpTo() == world.slots()) {
+        acceptor(Input.HEAR, base.header);
+      }
+      return;
+    }
     for (int message : block.in()) {
       acceptor(Input.receive(messages.proposer(message), message), base.header);
     }

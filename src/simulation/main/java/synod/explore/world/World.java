@@ -55,6 +55,9 @@ public record World(
   /** The index of the acceptor whose disk may be rolled back. */
   static final int ROLLED_BACK = 2;
 
+  /** The index of the acceptor that hears of applied slots: see {@link Option#HEARD}. */
+  static final int HEARING = 1;
+
   /** The length of a command that ends epoch 0. */
   static final int CHANGE_BYTES = 4;
 
@@ -110,6 +113,11 @@ public record World(
     DROP,
     /** Combined with {@link #DROP}, a member that c can reach has also applied the slots. */
     APPLIED,
+    /**
+     * Combined with {@link #DROP}, c does not know that the slots are chosen. The intact acceptor b
+     * is cut off until they are, and then hears that a has applied them.
+     */
+    HEARD,
     /**
      * Checks only the rule that one value is chosen per slot; used with mutants. A role that
      * detects a broken invariant stops.

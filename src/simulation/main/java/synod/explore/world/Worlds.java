@@ -42,6 +42,7 @@ public final class Worlds {
           rollback("rollback", 1, 1),
           rollback("power-cut", 1, 1, Option.POWER_CUT),
           rollback("dropped", 1, 1, Option.DROP),
+          rollback("heard", 1, 1, Option.DROP, Option.HEARD),
           rollback("long-rollback", 1, 2),
           rollback("two-slots-rollback", 2, 1),
           rollback("two-slots-dropped", 2, 1, Option.DROP),

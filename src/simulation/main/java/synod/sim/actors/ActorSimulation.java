@@ -105,6 +105,12 @@ final class ActorSimulation extends Schedule {
     return 4;
   }
 
+  /** No rule sees the read indexes of actors, so a stale read shows only in the history. */
+  @Override
+  protected boolean excusesHistory() {
+    return watch().guarantee().mayExcuse();
+  }
+
   @Override
   protected long allAwakeAt() {
     return super.allAwakeAt() + chaos.downtimeMax().toNanos();
@@ -149,7 +155,12 @@ final class ActorSimulation extends Schedule {
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),
-        new NodeConfig.Joining(members.repairs(), true, members.allowed(), Optional.empty()),
+        new NodeConfig.Joining(
+            members.repairs(),
+            true,
+            members.allowed(),
+            members.absentMemberWait(),
+            Optional.empty()),
         false,
         "3.5.30",
         new NodeConfig.Timing(

@@ -267,7 +267,7 @@ final class Host extends Computer {
 
   /**
    * Shows a role's message to the rules, and returns whether the limits of the schedule let it
-   * leave.
+   * leave. They stop only changes of members.
    */
   boolean admits(Effect.Send send) {
     sim.watch().sent(this, send);
@@ -275,7 +275,7 @@ final class Host extends Computer {
         && EntryCodec.change(
                 EntryCodec.encode(0, List.of(submit.commands())), view().members().epoch())
             != null)) {
-      return sim.limits().admit(this, send.message());
+      return true;
     }
     Members next = MembershipLife.proposed(new MembershipEffect.Submit(send.node(), submit));
     sim.trace().say("%s  submits %s", this, next);

@@ -43,6 +43,9 @@ public final class Operator {
 
   private final Set<String> acknowledgedDisks = new HashSet<>();
 
+  private Duration absentMemberWait = Duration.ZERO;
+  private boolean usesEtcdFlags;
+
   public Operator(Schedule sim) {
     this.sim = sim;
     this.random = sim.random();
@@ -76,6 +79,8 @@ public final class Operator {
         true,
         List.of(),
         sim.swarm().repairs(),
+        usesEtcdFlags,
+        absentMemberWait,
         sim.swarm().settings());
   }
 
@@ -97,10 +102,26 @@ public final class Operator {
   public void list(Computer node) {
     if (epochs.isFormed() && !node.isLost() && !lists(node.member())) {
       listed.add(node.member());
-      sim.nodes().stream()
-          .filter(Computer::isUp)
-          .forEach(each -> each.here(() -> each.reconfigure()));
+      reconfigure();
     }
+  }
+
+  private void reconfigure() {
+    sim.nodes().stream().filter(Computer::isUp).forEach(each -> each.here(each::reconfigure));
+  }
+
+  /** Sets {@link MembershipSettings#absentMemberWait} on all nodes. */
+  public void waitForAbsentMembers(Duration wait) {
+    if (!wait.equals(absentMemberWait)) {
+      sim.trace().say("restarted acceptors wait for %s", wait);
+      absentMemberWait = wait;
+      reconfigure();
+    }
+  }
+
+  /** Sets {@link MembershipSettings#awaitsListed} on all nodes, from their next start on. */
+  public void useEtcdFlags() {
+    usesEtcdFlags = true;
   }
 
   public boolean lists(Member node) {

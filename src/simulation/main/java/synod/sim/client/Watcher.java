@@ -1,8 +1,10 @@
 package synod.sim.client;
 
 import java.util.List;
+import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.paxos.Ballot;
@@ -56,6 +58,15 @@ public interface Watcher {
 
   /** Called when the record of a node's membership core becomes durable. */
   default void saved(Computer node, NodeRecord stored) {}
+
+  /** Called when a membership core publishes a report. */
+  default void reported(SimNode node, PeerReport report) {}
+
+  /** Called when a node's roles have had the time to act on the report of a verified member. */
+  default void heard(SimNode node, PeerReport report) {}
+
+  /** Called when a process enters another kind of state. */
+  default void changedState(SimNode node, MemberState.Kind from, MemberState.Kind to) {}
 
   /** Called when a node has durably applied every slot before an epoch. */
   default void entered(Computer node, Epoch epoch) {}

@@ -3,8 +3,10 @@ package synod.sim.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.paxos.Ballot;
@@ -20,6 +22,7 @@ import synod.sim.node.SimNode;
 import synod.sim.rule.BallotsAreUsedOnce;
 import synod.sim.rule.CampaignsAreGranted;
 import synod.sim.rule.DeafLeadersFallSilent;
+import synod.sim.rule.DiskGuarantee;
 import synod.sim.rule.DiskNeverGoesBack;
 import synod.sim.rule.Epochs;
 import synod.sim.rule.LaggardsCatchUpFirst;
@@ -39,6 +42,7 @@ import synod.sim.rule.ReadsAreConfirmed;
 import synod.sim.rule.ReferenceReplica;
 import synod.sim.rule.ReplicasAgree;
 import synod.sim.rule.StallsAreNotCounted;
+import synod.sim.rule.StatesFollowTheDiagram;
 import synod.sim.rule.TrimmedIsHeld;
 import synod.sim.rule.WitnessesHoldTheLog;
 import synod.store.Epoch;
@@ -57,16 +61,20 @@ public final class Watchers implements Watcher {
   private final WitnessesHoldTheLog witnesses;
   private final Chronicle chronicle = new Chronicle();
   private final List<Watcher> all = new ArrayList<>();
+  private final DiskGuarantee guarantee;
   private SimulationFailure broken;
+  private boolean allowsForks;
 
   public Watchers() {
     epochs = new Epochs();
     ledger = new Ledger(epochs, this);
     witnesses = new WitnessesHoldTheLog(epochs);
     replicas = new ReplicasAgree(ledger);
+    guarantee = new DiskGuarantee(epochs, ledger);
     all.addAll(
         List.of(
             ledger,
+            guarantee,
             new OneValuePerSlot(),
             epochs,
             new DiskNeverGoesBack(),
@@ -93,6 +101,7 @@ public final class Watchers implements Watcher {
             new MembersDecideWhoJoins(epochs),
             new OneClusterServes(epochs),
             new LostWritesAreKept(),
+            new StatesFollowTheDiagram(),
             new LogTimeIsMeasured(),
             new StallsAreNotCounted(),
             new LaggardsCatchUpFirst(settings)));
@@ -102,9 +111,18 @@ public final class Watchers implements Watcher {
     all.add(watcher);
   }
 
-  /** Removes the rules that assume one cluster with one log. */
+  /** Suspends the rules that assume one cluster with one log. */
   public void allowForks() {
-    all.removeIf(rule -> !(rule instanceof LostWritesAreKept));
+    allowsForks = true;
+  }
+
+  /** Whether a story has allowed forks, or a value was lost as the {@link DiskGuarantee} allows. */
+  public boolean allowsForks() {
+    return allowsForks;
+  }
+
+  public DiskGuarantee guarantee() {
+    return guarantee;
   }
 
   public Epochs epochs() {
@@ -151,10 +169,19 @@ public final class Watchers implements Watcher {
 
   private void dispatch(Consumer<Watcher> what) {
     try {
-      all.forEach(what);
+      for (Watcher rule : all) {
+        if (!allowsForks
+            || rule instanceof LostWritesAreKept
+            || rule instanceof StatesFollowTheDiagram) {
+          what.accept(rule);
+        }
+      }
     } catch (SimulationFailure breach) {
-      broken(breach);
-      throw breach;
+      if (broken != null || !guarantee.excuses(breach)) {
+        broken(breach);
+        throw breach;
+      }
+      allowForks();
     }
   }
 
@@ -202,6 +229,21 @@ public final class Watchers implements Watcher {
   @Override
   public void saved(Computer node, NodeRecord stored) {
     dispatch(node, watcher -> watcher.saved(node, stored));
+  }
+
+  @Override
+  public void reported(SimNode node, PeerReport report) {
+    dispatch(node, watcher -> watcher.reported(node, report));
+  }
+
+  @Override
+  public void heard(SimNode node, PeerReport report) {
+    dispatch(node, watcher -> watcher.heard(node, report));
+  }
+
+  @Override
+  public void changedState(SimNode node, MemberState.Kind from, MemberState.Kind to) {
+    dispatch(watcher -> watcher.changedState(node, from, to));
   }
 
   @Override

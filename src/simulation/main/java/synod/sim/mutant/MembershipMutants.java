@@ -1,11 +1,16 @@
 package synod.sim.mutant;
 
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import synod.membership.Address;
 import synod.membership.ChangeResult;
+import synod.membership.DiskPosition;
+import synod.membership.LocalState;
 import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.Members;
@@ -13,9 +18,11 @@ import synod.membership.MembershipEffect;
 import synod.membership.MembershipSettings;
 import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
+import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
 import synod.membership.Progress;
 import synod.paxos.Message;
+import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.sim.node.MembershipLife;
 import synod.sim.node.SimNode;
@@ -39,7 +46,8 @@ final class MembershipMutants {
           stored.founding(),
           stored.chosenElsewhere(),
           null,
-          stored.fork());
+          stored.fork(),
+          stored.isRolledBack());
     }
   }
 
@@ -66,6 +74,7 @@ final class MembershipMutants {
               view.peers(),
               view.reports(),
               view.contacts(),
+              view.guardedUpTo(),
               view.ahead());
     }
   }
@@ -99,6 +108,8 @@ final class MembershipMutants {
           true,
           List.of("*@*:*"),
           own.repairs(),
+          own.awaitsListed(),
+          own.absentMemberWait(),
           own.paxos());
     }
   }
@@ -242,6 +253,12 @@ final class MembershipMutants {
     VotingRight altered(VotingRight.Provisional right, MembershipView view) {
       return VotingRight.FULL;
     }
+
+    /** The guard would hide the bug wherever a node has heard of the lost slots. */
+    @Override
+    public long guarded(Role role, MembershipView view) {
+      return 0;
+    }
   }
 
   /** The slots that a peer has reported as chosen are forgotten when that peer falls silent. */
@@ -252,7 +269,89 @@ final class MembershipMutants {
     }
   }
 
+  /** One role of an intact node helps to reuse slots that the node has heard to be applied. */
+  static final class GuardsNothing implements Mutant {
+    private final Set<Role> careless;
+
+    GuardsNothing(Role... careless) {
+      this.careless = Set.of(careless);
+    }
+
+    @Override
+    public long guarded(Role role, MembershipView view) {
+      return careless.contains(role) ? 0 : view.guardedUpTo();
+    }
+  }
+
+  /** A node guards only what reports have shown, and not what a leader has announced. */
+  static final class IgnoresAnnouncements implements Mutant {
+    @Override
+    public LocalState local(LocalState local) {
+      return with(local, local.durableSlot(), 0);
+    }
+  }
+
+  /** A node keeps guarding the slots of a log that has turned out to be another log. */
+  static final class GuardsBeyondAFork implements Mutant {
+    private final Map<Long, Long> highest = new HashMap<>();
+
+    @Override
+    public long guarded(Role role, MembershipView view) {
+      return highest.merge(
+          view.reports().get(view.name()).process(), view.guardedUpTo(), Math::max);
+    }
+  }
+
+  /** A restarted node ignores how far its peers have seen its disk come. */
+  static final class IgnoresProofOfRollback implements Mutant {
+    @Override
+    public PeerReport heard(SimNode node, PeerReport report) {
+      return with(report, List.of(), report.observations().silent());
+    }
+  }
+
+  /** The proof of a rollback is kept only in memory. */
+  static final class ForgetsProofOfRollback implements Mutant {
+    @Override
+    public NodeRecord recordFound(NodeRecord stored) {
+      return stored.withRolledBack(false);
+    }
+  }
+
+  /** A slot that is only known to be chosen counts as durable. */
+  static final class ReportsVolatileSlots implements Mutant {
+    @Override
+    public LocalState local(LocalState local) {
+      return with(
+          local, Math.max(local.durableSlot(), local.progress().chosen()), local.announced());
+    }
+  }
+
+  /** A restarted acceptor waits only for the default time, whatever the operator has chosen. */
+  static final class IgnoresTheWait implements Mutant {
+    @Override
+    public MembershipSettings settings(SimNode node, MembershipSettings own) {
+      return with(own, own.awaitsListed(), Duration.ZERO);
+    }
+  }
+
+  /** A cluster of one serves although its configuration lists members that it does not know. */
+  static final class IgnoresListedMembers implements Mutant {
+    @Override
+    public MembershipSettings settings(SimNode node, MembershipSettings own) {
+      return with(own, false, own.absentMemberWait());
+    }
+  }
+
   // Deadlines
+
+  /** A restarted acceptor waits for a member that the leader cannot reach. */
+  static final class WaitsForTheOtherSite implements Mutant {
+    @Override
+    public PeerReport heard(SimNode node, PeerReport report) {
+      return with(report, report.observations().disks(), List.of());
+    }
+  }
 
   /** A restarted acceptor waits for a dead member permanently. */
   static final class WaitsForTheDead extends AltersRight {
@@ -309,6 +408,46 @@ final class MembershipMutants {
   }
 
   private static PeerReport with(PeerReport old, Members members, Progress progress) {
+    return with(old, members, progress, old.observations());
+  }
+
+  private static PeerReport with(PeerReport old, List<DiskPosition> disks, List<String> silent) {
+    PeerObservations seen = old.observations();
+    return with(
+        old,
+        old.members(),
+        old.progress(),
+        new PeerObservations(
+            seen.durableSlot(), seen.isRolledBack(), disks, silent, seen.waiting()));
+  }
+
+  private static LocalState with(LocalState old, long durableSlot, long announced) {
+    return new LocalState(
+        old.epoch(),
+        old.progress(),
+        durableSlot,
+        announced,
+        old.damage(),
+        old.cannotDiscard(),
+        old.condition());
+  }
+
+  private static MembershipSettings with(
+      MembershipSettings old, boolean awaitsListed, Duration wait) {
+    return new MembershipSettings(
+        old.self(),
+        old.listed(),
+        old.founders(),
+        old.admitsListed(),
+        old.allowed(),
+        old.repairs(),
+        awaitsListed,
+        wait,
+        old.paxos());
+  }
+
+  private static PeerReport with(
+      PeerReport old, Members members, Progress progress, PeerObservations observations) {
     return new PeerReport(
         old.self(),
         old.process(),
@@ -324,6 +463,7 @@ final class MembershipMutants {
         old.endorsed(),
         old.poll(),
         old.echoes(),
-        old.condition());
+        old.condition(),
+        observations);
   }
 }

@@ -2,6 +2,7 @@ package synod.sim.mutant;
 
 import java.util.List;
 import java.util.function.Supplier;
+import synod.paxos.Role;
 import synod.sim.Reduction;
 import synod.sim.Simulation;
 import synod.sim.SimulationFailure;
@@ -217,7 +218,59 @@ public record Mistake(int row, String name, int budget, Story story, Supplier<Mu
               98,
               "roles that ignore the state",
               Story.A_FOREIGN_DISK_IS_FENCED,
-              MembershipMutants.ServesWhileIsolated::new));
+              MembershipMutants.ServesWhileIsolated::new),
+          new Mistake(
+              99,
+              "an intact node that reuses applied slots",
+              Story.AN_INTACT_NODE_HEARS_THE_HOLDER,
+              () -> new MembershipMutants.GuardsNothing(Role.ACCEPTOR, Role.PROPOSER)),
+          new Mistake(
+              99,
+              "an acceptor without a guard",
+              Story.AN_INTACT_NODE_HEARS_THE_HOLDER,
+              () -> new MembershipMutants.GuardsNothing(Role.ACCEPTOR)),
+          new Mistake(
+              99,
+              "a proposer without a guard",
+              Story.ONLY_THE_CANDIDATE_HEARS_THE_HOLDER,
+              () -> new MembershipMutants.GuardsNothing(Role.PROPOSER)),
+          new Mistake(
+              99,
+              "announced slots reused",
+              Story.ANNOUNCED_WRITES_SURVIVE,
+              MembershipMutants.IgnoresAnnouncements::new),
+          new Mistake(
+              100,
+              "a guard that outlives a fork",
+              Story.A_FORK_ENDS_A_GUARD,
+              MembershipMutants.GuardsBeyondAFork::new),
+          new Mistake(
+              101,
+              "a proof of a rollback ignored",
+              Story.A_PEER_REMEMBERS_A_LATER_EPOCH,
+              MembershipMutants.IgnoresProofOfRollback::new),
+          new Mistake(
+              101,
+              "a proof forgotten in a restart",
+              Story.A_PEER_REMEMBERS_A_LATER_VOTE,
+              MembershipMutants.ForgetsProofOfRollback::new),
+          new Mistake(
+              102, "a volatile slot as proof", 150, MembershipMutants.ReportsVolatileSlots::new),
+          new Mistake(
+              103,
+              "a wait cut short",
+              Story.THE_STRICTEST_WAIT_LOSES_NOTHING,
+              MembershipMutants.IgnoresTheWait::new),
+          new Mistake(
+              104,
+              "the other site awaited",
+              Story.A_WITNESS_RESTARTS_BETWEEN_SITES,
+              MembershipMutants.WaitsForTheOtherSite::new),
+          new Mistake(
+              105,
+              "listed members ignored",
+              Story.A_FOREIGN_DISK_WAITS_FOR_THE_LISTED,
+              MembershipMutants.IgnoresListedMembers::new));
 
   private Mistake(int row, String name, int budget, Supplier<Mutant> mutant) {
     this(row, name, budget, null, mutant);

@@ -89,6 +89,11 @@ public interface Mutant {
     return view.state().right();
   }
 
+  /** The slot up to which a node's acceptor or proposer guards the log. */
+  default long guarded(Role role, MembershipView view) {
+    return view.guardedUpTo();
+  }
+
   /** The view from which a node decides whether its roles run and serve. */
   default MembershipView followed(MembershipView view) {
     return view;

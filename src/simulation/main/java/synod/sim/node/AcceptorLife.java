@@ -39,6 +39,7 @@ public final class AcceptorLife extends RoleLife {
 
   /** Enters the epoch of the node's view, with the right that the view grants. */
   void enter() {
+    acceptor.guard(sim.mutant().guarded(Role.ACCEPTOR, node.view()));
     acceptor
         .enter(node.configuration(), sim.mutant().right(node, node.membership().view()))
         .ifPresent(early -> node.here(() -> again(early)));

@@ -21,6 +21,7 @@ final class Facts {
   long trimmedBelow = 1;
   private long applied;
   private long chosen;
+  private long announced;
   private Ballot leader = Ballot.NONE;
 
   /** The learner that has last heard from the leader, and when that stops counting. */
@@ -55,6 +56,7 @@ final class Facts {
     lineage = log;
     applied = log.applied();
     chosen = learner.chosenUpTo();
+    announced = learner.announcedUpTo();
     leader(learner.leader());
   }
 
@@ -95,6 +97,13 @@ final class Facts {
             accepts(),
             node.life(Role.LEARNER) != null,
             lineage == null && isDamaged ? Lineage.EMPTY : lineage);
-    return new LocalState(reached, progress, isDamaged ? "a bit has flipped" : "", "", new byte[0]);
+    return new LocalState(
+        reached,
+        progress,
+        LocalState.durableSlotOf(node.disk().acceptorLog()),
+        announced,
+        isDamaged ? "a bit has flipped" : "",
+        "",
+        new byte[0]);
   }
 }

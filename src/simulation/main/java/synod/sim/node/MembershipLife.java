@@ -101,6 +101,11 @@ public final class MembershipLife implements ReportLinks.Listener {
     sim.trace().add(7, node.index() * 100L + report.state().ordinal());
     PeerReport heard = sim.mutant().heard(node, report);
     perform(core.received(sim.mutant().heardFrom(node, from, report), heard, local(), node.now()));
+    if (node.membership() == this
+        && view.isVerified(report.name(), report.process())
+        && view.members().node(report.name()).isPresent()) {
+      node.here(() -> sim.watch().heard(node, report));
+    }
   }
 
   @Override
@@ -150,6 +155,9 @@ public final class MembershipLife implements ReportLinks.Listener {
       sim.trace()
           .say("%s  is %s with %s in epoch %d", node, view.state(), node.disk().id(), node.epoch());
     }
+    if (view.state().kind() != before.state().kind()) {
+      sim.watch().changedState(node, before.state().kind(), view.state().kind());
+    }
     if (view.differsForRoles(before)) {
       node.here(node::membershipChanged);
     }
@@ -163,6 +171,7 @@ public final class MembershipLife implements ReportLinks.Listener {
 
   private void execute(MembershipEffect effect) {
     if (effect instanceof MembershipEffect.Publish publish) {
+      sim.watch().reported(node, publish.report());
       links.publish(publish.report());
     } else if (effect instanceof MembershipEffect.Save save) {
       node.later(

@@ -30,6 +30,13 @@ public final class ProposerLife extends RoleLife {
             bound -> sim.random().nextLong(bound),
             node.now());
     proposer.start(node.now());
+    proposer.guard(sim.mutant().guarded(Role.PROPOSER, node.view()), node.now());
+  }
+
+  /** Follows the node's view. */
+  void guard() {
+    execute(proposer.guard(sim.mutant().guarded(Role.PROPOSER, node.view()), node.now()));
+    proceed();
   }
 
   private Function<List<byte[]>, byte[]> newEncoder() {

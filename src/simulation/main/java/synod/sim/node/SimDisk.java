@@ -96,7 +96,7 @@ public final class SimDisk implements NodeStorage {
 
   @Override
   public void save(NodeRecord next) {
-    membership = NodeRecord.decode(next.encode());
+    membership = NodeRecord.decode(next.encode()).withRolledBack(next.isRolledBack());
     sim.watch().saved(computer, membership);
   }
 
@@ -296,7 +296,7 @@ public final class SimDisk implements NodeStorage {
     }
   }
 
-  /** Returns a copy of this disk. No process may be running. */
+  /** Returns a copy of this disk, like a snapshot of its volume. */
   public Image image() {
     return new Image(membership, log.copy(), state.copy(), snapshots.held(), forgotUpTo, damage);
   }

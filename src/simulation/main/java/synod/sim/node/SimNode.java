@@ -265,6 +265,7 @@ public final class SimNode extends Computer {
       }
     }
     acceptor().ifPresent(AcceptorLife::enter);
+    proposer().ifPresent(ProposerLife::guard);
     witness().ifPresent(WitnessLife::follow);
   }
 
@@ -301,7 +302,7 @@ public final class SimNode extends Computer {
       return;
     }
     sim.watch().sent(this, send);
-    if (!maySend || !sim.limits().admit(this, message)) {
+    if (!maySend) {
       return;
     }
     String sender = name();

@@ -20,7 +20,7 @@ import synod.store.log.EntryCodec;
  * by a ballot of the epoch in effect at that slot.
  */
 public final class Epochs implements Watcher {
-  private static final String RULE = "each slot has one epoch";
+  static final String RULE = "each slot has one epoch";
 
   /** The members and their configurations, indexed by epoch; empty until the cluster has formed. */
   private final List<Members> all = new ArrayList<>();

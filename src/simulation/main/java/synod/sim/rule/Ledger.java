@@ -1,6 +1,7 @@
 package synod.sim.rule;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -127,6 +128,12 @@ public final class Ledger implements Watcher {
   boolean hasAccepted(Computer node, long slot, Ballot ballot) {
     Vote vote = slot < slots.size() ? vote(slots.get((int) slot), ballot) : null;
     return vote != null && vote.disks.contains(node.disk().id());
+  }
+
+  /** Whether any disk has held a vote for this value at this slot, with a lower ballot. */
+  boolean hasVoteBelow(long slot, Ballot ballot, byte[] value) {
+    return slot(slot).votes.stream()
+        .anyMatch(vote -> vote.ballot.isBelow(ballot) && Arrays.equals(vote.value, value));
   }
 
   /** Returns the number of voting disks that have held a promise of exactly the given ballot. */

@@ -4,10 +4,11 @@ import synod.membership.NodeRecord;
 import synod.sim.SimulationFailure;
 import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
+import synod.sim.node.SimDisk;
 
 /**
  * Checks that a voter on another cluster's disk does not serve that cluster, and that no node of
- * the simulated cluster is isolated without a reason.
+ * the simulated cluster is isolated or taken for rolled back without a reason.
  */
 public final class OneClusterServes implements Watcher {
   private final Epochs epochs;
@@ -18,7 +19,9 @@ public final class OneClusterServes implements Watcher {
 
   @Override
   public void elected(Computer node) {
+    // A node that nobody has reached for a silence is a quorum by itself.
     if (node.disk().isForeign()
+        && (node.uptime() < node.silence() || node.disk().membership().claim() != null)
         && epochs.since(0).stream()
             .filter(members -> !node.disk().mayHaveForgotten(members.epoch() + 1))
             .allMatch(members -> members.hasVote(node.name()))) {
@@ -30,6 +33,10 @@ public final class OneClusterServes implements Watcher {
   public void saved(Computer node, NodeRecord stored) {
     if (stored.isFormed() && (stored.fork() != null || stored.claim() != null)) {
       throw new SimulationFailure("a healthy node is not isolated", "%s saves %s", node, stored);
+    } else if (stored.isRolledBack()
+        && !node.disk().mayHaveForgotten(0)
+        && node.disk().damage() == SimDisk.Damage.NONE) {
+      throw new SimulationFailure("an intact disk is not accused", "%s saves %s", node, stored);
     }
   }
 }

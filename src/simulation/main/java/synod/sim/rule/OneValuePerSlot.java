@@ -9,6 +9,8 @@ import synod.sim.client.Watcher;
 
 /** Checks that at most one value is chosen for each slot, across all ballots. */
 public final class OneValuePerSlot implements Watcher {
+  static final String RULE = "one value per slot";
+
   private final Map<Long, byte[]> chosen = new HashMap<>();
   private final Map<Long, Ballot> chosenAt = new HashMap<>();
 
@@ -18,7 +20,7 @@ public final class OneValuePerSlot implements Watcher {
     Ballot firstAt = chosenAt.putIfAbsent(slot, ballot);
     if (first != null && first != value && !Arrays.equals(first, value)) {
       throw new SimulationFailure(
-          "one value per slot", "slot %d: chosen at %s, another at %s", slot, firstAt, ballot);
+          RULE, "slot %d: chosen at %s, another at %s", slot, firstAt, ballot);
     }
   }
 }

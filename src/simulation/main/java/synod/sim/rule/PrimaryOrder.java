@@ -17,6 +17,8 @@ import synod.sim.node.Computer;
  * expire early.
  */
 public final class PrimaryOrder implements Watcher {
+  static final String RULE = "leaders' values keep their order";
+
   private record Proposal(long slot, ByteBuffer value) {}
 
   private final Set<Proposal> known = new HashSet<>();
@@ -42,7 +44,7 @@ public final class PrimaryOrder implements Watcher {
   private void check(Ballot earlier, Ballot later) {
     if (earlier != null && later != null && last.get(earlier) > first.get(later)) {
       throw new SimulationFailure(
-          "leaders' values keep their order",
+          RULE,
           "%s has a new value at slot %d, and %s at %d",
           earlier,
           last.get(earlier),

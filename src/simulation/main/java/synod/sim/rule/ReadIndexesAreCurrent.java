@@ -17,6 +17,8 @@ import synod.store.log.AppliedCommand;
  * have seen.
  */
 public final class ReadIndexesAreCurrent implements Watcher {
+  static final String RULE = "read indexes are current";
+
   private final Map<Asked, Long> atLeast = new HashMap<>();
   private long applied;
 
@@ -36,7 +38,7 @@ public final class ReadIndexesAreCurrent implements Watcher {
       long expected = atLeast.get(new Asked(send.node(), index.incarnation(), index.id()));
       if (index.slot() < expected) {
         throw new SimulationFailure(
-            "read indexes are current",
+            RULE,
             "%s gave %s index %d for reads that began after slot %d was applied",
             from,
             send.node(),
