@@ -4,33 +4,53 @@ import static akka.actor.typed.javadsl.Behaviors.supervise;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.Receive;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import synod.log.Log;
 import synod.membership.MembershipView;
-import synod.node.health.NodeEvent;
 import synod.node.message.AcceptorMessage;
+import synod.node.message.AcceptorMessage.SpaceChanged;
+import synod.node.message.RoleMessage.MembershipChanged;
 import synod.node.message.RoleProtocol;
+import synod.node.role.Journal.Written;
+import synod.node.role.Reminders.Flush;
+import synod.node.runtime.NodeContext;
 import synod.node.state.NodeFacts;
+import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
+import synod.paxos.Message.Accept;
+import synod.paxos.Message.Prepare;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.acceptor.Acceptor;
 import synod.storage.file.StorageFailure;
 
 /**
- * The Paxos acceptor: answers prepare and accept requests using the {@link Acceptor} core. A
- * promise or vote is sent only after its record is durable, and a restart recovers both from the
- * log.
+ * The Paxos acceptor. A request takes three steps:
+ *
+ * <ol>
+ *   <li>{@code onPrepare} or {@code onAccept} passes it to the {@link Acceptor} core, which
+ *       decides.
+ *   <li>{@code perform} writes the promise or the vote to the log, or sends a rejection at once.
+ *   <li>{@code onWritten} sends the {@code Promise} or {@code Accepted} once the record is durable.
+ * </ol>
+ *
+ * <p>A restart recovers the promise and the votes from the log.
  */
-public final class AcceptorActor extends RoleActor {
+public final class AcceptorActor extends AbstractBehavior<RoleProtocol> {
+  private static final Log LOG = Log.of(AcceptorActor.class);
 
+  private final RoleIncarnation incarnation;
+  private final NodeContext node;
   private final Acceptor acceptor;
-  private final BlockingWork work = new BlockingWork(false);
+  private final Journal journal;
+  private final RoleOutbox outbox;
+  private final Reminders reminders;
+  private final Lender<Acceptor> lender;
 
   /**
    * Returns the supervised actor. It is restarted after a failure, unless it can no longer trust
@@ -38,96 +58,127 @@ public final class AcceptorActor extends RoleActor {
    */
   public static Behavior<AcceptorMessage> create(RoleEnvironment env) {
     Behavior<AcceptorMessage> actor =
-        RoleIncarnation.create(env, Role.ACCEPTOR, AcceptorActor::new);
+        RoleIncarnation.create(
+            env,
+            Role.ACCEPTOR,
+            () -> recover(env.node()),
+            (incarnation, core) -> new AcceptorActor(incarnation, core).start());
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
-    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+    return supervise(actor).onFailure(Exception.class, RoleIncarnation.RESTART);
   }
 
-  /** Recovers the promise and the votes from the log. Runs at every start and restart. */
-  private AcceptorActor(RoleIncarnation incarnation) {
-    super(incarnation);
+  /** Reads the promise and the votes from the log, on a storage thread, at every (re)start. */
+  private static Acceptor recover(NodeContext node) {
+    return new Acceptor(node.name(), node.paxos(), node.storage().acceptorLog(), node.now());
+  }
 
-    this.acceptor =
-        new Acceptor(node.name(), node.paxos(), node.storage().acceptorLog(), node.now());
-    enterEpoch();
+  private AcceptorActor(RoleIncarnation incarnation, Acceptor acceptor) {
+    super(incarnation.context());
+    this.incarnation = incarnation;
+    this.acceptor = acceptor;
+    node = incarnation.env().node();
+    journal = new Journal(incarnation);
+    outbox = new RoleOutbox(incarnation);
+    reminders = new Reminders(incarnation);
+    lender = new Lender<>(incarnation, this, acceptor, this::perform);
+  }
+
+  private Behavior<RoleProtocol> start() {
+    Ballot promised = acceptor.promised();
+    long lastSlot = acceptor.lastSlot();
+    LOG.info(
+        "{} acceptor has recovered {} and {}",
+        node.name(),
+        promised.equals(Ballot.NONE) ? "no promise" : "its promise of ballot " + promised,
+        lastSlot == 0 ? "no votes" : "its votes up to slot " + lastSlot);
+    outbox.send(new Effect.Publish(new ProtocolEvent.AcceptorRecovered(promised, lastSlot)));
     acceptor.setLowSpace(node.facts().view().lowSpace());
+    return enterEpoch();
   }
 
   @Override
   public Receive<RoleProtocol> createReceive() {
-    return newRoleReceiveBuilder()
-        .onMessage(AcceptorMessage.SpaceChanged.class, this::onSpaceChanged)
+    return new RoleReceiveBuilder(incarnation)
+        .onPaxos(Prepare.class, this::onPrepare)
+        .onPaxos(Accept.class, this::onAccept)
+        .onMessage(Written.class, journal::isOwn, this::onWritten)
+        .onPaxos(Message.class, this::onOtherRequest)
+        .onMessage(Flush.class, this::onFlush)
+        .onMessage(MembershipChanged.class, changed -> enterEpoch())
+        .onMessage(SpaceChanged.class, this::onSpaceChanged)
         .build();
   }
 
-  private Behavior<RoleProtocol> onSpaceChanged(AcceptorMessage.SpaceChanged space) {
+  /** Phase 1: a proposer asks for a promise, and for the votes that this acceptor has cast. */
+  private Behavior<RoleProtocol> onPrepare(String proposer, Prepare prepare) {
+    long now = node.now();
+    return decide(acceptor.readsLog(prepare), core -> core.prepare(proposer, prepare, now));
+  }
+
+  /** Phase 2: the leader asks for a vote for a value. */
+  private Behavior<RoleProtocol> onAccept(String proposer, Accept accept) {
+    return decide(acceptor.readsLog(accept), core -> core.accept(proposer, accept));
+  }
+
+  /** Calls the core. An actor must not block, so a storage thread does so if the log is read. */
+  private Behavior<RoleProtocol> decide(boolean readsLog, Function<Acceptor, List<Effect>> call) {
+    if (!readsLog && !lender.hasBatch()) {
+      return perform(call.apply(acceptor));
+    }
+    lender.waiting().reserve(acceptor.pendingBytes());
+    return lender.lend(call);
+  }
+
+  /** Carries out the core's decision. A reply that needs a record waits in the journal. */
+  private Behavior<RoleProtocol> perform(List<Effect> effects) {
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Persist recordsAndReplies) {
+        journal.write(recordsAndReplies);
+      } else {
+        outbox.send(effect);
+      }
+    }
+    publishStatus();
+    reminders.flushIf(acceptor.wantsFlush());
+    return this;
+  }
+
+  /** The record is on disk and will survive a crash, so the promise or vote may leave the node. */
+  private Behavior<RoleProtocol> onWritten(Written written) {
+    acceptor.persisted(written.id());
+    journal.release(written).forEach(outbox::send);
+    return this;
+  }
+
+  /** Heartbeats, questions before an election, and the learners' requests and reports. */
+  private Behavior<RoleProtocol> onOtherRequest(String from, Message request) {
+    long now = node.now();
+    return decide(acceptor.readsLog(request), core -> core.receive(from, request, now));
+  }
+
+  private Behavior<RoleProtocol> onFlush(Flush unused) {
+    reminders.flushArrived();
+    long now = node.now();
+    return decide(false, core -> core.flush(now));
+  }
+
+  private Behavior<RoleProtocol> onSpaceChanged(SpaceChanged space) {
     acceptor.setLowSpace(space.low());
-    return proceed();
+    return this;
   }
 
-  @Override
-  void resumed() {
-    ProtocolEvent recovered =
-        new ProtocolEvent.AcceptorRecovered(acceptor.promised(), acceptor.lastSlot());
-    node.events().publish(new NodeEvent.Protocol(node.name(), Role.ACCEPTOR, recovered));
-  }
-
-  /** Answers a prepare or accept request, on a storage thread if the log has to be read. */
-  @Override
-  List<Effect> onPaxos(String from, Message message, long now) {
-    return work.doOrDefer(
-        () -> acceptor.readsLog(message), () -> acceptor.receive(from, message, now));
-  }
-
-  @Override
-  @Nullable Supplier<List<Effect>> takeBlocking() {
-    return work.take();
-  }
-
-  @Override
-  long heldValueBytes() {
-    return acceptor.pendingBytes();
-  }
-
-  @Override
-  boolean wantsFlush() {
-    return acceptor.wantsFlush();
-  }
-
-  @Override
-  List<Effect> flush(long now) {
-    return work.doOrDefer(BlockingWork.NEVER, () -> acceptor.flush(now));
-  }
-
-  @Override
-  List<Effect> membersChanged(long now) {
-    return work.doOrDefer(
-        BlockingWork.NEVER,
-        () ->
-            enterEpoch()
-                .map(early -> onPaxos(early.ballot().proposer(), early, now))
-                .orElse(List.of()));
-  }
-
-  /**
-   * Enters the current epoch. Returns the prepare request, if any, that arrived before the epoch
-   * began and can now be handled.
-   */
-  private Optional<Message.Prepare> enterEpoch() {
+  /** Adopts the current members, and answers a prepare that arrived before their epoch began. */
+  private Behavior<RoleProtocol> enterEpoch() {
     MembershipView view = node.membership().view();
     acceptor.guard(view.guardedUpTo());
-    return acceptor.enter(view.configuration(), view.state().right());
+    return acceptor
+        .enter(view.configuration(), view.state().right())
+        .map(early -> onPrepare(early.ballot().proposer(), early))
+        .orElseGet(() -> perform(List.of()));
   }
 
-  @Override
-  void persisted(long id) {
-    acceptor.persisted(id);
-  }
-
-  /** Publishes the acceptor's promise and progress in the node's facts. */
-  @Override
-  void publish() {
+  private void publishStatus() {
     node.load().acceptor(acceptor.lastSlot() - acceptor.trimmedBelow() + 1);
     NodeFacts.View seen = node.facts().view();
     if (acceptor.lastSlot() != seen.progress().acceptedSlot()

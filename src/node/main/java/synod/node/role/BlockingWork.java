@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
 import synod.paxos.Effect;
 
 /**
@@ -20,16 +18,9 @@ final class BlockingWork {
   private final List<Supplier<List<Effect>>> deferred = new ArrayList<>();
 
   /** Whether the current thread may block, in which case no work has to be deferred. */
-  private boolean mayBlock;
+  private boolean mayBlock = true;
 
-  /**
-   * @param mayBlock whether work may block until {@link #begin} is called
-   */
-  BlockingWork(boolean mayBlock) {
-    this.mayBlock = mayBlock;
-  }
-
-  /** Starts deferring work that may block. */
+  /** Starts deferring work that may block. Until then, all work runs at once. */
   void begin() {
     mayBlock = false;
   }
@@ -58,28 +49,17 @@ final class BlockingWork {
         });
   }
 
-  /** See {@link RoleActor#takeBlocking}. */
-  @Nullable Supplier<List<Effect>> take() {
-    if (deferred.isEmpty()) {
-      return null;
-    }
-    List<Supplier<List<Effect>>> taken = List.copyOf(deferred);
-    deferred.clear();
-    return () -> {
-      mayBlock = true;
-      List<Effect> effects = new ArrayList<>();
-      taken.forEach(work -> effects.addAll(work.get()));
-      mayBlock = false;
-      return effects;
-    };
+  boolean isWaiting() {
+    return !deferred.isEmpty();
   }
 
-  /** Unwraps the exception that was thrown on the storage thread. */
-  static RuntimeException cause(Throwable failure) {
-    Throwable thrown = Causes.unwrap(failure);
-    if (thrown instanceof Error error) {
-      throw error;
-    }
-    return (RuntimeException) thrown;
+  /** Runs the deferred work on the calling thread, which may block, and returns its effects. */
+  List<Effect> run() {
+    mayBlock = true;
+    List<Effect> effects = new ArrayList<>();
+    deferred.forEach(work -> effects.addAll(work.get()));
+    deferred.clear();
+    mayBlock = false;
+    return effects;
   }
 }

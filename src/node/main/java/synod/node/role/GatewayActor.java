@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.util.ArrayDeque;
@@ -21,6 +22,7 @@ import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
 import synod.node.message.GatewayMessage;
 import synod.node.message.RoleProtocol;
+import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;
 import synod.node.state.RequestQueue.Call;
 import synod.paxos.Effect;
@@ -35,13 +37,17 @@ import synod.storage.file.StorageFailure;
  * leader and reads to {@link LocalReads}. The core holds the only table of pending requests. When
  * an incarnation ends, it answers all of them.
  */
-public final class GatewayActor extends RoleActor implements Gateway.Output {
+public final class GatewayActor extends AbstractBehavior<RoleProtocol> implements Gateway.Output {
 
   private static final String STOPPED = "the gateway of this node was stopped";
 
   private static final Outcome.Refused STOPPING =
       new Outcome.Refused(Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
 
+  private final RoleIncarnation current;
+  private final NodeContext node;
+  private final RoleOutbox outbox;
+  private final Reminders reminders;
   private final LocalReads reads;
 
   /** Distinguishes answers to this gateway from late answers to an earlier incarnation. */
@@ -84,20 +90,26 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
    */
   public static Behavior<GatewayMessage> create(RoleEnvironment env) {
     Behavior<GatewayMessage> actor =
-        Behaviors.setup(
-            context -> {
-              ReaderThreads threads = ReaderThreads.of(context.getSystem());
-              return RoleIncarnation.create(
-                  env, Role.GATEWAY, current -> new GatewayActor(current, threads));
-            });
+        Behaviors.setup(context -> unsupervised(env, ReaderThreads.of(context.getSystem())));
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
-    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+    return supervise(actor).onFailure(Exception.class, RoleIncarnation.RESTART);
   }
 
-  GatewayActor(RoleIncarnation current, ReaderThreads threads) {
-    super(current);
+  static Behavior<GatewayMessage> unsupervised(RoleEnvironment env, ReaderThreads threads) {
+    return RoleIncarnation.create(
+        env,
+        Role.GATEWAY,
+        Done::done,
+        (current, none) -> new GatewayActor(current, threads).start());
+  }
 
+  private GatewayActor(RoleIncarnation current, ReaderThreads threads) {
+    super(current.context());
+    this.current = current;
+    this.node = current.env().node();
+    this.outbox = new RoleOutbox(current);
+    this.reminders = new Reminders(current);
     this.reads = new LocalReads(node, current.env().roles(), threads);
     this.incarnation = node.randomPositive();
     this.gateway =
@@ -107,19 +119,21 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
             node.config().limits().maxRequestsInFlight(),
             node.paxos(),
             this);
-    ActorRef<RoleProtocol> self = getContext().getSelf();
-    node.state().queue().open(() -> self.tell(new GatewayMessage.RequestsQueued()));
   }
 
-  @Override
-  List<Effect> onPaxos(String from, Message message, long now) {
-    gateway.receive(from, message, now);
-    return takeEffects();
+  private Behavior<RoleProtocol> start() {
+    current.atEnd(this::close);
+    ActorRef<RoleProtocol> self = getContext().getSelf();
+    node.state().queue().open(() -> self.tell(new GatewayMessage.RequestsQueued()));
+    return perform(takeEffects());
   }
 
   @Override
   public Receive<RoleProtocol> createReceive() {
-    return newRoleReceiveBuilder()
+    return new RoleReceiveBuilder(current)
+        .onPaxos(Message.class, this::onPaxos)
+        .onMessage(Reminders.Flush.class, this::onFlush)
+        .onMessage(Reminders.WakeUp.class, this::onWakeUp)
         .onMessage(GatewayMessage.RequestsQueued.class, this::onRequestsQueued)
         .onMessage(GatewayMessage.ResultsHere.class, this::onResultsHere)
         .onMessage(GatewayMessage.ReadAnswers.class, this::onReadAnswers)
@@ -200,31 +214,36 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
     }
   }
 
-  @Override
-  boolean wantsFlush() {
-    return gateway.wantsFlush();
+  private Behavior<RoleProtocol> onPaxos(String from, Message message) {
+    gateway.receive(from, message, node.now());
+    return perform(takeEffects());
   }
 
-  @Override
-  List<Effect> flush(long now) {
-    gateway.flush(now);
-    return takeEffects();
+  private Behavior<RoleProtocol> onFlush(Reminders.Flush unused) {
+    reminders.flushArrived();
+    gateway.flush(node.now());
+    return perform(takeEffects());
   }
 
-  @Override
-  List<Effect> tick(long now) {
-    gateway.tick(now);
-    return takeEffects();
+  private Behavior<RoleProtocol> onWakeUp(Reminders.WakeUp unused) {
+    reminders.wakeUpArrived();
+    long now = node.now();
+    if (gateway.wakeUpAt() <= now) {
+      gateway.tick(now);
+    }
+    return perform(takeEffects());
   }
 
-  @Override
-  long wakeUpAt() {
-    return gateway.wakeUpAt();
+  private Behavior<RoleProtocol> perform(List<Effect> produced) {
+    produced.forEach(outbox::send);
+    publish();
+    reminders.flushIf(gateway.wantsFlush());
+    reminders.wakeUpAt(gateway.wakeUpAt());
+    return this;
   }
 
   /** Sends the batched replies, and publishes the numbers of failed and pending requests. */
-  @Override
-  void publish() {
+  private void publish() {
     if (unknown > 0 || !refused.isEmpty()) {
       node.events()
           .publish(new NodeEvent.RequestsUnserved(node.name(), Map.copyOf(refused), unknown));
@@ -244,8 +263,7 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
     }
   }
 
-  @Override
-  void close() {
+  private void close() {
     taken.addAll(node.state().queue().close());
     Outcome notSent = new Outcome.Refused(Reason.UNAVAILABLE, STOPPED + "; nothing was sent");
     while (!taken.isEmpty()) {

@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.Receive;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +18,21 @@ import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.message.RoleMessage.MembershipChanged;
 import synod.node.message.RoleProtocol;
-import synod.node.peer.Peers;
+import synod.node.role.Journal.Written;
+import synod.node.role.Reminders.Flush;
+import synod.node.role.Reminders.WakeUp;
+import synod.node.runtime.NodeContext;
 import synod.node.state.LogTime;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
+import synod.paxos.Message.Accepted;
+import synod.paxos.Message.Promise;
+import synod.paxos.Message.Rejected;
+import synod.paxos.Message.Submit;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
 import synod.paxos.proposer.Proposer;
@@ -33,15 +42,28 @@ import synod.store.log.EntryCodec;
 import synod.store.log.LogClock;
 
 /**
- * The Paxos proposer: campaigns for leadership and, as leader, gets the gateways' commands chosen,
- * using the {@link Proposer} core. Its round is durable, so a restart never reuses a ballot.
+ * The Paxos proposer. It passes each message to the {@link Proposer} core, which decides, and
+ * {@code perform} carries out the decision:
+ *
+ * <ol>
+ *   <li>{@code onWakeUp}: when the leader is silent, the core starts an election and writes a new
+ *       round. {@code onWritten} sends {@code Prepare} once that round is durable, so a restart
+ *       never reuses a ballot.
+ *   <li>{@code Promise}: with a quorum of promises, this proposer leads.
+ *   <li>{@code Submit}: the leader queues commands, and {@code onFlush} sends them in an {@code
+ *       Accept}.
+ *   <li>{@code Accepted}: with a quorum of votes, the leader sends {@code Chosen} to the learners.
+ * </ol>
  */
-public final class ProposerActor extends RoleActor {
+public final class ProposerActor extends AbstractBehavior<RoleProtocol> {
   private static final Log LOG = Log.of(ProposerActor.class);
 
-  private final Peers peers;
+  private final RoleIncarnation incarnation;
+  private final NodeContext node;
   private final Proposer proposer;
-  private final boolean campaignsEarly;
+  private final Journal journal;
+  private final RoleOutbox outbox;
+  private final Reminders reminders;
 
   /** Whether the node's facts show this proposer as the leader. */
   private boolean wasLeading;
@@ -62,26 +84,28 @@ public final class ProposerActor extends RoleActor {
   public static Behavior<ProposerMessage> create(RoleEnvironment env, Supplier<LogTime> logTime) {
     Behavior<ProposerMessage> actor =
         RoleIncarnation.create(
-            env, Role.PROPOSER, incarnation -> new ProposerActor(incarnation, logTime));
+            env,
+            Role.PROPOSER,
+            () -> env.node().storage().round(),
+            (incarnation, round) -> new ProposerActor(incarnation, round, logTime).start(round));
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
-    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+    return supervise(actor).onFailure(Exception.class, RoleIncarnation.RESTART);
   }
 
-  /** Recovers the last round from the log. Runs at every start and restart. */
-  private ProposerActor(RoleIncarnation incarnation, Supplier<LogTime> logTime) {
-    super(incarnation);
-    RoleEnvironment env = incarnation.env();
-    this.peers = env.peers();
-    Configuration configuration = node.membership().view().configuration();
-    long round = node.storage().round();
-    this.campaignsEarly = round > 0 || configuration.proposers().headSet(node.name()).isEmpty();
-    this.proposer =
+  private ProposerActor(RoleIncarnation incarnation, long round, Supplier<LogTime> logTime) {
+    super(incarnation.context());
+    this.incarnation = incarnation;
+    node = incarnation.env().node();
+    journal = new Journal(incarnation);
+    outbox = new RoleOutbox(incarnation);
+    reminders = new Reminders(incarnation);
+    proposer =
         new Proposer(
             node.name(),
             node.incarnation(),
             round,
-            configuration,
+            node.membership().view().configuration(),
             node.paxos(),
             () ->
                 new LogClock(
@@ -97,13 +121,119 @@ public final class ProposerActor extends RoleActor {
     return proposer.clock().read(node.now());
   }
 
+  /**
+   * The proposers of a new cluster all start at the same moment. If they all campaigned early, a
+   * second ballot would often depose the first leader. A proposer that has never campaigned
+   * therefore waits for a whole election timeout, unless it is the first by name.
+   */
+  private Behavior<RoleProtocol> start(long round) {
+    LOG.info(
+        "{} proposer has recovered {}",
+        node.name(),
+        round == 0 ? "no round" : "round " + round + ", and will use only higher rounds");
+    incarnation.atEnd(this::onEnd);
+    Configuration configuration = node.membership().view().configuration();
+    if (round > 0 || configuration.proposers().headSet(node.name()).isEmpty()) {
+      proposer.start(node.now());
+    }
+    return perform(List.of());
+  }
+
   @Override
   public Receive<RoleProtocol> createReceive() {
-    return newRoleReceiveBuilder()
+    return new RoleReceiveBuilder(incarnation)
+        .onPaxos(Submit.class, this::onSubmit)
+        .onMessage(Flush.class, this::onFlush)
+        // Phase 1: an acceptor promises, and reports the votes that the new leader must respect.
+        .onPaxos(Promise.class, this::decide)
+        // Phase 2: an acceptor has voted for the value of a slot.
+        .onPaxos(Accepted.class, this::decide)
+        // An acceptor has promised a higher ballot, so this proposer steps down.
+        .onPaxos(Rejected.class, this::decide)
+        // Heartbeats, reads, the poll before an election, and reports of progress.
+        .onPaxos(Message.class, this::decide)
+        .onMessage(WakeUp.class, this::onWakeUp)
+        .onMessage(Written.class, journal::isOwn, this::onWritten)
+        .onMessage(MembershipChanged.class, this::onMembershipChanged)
         .onMessage(ProposerMessage.HandOver.class, this::onHandOver)
         .onMessage(ProposerMessage.LearnerWentBack.class, this::onLearnerWentBack)
         .onMessage(ProposerMessage.StopAfterProposing.class, this::onStopAfterProposing)
         .build();
+  }
+
+  private Behavior<RoleProtocol> decide(String from, Message message) {
+    return perform(proposer.receive(from, message, node.now()));
+  }
+
+  /** Carries out the core's decision. A {@code Prepare} waits in the journal for its round. */
+  private Behavior<RoleProtocol> perform(List<Effect> effects) {
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Persist roundAndPrepares) {
+        journal.write(roundAndPrepares);
+      } else {
+        outbox.send(effect);
+      }
+    }
+    publishStatus();
+    reminders.flushIf(proposer.wantsFlush());
+    reminders.wakeUpAt(proposer.wakeUpAt());
+    return this;
+  }
+
+  /** Starts an election, sends heartbeats or repeats requests, whichever is due. */
+  private Behavior<RoleProtocol> onWakeUp(WakeUp unused) {
+    reminders.wakeUpArrived();
+    long now = node.now();
+    if (proposer.wakeUpAt() > now) {
+      return perform(List.of());
+    }
+    List<Effect> effects = proposer.tick(now);
+    // Update the acceptors' progress here so that it stays current while the leader is idle.
+    node.load().contacts(proposer.contacts(now));
+    return perform(effects);
+  }
+
+  /** The new round is on disk, so its {@code Prepare} may leave the node. */
+  private Behavior<RoleProtocol> onWritten(Written written) {
+    proposer.persisted(written.id());
+    journal.release(written).forEach(outbox::send);
+    return perform(List.of());
+  }
+
+  /** The node may have heard of further chosen slots, which this proposer must leave alone. */
+  private Behavior<RoleProtocol> onMembershipChanged(MembershipChanged unused) {
+    return perform(proposer.guard(node.membership().view().guardedUpTo(), node.now()));
+  }
+
+  /** A gateway asks for its clients' commands to be chosen. */
+  private Behavior<RoleProtocol> onSubmit(String gateway, Submit submit) {
+    if (proposer.phase() == Proposer.Phase.LEADING) {
+      try {
+        CommandCodec.requireApplicable(submit.commands(), node.formatVersion());
+      } catch (CodecException e) {
+        return perform(refuse(gateway, submit, Causes.message(e)));
+      }
+    }
+    return decide(gateway, submit);
+  }
+
+  /** Refuses commands that would permanently stop every replica if the commands reached the log. */
+  private static List<Effect> refuse(String gateway, Submit submit, String problem) {
+    LOG.warn(
+        "commands from the gateway of {} are refused, since no replica could apply them: {}",
+        gateway,
+        problem);
+    return List.of(
+        new Effect.Send(
+            gateway,
+            Role.GATEWAY,
+            new Message.Unusable(submit.incarnation(), submit.id(), problem)));
+  }
+
+  /** Proposes the queued commands as the value of the next slot. */
+  private Behavior<RoleProtocol> onFlush(Flush unused) {
+    reminders.flushArrived();
+    return perform(proposer.flush(node.now()));
   }
 
   private Behavior<RoleProtocol> onHandOver(ProposerMessage.HandOver handOver) {
@@ -117,82 +247,11 @@ public final class ProposerActor extends RoleActor {
 
   private Behavior<RoleProtocol> onStopAfterProposing(ProposerMessage.StopAfterProposing stop) {
     plannedStop = Optional.of(new RoleMessage.Stop(stop.downtime()));
-    return proceed();
-  }
-
-  /**
-   * The proposers of a new cluster all start at the same moment. If they all campaigned early, a
-   * second ballot would often depose the first leader. A proposer that has never campaigned
-   * therefore waits for a whole election timeout, unless it is the first by name.
-   */
-  @Override
-  void resumed() {
-    if (campaignsEarly) {
-      proposer.start(node.now());
-    }
-  }
-
-  @Override
-  List<Effect> onPaxos(String from, Message message, long now) {
-    if (message instanceof Message.Submit submit && proposer.phase() == Proposer.Phase.LEADING) {
-      try {
-        CommandCodec.requireApplicable(submit.commands(), node.formatVersion());
-      } catch (CodecException e) {
-        return refuse(from, submit, Causes.message(e));
-      }
-    }
-    return proposer.receive(from, message, now);
-  }
-
-  /** Refuses commands that would permanently stop every replica if the commands reached the log. */
-  private static List<Effect> refuse(String gateway, Message.Submit submit, String problem) {
-    LOG.warn(
-        "commands from the gateway of {} are refused, since no replica could apply them: {}",
-        gateway,
-        problem);
-    return List.of(
-        new Effect.Send(
-            gateway,
-            Role.GATEWAY,
-            new Message.Unusable(submit.incarnation(), submit.id(), problem)));
-  }
-
-  @Override
-  List<Effect> membersChanged(long now) {
-    return proposer.guard(node.membership().view().guardedUpTo(), now);
-  }
-
-  @Override
-  boolean wantsFlush() {
-    return proposer.wantsFlush();
-  }
-
-  @Override
-  List<Effect> flush(long now) {
-    return proposer.flush(now);
-  }
-
-  @Override
-  List<Effect> tick(long now) {
-    List<Effect> effects = proposer.tick(now);
-    // Update the acceptors' progress here so that it stays current while the leader is idle.
-    node.load().contacts(proposer.contacts(now));
-    return effects;
-  }
-
-  @Override
-  long wakeUpAt() {
-    return proposer.wakeUpAt();
-  }
-
-  @Override
-  void persisted(long id) {
-    proposer.persisted(id);
+    return perform(List.of());
   }
 
   /** Publishes the proposer's load and leadership. */
-  @Override
-  void publish() {
+  private void publishStatus() {
     if (!proposer.isHandingOver()) {
       finishHandOver();
     }
@@ -221,13 +280,9 @@ public final class ProposerActor extends RoleActor {
     awaitingHandOver.clear();
   }
 
-  @Override
-  void close() {
-    for (Effect effect : proposer.stop()) {
-      if (effect instanceof Effect.Send send) {
-        peers.send(send.node(), send.role(), send.message());
-      }
-    }
+  /** Lets another node take over at once, without waiting for a timeout. */
+  private void onEnd() {
+    proposer.stop().stream().filter(Effect.Send.class::isInstance).forEach(outbox::send);
     finishHandOver();
     node.load().proposer(0, 0);
     node.load().electionTimer(Optional.empty());

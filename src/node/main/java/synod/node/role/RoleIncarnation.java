@@ -5,6 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
+import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
@@ -13,9 +14,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
@@ -29,13 +32,35 @@ import synod.paxos.Role;
  * behavior:
  *
  * <pre>
- * down → standingBy → awaitingEarlierWork → loading → running (a {@link RoleActor})
+ * down → standingBy → awaitingEarlierWork → loading → running (such as an {@link AcceptorActor})
  * </pre>
  *
  * <p>Until the role is running, it loses the messages of other actors, like a crashed process. The
  * actor is restarted rather than respawned, so that its address stays valid.
  */
 final class RoleIncarnation {
+  private static final Log LOG = Log.of(RoleIncarnation.class);
+
+  /**
+   * Delay before the supervisor restarts a role. The restarted actor then waits for the rest of the
+   * downtime.
+   */
+  static final Duration RESTART_DELAY = Duration.ofMillis(50);
+
+  /** How long a role stays down after its storage has failed to open a file. */
+  static final Duration STORAGE_RETRY = Duration.ofSeconds(1);
+
+  /** Restarts a role. Without a stash, messages that arrive meanwhile are lost, as in a crash. */
+  static final SupervisorStrategy RESTART =
+      SupervisorStrategy.restartWithBackoff(RESTART_DELAY, RESTART_DELAY, 0.0)
+          .withStashCapacity(0)
+          .withLogLevel(Level.DEBUG);
+
+  /** Durable state that has been read, from which the actor's thread creates the running role. */
+  private interface Recovered {
+    Behavior<RoleProtocol> run(RoleIncarnation incarnation);
+  }
+
   /**
    * All reads and writes of earlier incarnations have ended.
    *
@@ -44,8 +69,8 @@ final class RoleIncarnation {
   private record EarlierWorkEnded(long incarnation, @Nullable Throwable failure)
       implements RoleProtocol.Internal {}
 
-  /** The role has read its durable state. The actor is valid only if there is no failure. */
-  private record Loaded(long incarnation, RoleActor actor, @Nullable Throwable failure)
+  /** The role has read its durable state. The state is valid only if there is no failure. */
+  private record Loaded(long incarnation, Recovered state, @Nullable Throwable failure)
       implements RoleProtocol.Internal {}
 
   private final ActorContext<RoleProtocol> context;
@@ -54,50 +79,60 @@ final class RoleIncarnation {
   private final RoleEnvironment env;
   private final Role role;
   private final RoleLifecycle lifecycle;
-  private final Function<RoleIncarnation, RoleActor> factory;
+  private final Supplier<Recovered> recovery;
 
   /** Distinguishes completion messages for this incarnation from those for earlier incarnations. */
   private final long number;
 
-  /** The behavior that must be closed when the role ends; null while the role is not running. */
-  private @Nullable RoleActor running;
+  /** What the running role has to do when it ends; null if there is nothing. */
+  private @Nullable Runnable cleanup;
+
+  private boolean isBlocked;
 
   /**
    * Returns the unsupervised behavior of a role.
    *
-   * @param factory creates the running behavior from the durable state, on a storage thread
+   * @param load reads the durable state, on a storage thread
+   * @param run creates the running behavior from that state, on the actor's thread
    */
-  static <M extends RoleProtocol> Behavior<M> create(
-      RoleEnvironment env, Role role, Function<RoleIncarnation, RoleActor> factory) {
+  static <M extends RoleProtocol, S> Behavior<M> create(
+      RoleEnvironment env,
+      Role role,
+      Supplier<S> load,
+      BiFunction<RoleIncarnation, S, Behavior<RoleProtocol>> run) {
+    Supplier<Recovered> recovery =
+        () -> {
+          S state = load.get();
+          return incarnation -> run.apply(incarnation, state);
+        };
     Behavior<RoleProtocol> stages =
         Behaviors.setup(
-            context -> {
-              Executor threads = context.getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
-              return Behaviors.withTimers(
-                  timers ->
-                      new RoleIncarnation(context, timers, threads, env, role, factory).start());
-            });
+            context ->
+                Behaviors.withTimers(
+                    timers -> new RoleIncarnation(context, timers, env, role, recovery).start()));
     return Behaviors.intercept(() -> new FailureReporter(env, role), stages).narrow();
   }
 
-  RoleIncarnation(
+  private RoleIncarnation(
       ActorContext<RoleProtocol> context,
       TimerScheduler<RoleProtocol> timers,
-      Executor storageThreads,
       RoleEnvironment env,
       Role role,
-      Function<RoleIncarnation, RoleActor> factory) {
+      Supplier<Recovered> recovery) {
     this.context = context;
     this.timers = timers;
-    this.storageThreads = storageThreads;
+    this.storageThreads = context.getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
     this.env = env;
     this.role = role;
     this.lifecycle = env.roles().lifecycle(role);
-    this.factory = factory;
+    this.recovery = recovery;
     this.number = lifecycle.nextIncarnation();
   }
 
   private Behavior<RoleProtocol> start() {
+    if (number > 1) {
+      LOG.info("{} {} was restarted by its supervisor", env.node().name(), role.label());
+    }
     long downtime = lifecycle.downtimeLeft();
     Behavior<RoleProtocol> first = downtime > 0 ? down(Duration.ofNanos(downtime)) : recover();
     RuntimeException storageFailure = lifecycle.storageFailure();
@@ -161,9 +196,9 @@ final class RoleIncarnation {
     return loading();
   }
 
-  /** A storage thread creates the role's behavior from the durable state. */
+  /** A storage thread reads the role's durable state. */
   private Behavior<RoleProtocol> loading() {
-    runBlocking(() -> factory.apply(this), (actor, failure) -> new Loaded(number, actor, failure));
+    runBlocking(recovery, (state, failure) -> new Loaded(number, state, failure));
     return notRunning(
         ReceiveBuilder.<RoleProtocol>create()
             .onMessage(Loaded.class, loaded -> loaded.incarnation() == number, this::onLoaded));
@@ -171,9 +206,9 @@ final class RoleIncarnation {
 
   private Behavior<RoleProtocol> onLoaded(Loaded loaded) {
     blockingEnded(loaded.failure());
-    running = loaded.actor();
+    Behavior<RoleProtocol> running = loaded.state().run(this);
     lifecycle.resumed(number);
-    return loaded.actor().start();
+    return running;
   }
 
   // What the stages share
@@ -224,17 +259,25 @@ final class RoleIncarnation {
    */
   private Behavior<RoleProtocol> onExcluded() {
     onEnd();
-    running = null;
     lifecycle.recovering();
     return standingBy();
   }
 
+  /**
+   * Sets what to do when the running role is restarted, stopped or excluded. If its core is lent at
+   * that time, the storage thread does it after its work, so the action may then use only the core.
+   */
+  void atEnd(Runnable action) {
+    cleanup = action;
+  }
+
   private Behavior<RoleProtocol> onEnd() {
-    RoleActor actor = running;
-    if (actor != null && actor.isBlocked()) {
-      lifecycle.blocks(lifecycle.lastBlocking().whenComplete((result, failure) -> actor.close()));
-    } else if (actor != null) {
-      actor.close();
+    Runnable action = cleanup;
+    cleanup = null;
+    if (action != null && isBlocked) {
+      lifecycle.blocks(lifecycle.lastBlocking().whenComplete((result, failure) -> action.run()));
+    } else if (action != null) {
+      action.run();
     }
     return Behaviors.same();
   }
@@ -246,6 +289,7 @@ final class RoleIncarnation {
   <T> void runBlocking(
       Supplier<T> work, BiFunction<T, @Nullable Throwable, RoleProtocol.Internal> outcome) {
     ActorRef<RoleProtocol> self = context.getSelf();
+    isBlocked = true;
     lifecycle.blocks(
         CompletableFuture.supplyAsync(work, storageThreads)
             .whenComplete((result, failure) -> self.tell(outcome.apply(result, failure))));
@@ -253,9 +297,14 @@ final class RoleIncarnation {
 
   /** Records that the blocking work has ended, and throws its failure, if there is one. */
   void blockingEnded(@Nullable Throwable failure) {
+    isBlocked = false;
     lifecycle.blockingEnded();
     if (failure != null) {
-      throw BlockingWork.cause(failure);
+      Throwable thrown = Causes.unwrap(failure);
+      if (thrown instanceof Error error) {
+        throw error;
+      }
+      throw (RuntimeException) thrown;
     }
   }
 

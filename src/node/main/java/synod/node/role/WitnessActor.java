@@ -5,193 +5,92 @@ import static akka.actor.typed.javadsl.Behaviors.supervise;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import synod.membership.MembershipView;
 import synod.node.message.LearnerMessage;
+import synod.node.message.RoleMessage.MembershipChanged;
 import synod.node.message.RoleProtocol;
-import synod.node.state.MembershipFacts;
+import synod.node.role.Reminders.WakeUp;
+import synod.node.role.WitnessReplica.Synced;
+import synod.node.runtime.NodeContext;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.paxos.learner.Learner;
 import synod.storage.file.StorageFailure;
-import synod.storage.log.LearnerLog;
-import synod.store.WitnessState;
-import synod.store.log.EntryCodec;
 
-/**
- * The learner of a witness. It records which values are chosen and serves them to other learners,
- * but applies them only to a {@link WitnessState}, which has no keys. Work that needs the disk runs
- * on a storage thread, and later work is queued behind it.
- */
-public final class WitnessActor extends RoleActor {
-  /** The log is durable through a checkpoint of the given incarnation's state. */
-  private record Synced(WitnessState of, WitnessState.Checkpoint checkpoint)
-      implements RoleProtocol.Internal {}
-
-  private final MembershipFacts membership;
-  private final LearnerLog log;
-  private final WitnessState state;
-  private final LearnerFacts facts;
-  private final ActorRef<RoleProtocol> self;
-  private final BlockingWork work = new BlockingWork(true);
-  private Learner learner;
-  private boolean isSyncing;
+/** The learner of a witness: like {@link LearnerActor}, but for a {@link WitnessReplica}. */
+public final class WitnessActor extends AbstractBehavior<RoleProtocol> {
+  private final RoleIncarnation incarnation;
+  private final NodeContext node;
+  private final WitnessReplica replica;
+  private final RoleOutbox outbox;
+  private final Reminders reminders;
+  private final Lender<WitnessReplica> lender;
 
   /** Returns the supervised actor. It is restarted after a failure, unless its state is damaged. */
   public static Behavior<LearnerMessage> create(RoleEnvironment env) {
-    Behavior<LearnerMessage> actor = RoleIncarnation.create(env, Role.LEARNER, WitnessActor::new);
+    Behavior<LearnerMessage> actor =
+        Behaviors.<RoleProtocol>setup(context -> stages(env, context.getSelf())).narrow();
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
-    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+    return supervise(actor).onFailure(Exception.class, RoleIncarnation.RESTART);
   }
 
-  private WitnessActor(RoleIncarnation incarnation) {
-    super(incarnation);
-    membership = node.membership();
-    log = node.storage().learnerLog();
-    facts = new LearnerFacts(node);
-    self = getContext().getSelf();
-    state = new WitnessState(node.storage().state());
-    log.replay(state.applied(), state::apply);
-    learner = newLearner();
-    saved();
-    work.begin();
+  private static Behavior<RoleProtocol> stages(RoleEnvironment env, ActorRef<RoleProtocol> self) {
+    return RoleIncarnation.create(
+        env,
+        Role.LEARNER,
+        () -> new WitnessReplica(env.node(), self.narrow()),
+        (incarnation, replica) -> new WitnessActor(incarnation, replica).start());
   }
 
-  private Learner newLearner() {
-    return Learner.ofWitness(
-        node.name(),
-        membership.view().configuration(state.epoch()),
-        EntryCodec::endsEpoch,
-        node.paxos(),
-        state.applied(),
-        log,
-        node.now());
+  private WitnessActor(RoleIncarnation incarnation, WitnessReplica replica) {
+    super(incarnation.context());
+    this.incarnation = incarnation;
+    this.replica = replica;
+    node = incarnation.env().node();
+    outbox = new RoleOutbox(incarnation);
+    reminders = new Reminders(incarnation);
+    lender = new Lender<>(incarnation, this, replica, this::perform);
+  }
+
+  private Behavior<RoleProtocol> start() {
+    incarnation.atEnd(replica::close);
+    replica.syncIfWanted();
+    return perform(replica.membersChanged(node.now()));
   }
 
   @Override
   public Receive<RoleProtocol> createReceive() {
-    return newRoleReceiveBuilder(newReceiveBuilder().onMessage(Synced.class, this::onSynced))
+    return new RoleReceiveBuilder(incarnation)
+        .onPaxos(Message.class, (from, sent) -> perform(replica.learn(from, sent, node.now())))
+        .onMessage(Synced.class, this::onSynced)
+        .onMessage(WakeUp.class, this::onWakeUp)
+        .onMessage(MembershipChanged.class, changed -> perform(replica.membersChanged(node.now())))
         .build();
   }
 
-  @Override
-  List<Effect> onPaxos(String from, Message message, long now) {
-    if (message instanceof Message.Chosen notice && !notice.ballot().isBelow(learner.leader())) {
-      facts.leaderHeard(now);
-    }
-    return work.doOrDefer(
-        () -> message instanceof Message.FetchChosen,
-        () -> execute(learner.receive(from, message, now)));
-  }
-
-  /** Applies the chosen values among the effects, and returns the other effects. */
-  private List<Effect> execute(List<Effect> effects) {
-    List<Effect> others = new ArrayList<>(effects.size());
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Apply values) {
-        others.addAll(apply(values));
-      } else {
-        others.add(effect);
-      }
-    }
-    return others;
-  }
-
-  private List<Effect> apply(Effect.Apply values) {
-    long epoch = state.epoch().number();
-    log.append(values.entries());
-    state.apply(values.firstSlot(), values.values());
-    membership.lineage(state.lineage());
-    syncIfWanted();
-    return state.epoch().number() > epoch
-        ? execute(learner.enter(membership.view().configuration(state.epoch()), node.now()))
-        : List.of();
-  }
-
-  private void syncIfWanted() {
-    if (!isSyncing && state.wantsSync(log.trimmedBelow())) {
-      isSyncing = true;
-      Synced synced = new Synced(state, state.checkpoint());
-      log.write(List.of(), () -> self.tell(synced));
-    }
-  }
-
   private Behavior<RoleProtocol> onSynced(Synced synced) {
-    if (synced.of() == state) {
-      work.runOrDefer(
-          BlockingWork.ALWAYS,
-          () -> {
-            isSyncing = false;
-            state.save(synced.checkpoint());
-            saved();
-          });
+    replica.synced(synced);
+    return perform(List.of());
+  }
+
+  private Behavior<RoleProtocol> onWakeUp(WakeUp unused) {
+    reminders.wakeUpArrived();
+    long now = node.now();
+    return perform(replica.wakeUpAt() <= now ? replica.tick(now) : List.of());
+  }
+
+  private Behavior<RoleProtocol> perform(List<Effect> effects) {
+    effects.forEach(outbox::send);
+    if (lender.waiting().continuesBatch()) {
+      return this;
     }
-    return proceed();
-  }
-
-  /** Acts on the stored state. */
-  private void saved() {
-    membership.reach(state.reachedEpoch());
-    membership.lineage(state.lineage());
-    log.releaseApplied(state.releasableBelow(), true);
-    syncIfWanted();
-  }
-
-  @Override
-  List<Effect> membersChanged(long now) {
-    MembershipView.VoterAhead voter = membership.view().ahead();
-    if (voter == null) {
-      return List.of();
-    }
-    return work.doOrDefer(
-        () ->
-            voter.trimmedUpTo() > state.applied()
-                || voter.epoch().number() > state.epoch().number(),
-        () -> {
-          if (state.skipTo(voter.trimmedUpTo(), voter.epoch())) {
-            learner = newLearner();
-            saved();
-          }
-          return execute(learner.recognize(voter.lineage().applied(), voter.lineage()::holds, now));
-        });
-  }
-
-  @Override
-  @Nullable Supplier<List<Effect>> takeBlocking() {
-    return work.take();
-  }
-
-  @Override
-  List<Effect> tick(long now) {
-    log.tick();
-    return work.doOrDefer(
-        BlockingWork.NEVER,
-        () -> {
-          syncIfWanted();
-          return execute(learner.tick(now));
-        });
-  }
-
-  @Override
-  long wakeUpAt() {
-    return learner.wakeUpAt();
-  }
-
-  @Override
-  void publish() {
-    facts.show(learner, state.applied(), 0);
-  }
-
-  @Override
-  void close() {
-    log.flush();
-    facts.ended();
+    replica.publishStatus();
+    reminders.wakeUpAt(replica.wakeUpAt());
+    return replica.hasDeferredWork() ? lender.lend(WitnessReplica::runDeferredWork) : this;
   }
 }

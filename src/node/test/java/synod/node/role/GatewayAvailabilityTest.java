@@ -3,6 +3,7 @@ package synod.node.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
+import akka.actor.testkit.typed.javadsl.BehaviorTestKit;
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,11 +26,13 @@ import synod.model.internal.Selection;
 import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.NoTransport;
 import synod.node.TestMembers;
 import synod.node.TestRequests;
 import synod.node.TestViews;
 import synod.node.config.HeapBudget;
 import synod.node.message.GatewayMessage;
+import synod.node.peer.Peers;
 import synod.node.request.Requests;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
@@ -67,22 +70,26 @@ class GatewayAvailabilityTest {
   private final Requests requests = TestRequests.of(node);
   private final TestInbox<Done> leaving = TestInbox.create();
   private KvStateMachine machine;
-  private GatewayActor gateway;
+  private BehaviorTestKit<GatewayMessage> gateway;
 
   @BeforeEach
   void start() {
     roles.gateway().bind(self.getRef());
     machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
     ReaderThreads threads = new ReaderThreads(readers::add, readers::add);
-    gateway =
-        DetachedRole.create(
-            node, roles, Role.GATEWAY, current -> new GatewayActor(current, threads));
-    roles.lifecycle(Role.GATEWAY).resumed(1);
+    TestMembers.vote(node);
+    RoleEnvironment env =
+        new RoleEnvironment(node, roles, new Peers(node, roles, new NoTransport()));
+    // This kit runs no timers, and delivers the actor's messages to itself only when asked to.
+    gateway = BehaviorTestKit.create(GatewayActor.unsupervised(env, threads));
+    while (!node.facts().view().isUp(Role.GATEWAY)) {
+      gateway.runOne();
+    }
     node.state().access().confirmCurrent(true);
   }
 
   private void receive(GatewayMessage message) {
-    DetachedRole.deliver(gateway, message);
+    gateway.run(message);
   }
 
   /** Reads a range, which stays in flight until a reader thread has run it. */
@@ -213,7 +220,7 @@ class GatewayAvailabilityTest {
   void whileTheLearnerLacksFilesClientsAreSentElsewhereAtOnce() {
     roles
         .lifecycle(Role.LEARNER)
-        .failed(new TransientStorageFailure("no files", null), RoleActor.STORAGE_RETRY);
+        .failed(new TransientStorageFailure("no files", null), RoleIncarnation.STORAGE_RETRY);
     assertThat(read())
         .isCompletedWithValue(
             new Outcome.Refused(

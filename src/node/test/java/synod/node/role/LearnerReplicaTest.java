@@ -6,18 +6,17 @@ import akka.actor.testkit.typed.javadsl.TestInbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.SessionId;
+import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -49,10 +48,10 @@ class LearnerReplicaTest {
   @Test
   void aRaisedVersionSurvivesACrash() {
     FakeStorage storage = new FakeStorage();
-    LearnerActor learner = learner(storage);
+    LearnerReplica learner = learner(storage);
 
-    learner.onPaxos("n1", new Message.ChosenHere(1, Ballot.NONE, raiseTo(NEXT_VERSION)), NOW);
-    Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
+    learner.learn("n1", new Message.ChosenHere(1, Ballot.NONE, raiseTo(NEXT_VERSION)), NOW);
+    learner.runDeferredWork();
     MemoryStore disk = (MemoryStore) storage.state();
     disk.crash(disk.unflushedCommits());
 
@@ -72,10 +71,10 @@ class LearnerReplicaTest {
     // The entry bypasses the log, so that the second learner cannot replay it.
     new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(commands)));
     NodeContext node = node(storage);
-    learner(node, new LocalRoles(node)).publish();
+    learner(node, new LocalRoles(node)).publishStatus();
 
     ((MemoryStore) storage.state()).become(new MemoryStore());
-    learner(node, new LocalRoles(node)).publish();
+    learner(node, new LocalRoles(node)).publishStatus();
 
     assertThat(node.state().access().control().revision()).isOne();
     assertThat(node.status().view().revision()).isEqualTo(2);
@@ -89,11 +88,11 @@ class LearnerReplicaTest {
   @Test
   void theStatusHasTheRevisionOfAWriteBeforeItsResultIsSent() {
     NodeContext node = node(new FakeStorage());
-    LearnerActor learner = learner(node, new LocalRoles(node));
+    LearnerReplica learner = learner(node, new LocalRoles(node));
     Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
 
-    learner.onPaxos("n1", new Message.ChosenHere(1, Ballot.NONE, firstEntry(List.of(put))), NOW);
-    Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
+    learner.learn("n1", new Message.ChosenHere(1, Ballot.NONE, firstEntry(List.of(put))), NOW);
+    learner.runDeferredWork();
 
     assertThat(node.status().view().revision()).isEqualTo(2);
   }
@@ -137,12 +136,14 @@ class LearnerReplicaTest {
     TestInbox<LearnerMessage> self = TestInbox.create();
     LocalRoles roles = new LocalRoles(node);
     roles.learner().bind(self.getRef());
-    LearnerActor learner = learner(node, roles);
+    LearnerReplica learner = learner(node, roles);
 
-    DetachedRole.deliver(learner, new LearnerMessage.Scrub(steps));
+    learner.continueScrub(steps);
+    learner.runDeferredWork();
     for (int second : seconds) {
       now.set(NOW + TimeUnit.SECONDS.toNanos(second));
-      DetachedRole.deliver(learner, new LearnerMessage.Scrub(steps));
+      learner.continueScrub(steps);
+      learner.runDeferredWork();
     }
 
     return self.getAllReceived();
@@ -162,14 +163,14 @@ class LearnerReplicaTest {
     return EntryCodec.encode(0, List.of(CommandCodec.encode(0, "n1", all)));
   }
 
-  private static LearnerActor learner(FakeStorage storage) {
+  private static LearnerReplica learner(FakeStorage storage) {
     NodeContext node = node(storage);
     return learner(node, new LocalRoles(node));
   }
 
-  private static LearnerActor learner(NodeContext node, LocalRoles roles) {
-    return DetachedRole.create(
-        node, roles, Role.LEARNER, incarnation -> new LearnerActor(incarnation, logTime -> {}));
+  private static LearnerReplica learner(NodeContext node, LocalRoles roles) {
+    TestMembers.vote(node);
+    return new LearnerReplica(node, roles, logTime -> {});
   }
 
   private static NodeContext node(FakeStorage storage) {
@@ -185,7 +186,7 @@ class LearnerReplicaTest {
   private static List<Message> toOtherLearners() {
     FakeStorage storage = new FakeStorage();
     new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(List.of())));
-    LearnerActor learner = learner(storage);
+    LearnerReplica learner = learner(storage);
     return learner.tick(learner.wakeUpAt()).stream()
         .filter(effect -> effect instanceof Effect.Send send && send.role() == Role.LEARNER)
         .map(send -> ((Effect.Send) send).message())

@@ -11,7 +11,10 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,14 +32,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 import synod.gateway.Gateway;
+import synod.log.LogQueue;
 import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.model.internal.FormatVersion;
@@ -54,7 +57,6 @@ import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
-import synod.node.message.RoleProtocol;
 import synod.node.peer.Peers;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
@@ -187,22 +189,6 @@ public class RoleActorTest {
     return address.actor();
   }
 
-  private Behavior<RoleMessage> asGateway(Function<RoleIncarnation, RoleActor> factory) {
-    return RoleIncarnation.create(env(), Role.GATEWAY, factory);
-  }
-
-  /** A role without messages of its own. */
-  private abstract static class PlainRole extends RoleActor {
-    PlainRole(RoleIncarnation incarnation) {
-      super(incarnation);
-    }
-
-    @Override
-    public Receive<RoleProtocol> createReceive() {
-      return newRoleReceiveBuilder().build();
-    }
-  }
-
   private void awaitState(Role role, NodeFacts.RoleState state) {
     TestCluster.await(
         () -> node.status().view().roles().get(role).state() == state, role + " is " + state);
@@ -232,7 +218,7 @@ public class RoleActorTest {
     TestCluster.await(
         () -> {
           actor.<Object>unsafeUpcast().tell(new GatewayMessage.Drain(answers.getRef()));
-          time.timePasses(RoleActor.RESTART_DELAY);
+          time.timePasses(RoleIncarnation.RESTART_DELAY);
           return answers.hasMessages();
         },
         "the supervisor has restarted the role");
@@ -366,85 +352,75 @@ public class RoleActorTest {
     assertThat(begun).hasSize(2).containsOnly(begun.get(0));
   }
 
-  /** A busy role must still publish its status and set its timers. */
+  /** A busy role must still publish its status. */
   @Test
   void aRolePublishesItsStatusThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
-    BlockingQueue<CompletableFuture<List<Effect>>> begun = new LinkedBlockingQueue<>();
-    AtomicLong published = new AtomicLong();
-    Function<RoleIncarnation, RoleActor> busy =
-        incarnation ->
-            new PlainRole(incarnation) {
-              private boolean hasWork;
-
-              @Override
-              public List<Effect> onPaxos(String from, Message message, long now) {
-                hasWork = true;
-                return List.of();
-              }
-
-              @Override
-              public Supplier<List<Effect>> takeBlocking() {
-                boolean taken = hasWork;
-                hasWork = false;
-                return taken
-                    ? () -> {
-                      CompletableFuture<List<Effect>> work = new CompletableFuture<>();
-                      begun.add(work);
-                      return work.join();
-                    }
-                    : null;
-              }
-
-              @Override
-              public void publish() {
-                published.incrementAndGet();
-              }
-            };
-    ActorRef<RoleMessage> actor = kit.spawn(asGateway(busy), "busy");
-    awaitState(Role.GATEWAY, NodeFacts.RoleState.UP);
-    RoleMessage message = new RoleMessage.FromHere(new Message.ProgressQuery());
-    actor.tell(message);
-    for (int i = 0; i < 3; i++) {
-      CompletableFuture<List<Effect>> work = begun.poll(10, TimeUnit.SECONDS);
-      long before = published.get();
-      actor.tell(message);
-      work.complete(List.of());
-      TestCluster.await(() -> published.get() > before, "the status is published");
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+    acceptor.tell(prepare(new Ballot(1, "n1", 7)));
+    CompletableFuture<Void> read = reads.next();
+    for (int round = 1; round <= 3; round++) {
+      acceptor.tell(prepare(new Ballot(round + 1, "n1", 7)));
+      read.complete(null);
+      read = reads.next();
+      assertThat(node.status().view().promised().round()).isEqualTo(round);
     }
-    begun.poll(10, TimeUnit.SECONDS).complete(List.of());
+    read.complete(null);
   }
 
   /** Closing a role frees native memory that blocking work may still be using. */
   @Test
   void aRoleIsClosedOnlyWhenItsBlockingWorkHasEnded() {
     CompletableFuture<List<Effect>> work = new CompletableFuture<>();
-    CompletableFuture<Void> closed = new CompletableFuture<>();
-    Function<RoleIncarnation, RoleActor> blocking =
-        incarnation ->
-            new PlainRole(incarnation) {
-              @Override
-              public List<Effect> onPaxos(String from, Message message, long now) {
-                return List.of();
-              }
-
-              @Override
-              public Supplier<List<Effect>> takeBlocking() {
-                return work::join;
-              }
-
-              @Override
-              public void close() {
-                assertThat(work).isCompleted();
-                closed.complete(null);
-              }
-            };
-    ActorRef<RoleMessage> actor = kit.spawn(asGateway(blocking), "blocking");
+    CompletableFuture<Boolean> closedAfterWork = new CompletableFuture<>();
+    Behavior<RoleMessage> blocking =
+        RoleIncarnation.create(
+            env(),
+            Role.GATEWAY,
+            () -> work,
+            (incarnation, core) -> {
+              incarnation.atEnd(() -> closedAfterWork.complete(core.isDone()));
+              incarnation.runBlocking(core::join, (effects, failure) -> new Reminders.Flush());
+              return new RoleReceiveBuilder(incarnation).build();
+            });
+    ActorRef<RoleMessage> actor = kit.spawn(blocking, "blocking");
     awaitState(Role.GATEWAY, NodeFacts.RoleState.UP);
 
     kit.stop(actor);
-    assertThat(closed).isNotCompleted();
+    assertThat(closedAfterWork).isNotCompleted();
     work.complete(List.of());
-    assertThat(closed).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(closedAfterWork).succeedsWithin(Duration.ofSeconds(5)).isEqualTo(true);
+  }
+
+  @Test
+  void theLogReportsARestartAndWhatWasRecovered() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    acceptor.tell(accept(HIGH, 3));
+    assertThat(received()).isInstanceOf(Message.Accepted.class);
+
+    Logger logger = (Logger) LoggerFactory.getLogger("synod.node.role");
+    Level before = logger.getLevel();
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    LogQueue.SHARED.flush();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(log);
+    try {
+      stop(acceptor, Role.ACCEPTOR);
+      awaitResumed(Role.ACCEPTOR);
+    } finally {
+      LogQueue.SHARED.flush();
+      logger.detachAppender(log);
+      logger.setLevel(before);
+    }
+
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsSubsequence(
+            "n1 acceptor was restarted by its supervisor",
+            "n1 acceptor has recovered its promise of ballot "
+                + HIGH
+                + " and its votes up to slot 3");
   }
 
   @Test
@@ -484,7 +460,7 @@ public class RoleActorTest {
 
     stop(acceptor, Role.ACCEPTOR);
     acceptor.tell(accept(HIGH, 1));
-    pass(RoleActor.RESTART_DELAY.plusMillis(100));
+    pass(RoleIncarnation.RESTART_DELAY.plusMillis(100));
     acceptor.tell(accept(HIGH, 2));
     awaitResumed(Role.ACCEPTOR);
 
@@ -763,8 +739,8 @@ public class RoleActorTest {
   void everyRoleRestartsAfterItsDowntimeAndNotBefore(Role role) {
     ActorRef<RoleMessage> actor = start(role);
     stop(actor, role);
-    pass(RoleActor.RESTART_DELAY);
-    pass(DOWNTIME.minus(RoleActor.RESTART_DELAY).minusMillis(200));
+    pass(RoleIncarnation.RESTART_DELAY);
+    pass(DOWNTIME.minus(RoleIncarnation.RESTART_DELAY).minusMillis(200));
     assertThat(node.status().view().isUp(role)).isFalse();
 
     awaitResumed(role);

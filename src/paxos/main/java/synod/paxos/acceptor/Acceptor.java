@@ -195,18 +195,13 @@ public final class Acceptor {
    * @throws IllegalArgumentException if the message is meant for another role
    */
   public List<Effect> receive(String from, Message message, long now) {
-    List<Effect> effects = new ArrayList<>();
     if (message instanceof Message.Accept accept) {
-      if (answers(accept.ballot()) && !mustBeLearned(accept.slot())) {
-        accept(from, accept, effects);
-      }
+      return accept(from, accept);
     } else if (message instanceof Message.Prepare prepare) {
-      if (answers(prepare.ballot()) && !mustBeLearned(prepare.from())) {
-        prepare(from, prepare, now, effects);
-      } else if (isAhead(prepare.ballot())) {
-        keep(prepare, effects);
-      }
-    } else if (message instanceof Message.Heartbeat heartbeat) {
+      return prepare(from, prepare, now);
+    }
+    List<Effect> effects = new ArrayList<>();
+    if (message instanceof Message.Heartbeat heartbeat) {
       heartbeat(from, heartbeat, now, effects);
     } else if (message instanceof Message.PreCampaign question) {
       contact.asked(from, question);
@@ -291,6 +286,17 @@ public final class Acceptor {
     }
   }
 
+  /** Phase 1b: promises the ballot and reports the votes, unless a higher ballot was promised. */
+  public List<Effect> prepare(String from, Message.Prepare prepare, long now) {
+    List<Effect> effects = new ArrayList<>();
+    if (answers(prepare.ballot()) && !mustBeLearned(prepare.from())) {
+      prepare(from, prepare, now, effects);
+    } else if (isAhead(prepare.ballot())) {
+      keep(prepare, effects);
+    }
+    return effects;
+  }
+
   private void prepare(String from, Message.Prepare prepare, long now, List<Effect> effects) {
     Ballot ballot = prepare.ballot();
     if (ballot.isBelow(promised)) {
@@ -324,6 +330,15 @@ public final class Acceptor {
     LogOverlay.Part part = entries.read(prepare.from(), trimmedBelow, settings.partBytes());
     return new Message.Promise(
         prepare.ballot(), prepare.from(), part.entries(), part.next(), trimmedBelow);
+  }
+
+  /** Phase 2b: votes for the value, unless a higher ballot was promised. */
+  public List<Effect> accept(String from, Message.Accept accept) {
+    List<Effect> effects = new ArrayList<>();
+    if (answers(accept.ballot()) && !mustBeLearned(accept.slot())) {
+      accept(from, accept, effects);
+    }
+    return effects;
   }
 
   private void accept(String from, Message.Accept accept, List<Effect> effects) {

@@ -43,9 +43,9 @@ class BrokenShellsTest {
             "a reply released before the write completes",
             "nothing leaves ahead of the disk",
             20,
-            "EffectExecutor",
+            "Journal",
             "    writing.add(persist);",
-            "    persist.release().forEach(this::execute); writing.add(persist);"),
+            "    writing.add(persist); completion.run();"),
         mistake(
             "completions of an earlier incarnation taken for this one's",
             // The role also recovers before the write completes, so either rule may be broken
@@ -76,7 +76,7 @@ class BrokenShellsTest {
             "a flush that is asked for only once",
             "what is pending comes to its end",
             20,
-            "RoleActor",
+            "Reminders",
             "flushQueued = false;",
             ""),
         mistake(
@@ -91,8 +91,8 @@ class BrokenShellsTest {
             "the disk never goes back",
             200,
             "ProposerActor",
-            "node.storage().round()",
-            "0"),
+            "env.node().storage().round()",
+            "0L"),
         mistake(
             "an earlier incarnation's read taken for this one's",
             // Two incarnations of a learner then work on one state, which can also corrupt it.

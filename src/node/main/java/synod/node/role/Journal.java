@@ -1,0 +1,62 @@
+package synod.node.role;
+
+import akka.actor.typed.ActorRef;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import synod.node.message.RoleProtocol;
+import synod.paxos.Effect;
+import synod.storage.NodeStorage;
+
+/**
+ * Writes a role's records to the log, and holds back the replies that depend on them. A promise or
+ * vote therefore never leaves the node before it is on disk. Used only by the role's actor.
+ */
+final class Journal {
+  /** All writes of an incarnation up to this {@link Effect.Persist#id()} are durable. */
+  record Written(long incarnation, long id) implements RoleProtocol.Internal {}
+
+  private final NodeStorage storage;
+  private final ActorRef<RoleProtocol> actor;
+  private final long incarnation;
+
+  /** Writes in flight, with the effects that are waiting for them. */
+  private final Deque<Effect.Persist> writing = new ArrayDeque<>();
+
+  Journal(RoleIncarnation current) {
+    storage = current.env().node().storage();
+    actor = current.context().getSelf();
+    incarnation = current.number();
+  }
+
+  /** Starts a write. The actor receives {@link Written} when it is durable. */
+  void write(Effect.Persist persist) {
+    Written written = new Written(incarnation, persist.id());
+    Runnable completion = () -> actor.tell(written);
+    if (!persist.records().isEmpty()) {
+      storage.write(persist.records(), completion);
+    } else if (!writing.isEmpty()) {
+      storage.barrier(completion);
+    } else {
+      // All earlier writes of this incarnation are durable, and the writes of earlier incarnations
+      // ended before this incarnation started.
+      completion.run();
+    }
+    writing.add(persist);
+  }
+
+  /** Whether a write is from this incarnation, and not from before a restart. */
+  boolean isOwn(Written written) {
+    return written.incarnation() == incarnation;
+  }
+
+  /** Returns the replies and events that were waiting for a write, in their original order. */
+  List<Effect.Released> release(Written written) {
+    List<Effect.Released> released = new ArrayList<>();
+    while (!writing.isEmpty() && writing.peek().id() <= written.id()) {
+      released.addAll(writing.remove().release());
+    }
+    return released;
+  }
+}

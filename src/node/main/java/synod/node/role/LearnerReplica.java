@@ -1,0 +1,481 @@
+package synod.node.role;
+
+import akka.actor.typed.ActorRef;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import synod.bytes.CodecException;
+import synod.log.Log;
+import synod.node.config.ClusterId;
+import synod.node.config.HeapBudget;
+import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvent;
+import synod.node.message.GatewayMessage;
+import synod.node.message.LearnerMessage;
+import synod.node.message.ProposerMessage;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.state.LogTime;
+import synod.node.state.MembershipFacts;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.InvariantViolation;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.paxos.Snapshot;
+import synod.paxos.learner.Learner;
+import synod.storage.file.StorageFailure;
+import synod.storage.log.LearnerLog;
+import synod.storage.snapshot.SnapshotStore;
+import synod.store.DamageMark;
+import synod.store.KvStateMachine;
+import synod.store.Renumbering;
+import synod.store.log.AppliedCommand;
+import synod.store.log.EntryCodec;
+import synod.store.mvcc.IndexTooLargeException;
+
+/**
+ * The {@link Learner} core together with the state machine to which it delivers the chosen values.
+ * The state machine publishes views for readers. Small entries are applied at once. All work that
+ * may need the disk, including all snapshot work, is deferred until {@link #runDeferredWork}, and
+ * later work is queued behind it to preserve the order.
+ *
+ * <p>Not thread-safe. It belongs to the {@link LearnerActor}, which lends it to a storage thread.
+ */
+final class LearnerReplica {
+  private static final Log LOG = Log.of(LearnerReplica.class);
+
+  /**
+   * Number of bytes verified per scrub step. The learner applies no entries during a step, which
+   * takes a few milliseconds.
+   */
+  private static final long SCRUB_BYTES = 512 << 10;
+
+  /** The rest between two passes of the scrub, in units of {@code synod.compare-interval}. */
+  private static final int SCRUB_REST = 6;
+
+  /**
+   * The longest {@link #backlog} whose entries are applied on the loop. A longer one would make a
+   * long turn, even if each entry is small.
+   */
+  private static final int MAX_BACKLOG = 128;
+
+  private final NodeContext node;
+  private final LocalRoles roles;
+  private final MembershipFacts membership;
+  private final Consumer<LogTime> logTime;
+  private final SnapshotStore snapshots;
+  private final LearnerLog log;
+
+  // The state machine, which is replaced when a snapshot is installed.
+  private KvStateMachine machine;
+  private Learner learner;
+
+  /** The configuration of the state machine's epoch. */
+  private Configuration configuration;
+
+  private final LearnerSnapshots snapshotting;
+  private final LearnerFacts facts;
+  private final SnapshotReceivers receivers = new SnapshotReceivers();
+  private final Digests digests = new Digests();
+
+  private final BlockingWork work = new BlockingWork();
+
+  /** The time at which the scrub's rest ends. */
+  private long scrubAt;
+
+  /** The number of messages that the actor will handle next, in the same turn. */
+  private int backlog;
+
+  /** Opens the state and replays the log. Blocks. */
+  LearnerReplica(NodeContext node, LocalRoles roles, Consumer<LogTime> logTime) {
+    this.node = node;
+    this.roles = roles;
+    this.scrubAt = node.now();
+    this.membership = node.membership();
+    this.logTime = logTime;
+    this.snapshots = node.storage().snapshots();
+    this.log = node.storage().learnerLog();
+    this.snapshotting = new LearnerSnapshots(node, roles.learner());
+    this.facts = new LearnerFacts(node);
+    begin();
+    work.begin();
+  }
+
+  /** Notifies the other roles of this node that the learner is back. */
+  void resume() {
+    LOG.info("{} learner has recovered its replica up to slot {}", node.name(), machine.applied());
+    long before = node.facts().view().appliedSlot();
+    if (machine.applied() < before) {
+      LOG.info(
+          "{}: the state was reopened at slot {} and learns again up to {}",
+          node.name(),
+          machine.applied(),
+          before);
+      roles.proposer().send(new ProposerMessage.LearnerWentBack());
+    }
+    roles.gateway().send(new GatewayMessage.LearnerResumed());
+    work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.makeStateAvailable(machine));
+  }
+
+  /** Opens the state machine, replays the log, and creates a core that resumes at the next slot. */
+  private void begin() {
+    machine = openState(node);
+    log.replay(machine.applied(), this::replay);
+    showState();
+    configuration = enterEpoch();
+    NodeConfig config = node.config();
+    learner =
+        new Learner(
+            node.name(),
+            config.has(Role.ACCEPTOR),
+            config.has(Role.PROPOSER),
+            configuration,
+            EntryCodec::endsEpoch,
+            node.paxos(),
+            machine.applied(),
+            log,
+            snapshots,
+            node.now());
+  }
+
+  /**
+   * Loads the state machine from the node's storage.
+   *
+   * @throws InvariantViolation if the state is damaged or can't be read
+   * @throws StorageFailure if the key index does not fit
+   */
+  private static KvStateMachine openState(NodeContext node) {
+    DamageMark.read(node.storage().state())
+        .ifPresent(
+            reason -> {
+              node.membership().reportDamage(reason);
+              throw new InvariantViolation(
+                  "this replica must not serve: " + reason + " (found before the last start)");
+            });
+    try {
+      Renumbering.carryOut(
+          node.storage().state(),
+          ClusterId.formedAtMillis(node.membership().view().stored().clusterId()));
+      return loadIndex(node);
+    } catch (CodecException e) {
+      throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
+    }
+  }
+
+  private static KvStateMachine loadIndex(NodeContext node) {
+    long heap = node.config().admission().heap();
+    // Allow the index to use both of its budgets, so that a node with a slightly undersized heap
+    // can still delete keys.
+    long room = HeapBudget.loadableIndex(heap);
+    try {
+      return new KvStateMachine(
+          node.storage().state(),
+          node.formatVersion(),
+          node.views(),
+          room,
+          HeapBudget.RECENT_VALUES.of(heap));
+    } catch (IndexTooLargeException e) {
+      String advice = HeapBudget.adviceForIndex(heap, e.bytes());
+      throw new StorageFailure("the stored keys don't fit into memory: " + advice, e);
+    }
+  }
+
+  private void replay(long slot, List<byte[]> values) {
+    applyToMachine(slot, values, origin -> false);
+    writeIfDue();
+  }
+
+  private void showState() {
+    logTime.accept(LogTime.of(machine, node.now()));
+    // A reopened state that is still behind could bring back permissions that were revoked.
+    if (node.views().hasView()) {
+      node.state().access().control(machine.access());
+    }
+  }
+
+  /** Returns the time spent, in nanoseconds. */
+  private long writeIfDue() {
+    if (!machine.wantsWrite()) {
+      return 0;
+    }
+    long start = node.now();
+    machine.write();
+    return node.now() - start;
+  }
+
+  void leaderHeard(Ballot ballot, long now) {
+    if (!ballot.isBelow(learner.leader())) {
+      facts.leaderHeard(now);
+    }
+  }
+
+  /**
+   * Passes a message to the core, and applies the values that are then known to be chosen.
+   *
+   * @return the messages and events to send; empty if the work was deferred
+   */
+  List<Effect> learn(String from, Message message, long now) {
+    receivers.heard(from, message, learner.applied(), now);
+    boolean readsDisk =
+        message instanceof Message.FetchChosen
+            || message instanceof Message.FetchSnapshot
+            || message instanceof Message.SnapshotOffer;
+    return work.doOrDefer(() -> readsDisk, () -> execute(learner.receive(from, message, now)));
+  }
+
+  boolean hasDeferredWork() {
+    return work.isWaiting();
+  }
+
+  /** Blocks, and returns the messages and events to send. */
+  List<Effect> runDeferredWork() {
+    return work.run();
+  }
+
+  void setBacklog(int messages) {
+    backlog = messages;
+  }
+
+  /** See {@link Learner#dropped}. */
+  void valuesDropped(long upTo) {
+    learner.dropped(upTo);
+  }
+
+  /**
+   * Executes the effects that concern this replica, in order.
+   *
+   * @return the remaining effects
+   */
+  private List<Effect> execute(List<Effect> effects) {
+    List<Effect> others = new ArrayList<>(effects.size());
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Apply values) {
+        others.addAll(work.doOrDefer(() -> mayBlock(values), () -> apply(values)));
+      } else if (effect instanceof Effect.KeepSnapshotPart part) {
+        snapshotting.keep(part);
+      } else if (effect instanceof Effect.InstallSnapshot whole) {
+        snapshotting.verify(whole.snapshot());
+      } else {
+        others.addAll(work.doOrDefer(BlockingWork.NEVER, () -> List.of(effect)));
+      }
+    }
+    return others;
+  }
+
+  LearnerMessage.ReplicaReport report() {
+    return new LearnerMessage.ReplicaReport(machine.report(), machine.revision());
+  }
+
+  void askForDigest(ActorRef<LearnerMessage.StateDigest> replyTo) {
+    digests.ask(replyTo);
+  }
+
+  boolean isDigestWanted() {
+    return digests.isWanted();
+  }
+
+  void continueDigest() {
+    work.runOrDefer(BlockingWork.ALWAYS, () -> digests.step(machine));
+  }
+
+  void continueScrub(int steps) {
+    if (machine.wantsWrite()) {
+      // An idle store applies no entries that would trigger this write.
+      work.runOrDefer(BlockingWork.ALWAYS, this::writeIfDue);
+    }
+    if (node.now() - scrubAt >= 0) {
+      work.runOrDefer(BlockingWork.ALWAYS, () -> scrub(steps));
+    }
+  }
+
+  private void scrub(int steps) {
+    Optional<Boolean> isSound = machine.scrub(SCRUB_BYTES);
+    if (!isSound.orElse(true)) {
+      stopServing("the stored records don't match the log");
+    } else if (isSound.isPresent()) {
+      scrubAt = node.now() + SCRUB_REST * node.config().housekeeping().compareInterval().toNanos();
+    } else if (steps > 1) {
+      roles.learner().send(new LearnerMessage.Scrub(steps - 1));
+    }
+  }
+
+  private boolean mayBlock(Effect.Apply values) {
+    return backlog > MAX_BACKLOG || !machine.isQuick(values.values()) || divergence().isPresent();
+  }
+
+  private Optional<String> divergence() {
+    return machine.agreement().verdict(configuration.learners());
+  }
+
+  /** Records and applies chosen values, then passes the results to the gateway. */
+  private List<Effect> apply(Effect.Apply values) {
+    log.append(values.entries());
+    long start = node.now();
+    List<AppliedCommand> ours =
+        applyToMachine(values.firstSlot(), values.values(), node.name()::equals);
+    long applyNanos = node.now() - start;
+    showState();
+    membership.lineage(machine.lineage());
+    divergence().ifPresent(this::stopServing);
+    if (node.events().entriesWanted()) {
+      node.events()
+          .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
+    }
+    // Publish the facts before sending results, because responses take their revision from them.
+    publishStatus();
+    if (!ours.isEmpty()) {
+      roles.gateway().send(new GatewayMessage.ResultsHere(ours));
+    }
+    roles.viewPublished();
+    if (snapshotting.isDue(values.entries())) {
+      work.runOrDefer(BlockingWork.ALWAYS, snapshotting::take);
+    }
+    boolean writes = machine.wantsWrite();
+    work.runOrDefer(
+        () -> writes, () -> node.load().committed(applyNanos + (writes ? writeIfDue() : 0)));
+    return hasNewEpoch() ? continueInNewEpoch() : List.of();
+  }
+
+  // Epochs
+
+  private boolean hasNewEpoch() {
+    return machine.epoch().number() > configuration.epoch();
+  }
+
+  /**
+   * Flushes the state and enters the new epoch. The new members' decisions depend on the earlier
+   * log entries, so those entries must survive even if all nodes lose power.
+   */
+  private Configuration enterEpoch() {
+    Configuration entered = membership.view().configuration(machine.epoch());
+    if (machine.epoch().number() > membership.reached().number()) {
+      node.storage().state().flush();
+      membership.reach(machine.epoch());
+    }
+    membership.lineage(machine.lineage());
+    return entered;
+  }
+
+  private List<Effect> continueInNewEpoch() {
+    Set<String> before = configuration.learners();
+    configuration = enterEpoch();
+    if (!before.containsAll(configuration.learners())) {
+      snapshotting.prepareForNewNode();
+    }
+    return execute(learner.enter(configuration, node.now()));
+  }
+
+  private List<AppliedCommand> applyToMachine(
+      long slot, List<byte[]> values, Predicate<String> isWanted) {
+    try {
+      int version = machine.version();
+      // The results are messages for the gateway.
+      long maxRepeatedBytes = node.config().budget(HeapBudget.REPLICATION) / 8;
+      List<AppliedCommand> results = machine.apply(slot, values, isWanted, maxRepeatedBytes);
+      if (machine.version() > version) {
+        // The version that this node reports must not decrease after a crash.
+        node.storage().state().flush();
+      }
+      return results;
+    } catch (CodecException e) {
+      // If this replica skipped the entry, it would diverge from the replicas that can read it.
+      throw new InvariantViolation(
+          "the log can't be read at slot " + machine.applied() + ": " + e.getMessage());
+    }
+  }
+
+  /**
+   * Stops this replica, even across process restarts, until its state is fetched from another node.
+   */
+  private void stopServing(String reason) {
+    node.views().close();
+    DamageMark.write(node.storage().state(), reason);
+    node.membership().reportDamage(reason);
+    throw new InvariantViolation(
+        "this replica must not serve: " + reason + " (slot " + machine.applied() + ")");
+  }
+
+  // Snapshots
+
+  void reclaimSpace(boolean merges) {
+    work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(merges));
+  }
+
+  List<Effect> snapshotTaken(LearnerMessage.SnapshotTaken taken) {
+    return work.doOrDefer(BlockingWork.ALWAYS, () -> taken(taken.snapshot()));
+  }
+
+  List<Effect> snapshotKept(LearnerMessage.SnapshotKept kept) {
+    return execute(learner.snapshotKept(kept.snapshot(), kept.upTo(), node.now()));
+  }
+
+  List<Effect> snapshotVerified(LearnerMessage.SnapshotVerified verified) {
+    long now = node.now();
+    return work.doOrDefer(BlockingWork.ALWAYS, () -> install(verified.snapshot(), now));
+  }
+
+  List<Effect> snapshotUnusable(LearnerMessage.SnapshotUnusable unusable) {
+    return learner.snapshotFailed(unusable.snapshot(), unusable.reason(), node.now());
+  }
+
+  /**
+   * Releases the chosen values up to the oldest snapshot, once the acceptor has trimmed them. A
+   * node that fetches the oldest snapshot needs only later entries. The same is true of replay
+   * after a restart, because the state was flushed before the snapshot was taken. The {@link
+   * SnapshotReceivers} may need earlier entries.
+   */
+  private List<Effect> taken(Snapshot snapshot) {
+    long below = Math.min(snapshots.oldestSlot(), machine.applied()) + 1;
+    long needed = receivers.firstNeededSlot(node.state().space().diskUse(), node.now());
+    log.releaseApplied(Math.min(below, needed), membership.view().holdsVotes());
+    return learner.checkpointed(snapshot);
+  }
+
+  /** Replaces the replica with a verified snapshot, unless the snapshot is no longer needed. */
+  private List<Effect> install(Snapshot snapshot, long now) {
+    if (!learner.isFetching(snapshot)) {
+      return List.of(); // the snapshot was verified for an earlier incarnation
+    }
+    if (snapshot.slot() <= machine.applied()) {
+      return learner.snapshotFailed(snapshot, "the log caught up first", now);
+    }
+    digests.interrupt();
+    String source = learner.snapshotSource();
+    snapshots.install(snapshot);
+    begin();
+    learner.installedFrom(source, node.now());
+    publishStatus();
+    roles.gateway().send(new GatewayMessage.ResultsLost());
+    roles.viewPublished();
+    snapshotting.makeStateAvailable(machine);
+    return List.of(new Effect.Publish(new ProtocolEvent.SnapshotInstalled(machine.applied())));
+  }
+
+  // Time
+
+  List<Effect> tick(long now) {
+    log.tick();
+    // A tick may deliver values, which must be applied after the values of deferred messages.
+    return work.doOrDefer(BlockingWork.NEVER, () -> execute(learner.tick(now)));
+  }
+
+  long wakeUpAt() {
+    return learner.wakeUpAt();
+  }
+
+  void publishStatus() {
+    facts.show(learner, machine);
+  }
+
+  void close() {
+    digests.interrupt();
+    log.flush();
+    facts.ended();
+  }
+}

@@ -1,0 +1,34 @@
+package synod.node.role;
+
+import synod.node.health.NodeEvent;
+import synod.node.peer.Peers;
+import synod.node.runtime.NodeContext;
+import synod.paxos.Effect;
+import synod.paxos.Role;
+
+/** Sends a role's messages to the roles of any node, and its events to the node's observers. */
+final class RoleOutbox {
+  private final NodeContext node;
+  private final Peers peers;
+  private final Role role;
+
+  RoleOutbox(RoleIncarnation incarnation) {
+    node = incarnation.env().node();
+    peers = incarnation.env().peers();
+    role = incarnation.role();
+  }
+
+  /**
+   * @throws IllegalStateException if the effect is neither a message nor an event
+   */
+  void send(Effect effect) {
+    if (effect instanceof Effect.Send send) {
+      peers.send(send.node(), send.role(), send.message());
+    } else if (effect instanceof Effect.Publish publish) {
+      node.events().publish(new NodeEvent.Protocol(node.name(), role, publish.event()));
+    } else {
+      throw new IllegalStateException(
+          "the role did not execute " + effect.getClass().getSimpleName());
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package synod.node.role;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.ReceiveBuilder;
+import akka.japi.function.Function;
+import akka.japi.function.Function2;
+import java.util.function.Predicate;
+import synod.node.message.RoleMessage;
+import synod.node.message.RoleProtocol;
+import synod.paxos.Message;
+
+/**
+ * Akka's {@link ReceiveBuilder} for a running role, with one addition: {@link #onPaxos} matches a
+ * Paxos message inside its envelope. The first matching case applies. The messages that end a role,
+ * such as {@link RoleMessage.Stop}, go to its {@link RoleIncarnation} instead.
+ */
+final class RoleReceiveBuilder {
+  private final String node;
+  private final ReceiveBuilder<RoleProtocol> cases;
+
+  RoleReceiveBuilder(RoleIncarnation incarnation) {
+    node = incarnation.env().node().name();
+    cases = incarnation.withInterruptions(ReceiveBuilder.create());
+  }
+
+  /** Adds a case for a Paxos message. The handler also receives the name of the sending node. */
+  <M extends Message> RoleReceiveBuilder onPaxos(
+      Class<M> type, Function2<String, M, Behavior<RoleProtocol>> handler) {
+    cases
+        .onMessage(
+            RoleMessage.FromPeer.class,
+            sent -> type.isInstance(sent.message()),
+            sent -> handler.apply(sent.peer(), type.cast(sent.message())))
+        .onMessage(
+            RoleMessage.FromHere.class,
+            sent -> type.isInstance(sent.message()),
+            sent -> handler.apply(node, type.cast(sent.message())));
+    return this;
+  }
+
+  <M extends RoleProtocol> RoleReceiveBuilder onMessage(
+      Class<M> type, Function<M, Behavior<RoleProtocol>> handler) {
+    cases.onMessage(type, handler);
+    return this;
+  }
+
+  <M extends RoleProtocol> RoleReceiveBuilder onMessage(
+      Class<M> type, Predicate<M> test, Function<M, Behavior<RoleProtocol>> handler) {
+    cases.onMessage(type, test::test, handler);
+    return this;
+  }
+
+  /** Completes the cases. Announcements to all roles, and leftovers of a restart, are ignored. */
+  Receive<RoleProtocol> build() {
+    return cases
+        .onMessage(RoleMessage.MembershipChanged.class, notNeeded -> Behaviors.same())
+        .onMessage(RoleMessage.DowntimeOver.class, notStopped -> Behaviors.same())
+        .onMessage(RoleProtocol.Internal.class, ofAnEarlierStage -> Behaviors.same())
+        .build();
+  }
+}

@@ -1,0 +1,185 @@
+package synod.node.role;
+
+import akka.actor.typed.ActorRef;
+import java.util.ArrayList;
+import java.util.List;
+import synod.log.Log;
+import synod.membership.MembershipView;
+import synod.node.message.RoleProtocol;
+import synod.node.runtime.NodeContext;
+import synod.node.state.MembershipFacts;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.learner.Learner;
+import synod.storage.log.LearnerLog;
+import synod.store.WitnessState;
+import synod.store.log.EntryCodec;
+
+/**
+ * The {@link Learner} core of a witness. It records which values are chosen and serves them to
+ * other learners, but applies them only to a {@link WitnessState}, which has no keys. Work that
+ * needs the disk is deferred until {@link #runDeferredWork}, and later work is queued behind it.
+ *
+ * <p>Not thread-safe. It belongs to the {@link WitnessActor}, which lends it to a storage thread.
+ */
+final class WitnessReplica {
+  private static final Log LOG = Log.of(WitnessReplica.class);
+
+  /** The log is durable through a checkpoint of the given incarnation's state. */
+  record Synced(WitnessState of, WitnessState.Checkpoint checkpoint)
+      implements RoleProtocol.Internal {}
+
+  private final NodeContext node;
+  private final MembershipFacts membership;
+  private final LearnerLog log;
+  private final WitnessState state;
+  private final LearnerFacts facts;
+  private final ActorRef<Synced> actor;
+  private final BlockingWork work = new BlockingWork();
+  private Learner learner;
+  private boolean isSyncing;
+
+  /**
+   * Opens the state and replays the log. Blocks. It starts no sync, because an actor that is still
+   * loading would lose the {@link Synced}.
+   */
+  WitnessReplica(NodeContext node, ActorRef<Synced> actor) {
+    this.node = node;
+    this.actor = actor;
+    membership = node.membership();
+    log = node.storage().learnerLog();
+    facts = new LearnerFacts(node);
+    state = new WitnessState(node.storage().state());
+    log.replay(state.applied(), state::apply);
+    learner = newLearner();
+    adoptStored();
+    work.begin();
+    LOG.info("{} learner has recovered its log up to slot {}", node.name(), state.applied());
+  }
+
+  private Learner newLearner() {
+    return Learner.ofWitness(
+        node.name(),
+        membership.view().configuration(state.epoch()),
+        EntryCodec::endsEpoch,
+        node.paxos(),
+        state.applied(),
+        log,
+        node.now());
+  }
+
+  List<Effect> learn(String from, Message message, long now) {
+    if (message instanceof Message.Chosen notice && !notice.ballot().isBelow(learner.leader())) {
+      facts.leaderHeard(now);
+    }
+    return work.doOrDefer(
+        () -> message instanceof Message.FetchChosen,
+        () -> execute(learner.receive(from, message, now)));
+  }
+
+  /** Applies the chosen values among the effects, and returns the other effects. */
+  private List<Effect> execute(List<Effect> effects) {
+    List<Effect> others = new ArrayList<>(effects.size());
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Apply values) {
+        others.addAll(apply(values));
+      } else {
+        others.add(effect);
+      }
+    }
+    return others;
+  }
+
+  private List<Effect> apply(Effect.Apply values) {
+    long epoch = state.epoch().number();
+    log.append(values.entries());
+    state.apply(values.firstSlot(), values.values());
+    membership.lineage(state.lineage());
+    syncIfWanted();
+    return state.epoch().number() > epoch
+        ? execute(learner.enter(membership.view().configuration(state.epoch()), node.now()))
+        : List.of();
+  }
+
+  void syncIfWanted() {
+    if (!isSyncing && state.wantsSync(log.trimmedBelow())) {
+      isSyncing = true;
+      Synced synced = new Synced(state, state.checkpoint());
+      log.write(List.of(), () -> actor.tell(synced));
+    }
+  }
+
+  void synced(Synced synced) {
+    if (synced.of() == state) {
+      work.runOrDefer(
+          BlockingWork.ALWAYS,
+          () -> {
+            isSyncing = false;
+            state.save(synced.checkpoint());
+            saved();
+          });
+    }
+  }
+
+  private void saved() {
+    adoptStored();
+    syncIfWanted();
+  }
+
+  /** Acts on the stored state. */
+  private void adoptStored() {
+    membership.reach(state.reachedEpoch());
+    membership.lineage(state.lineage());
+    log.releaseApplied(state.releasableBelow(), true);
+  }
+
+  List<Effect> membersChanged(long now) {
+    MembershipView.VoterAhead voter = membership.view().ahead();
+    if (voter == null) {
+      return List.of();
+    }
+    return work.doOrDefer(
+        () ->
+            voter.trimmedUpTo() > state.applied()
+                || voter.epoch().number() > state.epoch().number(),
+        () -> {
+          if (state.skipTo(voter.trimmedUpTo(), voter.epoch())) {
+            learner = newLearner();
+            saved();
+          }
+          return execute(learner.recognize(voter.lineage().applied(), voter.lineage()::holds, now));
+        });
+  }
+
+  boolean hasDeferredWork() {
+    return work.isWaiting();
+  }
+
+  /** Blocks, and returns the messages and events to send. */
+  List<Effect> runDeferredWork() {
+    return work.run();
+  }
+
+  List<Effect> tick(long now) {
+    log.tick();
+    return work.doOrDefer(
+        BlockingWork.NEVER,
+        () -> {
+          syncIfWanted();
+          return execute(learner.tick(now));
+        });
+  }
+
+  long wakeUpAt() {
+    return learner.wakeUpAt();
+  }
+
+  void publishStatus() {
+    facts.show(learner, state.applied(), 0);
+  }
+
+  void close() {
+    log.flush();
+    facts.ended();
+  }
+}
