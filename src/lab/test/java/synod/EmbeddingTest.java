@@ -89,6 +89,13 @@ class EmbeddingTest {
   }
 
   @Test
+  void theSolutionsOfTheCourseBreakPaxos() {
+    assertThat(DIRECTORY.resolve("simulation/target/surefire-reports/example.BrokenRulesTest.txt"))
+        .content()
+        .contains("Tests run: 8, Failures: 0, Errors: 0, Skipped: 0");
+  }
+
+  @Test
   void anAkkaApplicationRunsItsWorkerUnderALease(@TempDir Path data) throws Exception {
     Ports ports = Ports.free(1).get(0);
     try (SynodReplica node =

@@ -19,28 +19,30 @@ import synod.actorkit.PaxosTestKit.Role;
 class AcceptorRestartTest {
   @Test
   void anAcceptorThatRestartsKeepsItsPromise() {
-    try (PaxosTestKit paxos = PaxosTestKit.start(3)) {
-      // n1 leads at ballot 1.n1. It proposes a value, but its request to n3 is delayed.
-      Fault delay = paxos.hold(m -> m.is(ACCEPT) && m.isFrom("n1") && m.isTo("n3"));
-      paxos.runUntil(paxos.put("n1", "color", "red")::isDone);
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          // n1 leads at ballot 1.n1. It proposes a value, but its request to n3 is delayed.
+          Fault delay = paxos.hold(m -> m.is(ACCEPT) && m.isFrom("n1") && m.isTo("n3"));
+          paxos.await(paxos.put("n1", "color", "red"));
 
-      // n3 promises a higher ballot. It hears nothing else from that ballot's proposer.
-      paxos.drop(m -> m.isFrom("n2") && m.isTo("n3") && !m.is(PREPARE));
-      TestProbe<PaxosMessage> promises = paxos.observe(m -> m.is(PROMISE) && m.isFrom("n3"));
-      paxos.campaign("n2");
-      assertEquals(new Ballot(2, "n2"), promises.receiveMessage().ballot());
+          // n3 promises a higher ballot. It hears nothing else from that ballot's proposer.
+          paxos.drop(m -> m.isFrom("n2") && m.isTo("n3") && !m.is(PREPARE));
+          TestProbe<PaxosMessage> promises = paxos.observe(m -> m.is(PROMISE) && m.isFrom("n3"));
+          paxos.campaign("n2");
+          assertEquals(new Ballot(2, "n2"), promises.receiveMessage().ballot());
 
-      // The acceptor fails, and recovers from its disk.
-      paxos.stop("n3", Role.ACCEPTOR);
-      paxos.restart("n3", Role.ACCEPTOR);
+          // The acceptor fails, and recovers from its disk.
+          paxos.stop("n3", Role.ACCEPTOR);
+          paxos.restart("n3", Role.ACCEPTOR);
 
-      // The old request finally arrives, and the acceptor refuses it.
-      TestProbe<PaxosMessage> answers =
-          paxos.observe(m -> m.isFrom("n3") && (m.is(ACCEPTED) || m.is(REJECTED)));
-      delay.end();
-      PaxosMessage answer = answers.receiveMessage();
-      assertEquals(REJECTED, answer.kind());
-      assertEquals(new Ballot(2, "n2"), answer.ballot());
-    }
+          // The old request finally arrives, and the acceptor refuses it.
+          TestProbe<PaxosMessage> answers =
+              paxos.observe(m -> m.isFrom("n3") && (m.is(ACCEPTED) || m.is(REJECTED)));
+          delay.end();
+          PaxosMessage answer = answers.receiveMessage();
+          assertEquals(REJECTED, answer.kind());
+          assertEquals(new Ballot(2, "n2"), answer.ballot());
+        });
   }
 }

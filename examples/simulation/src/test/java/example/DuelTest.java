@@ -20,32 +20,35 @@ import synod.actorkit.PaxosTestKit.Fault;
 class DuelTest {
   @Test
   void twoProposersPreemptEachOtherUntilOneIsLeftAlone() {
-    try (PaxosTestKit paxos = PaxosTestKit.start(3)) {
-      // n1 leads at ballot 1.n1. Its proposal is slow, and n2 completes phase 1 meanwhile.
-      Fault slowN1 = paxos.hold(m -> m.is(ACCEPT) && m.isFrom("n1"));
-      Fault slowN2 = paxos.hold(m -> m.is(ACCEPT) && m.isFrom("n2"));
-      TestProbe<PaxosMessage> toN1 = paxos.observe(m -> m.is(REJECTED) && m.isTo("n1"));
-      CompletableFuture<Long> red = paxos.put("n1", "color", "red");
-      paxos.campaign("n2");
-      slowN1.end();
-      assertEquals(new Ballot(2, "n2"), toN1.receiveMessage().ballot());
-      assertFalse(red.isDone());
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          // n1 leads at ballot 1.n1. Its proposal is slow, and n2 completes phase 1 meanwhile.
+          Fault slowN1 = paxos.hold(m -> m.is(ACCEPT) && m.isFrom("n1"));
+          Fault slowN2 = paxos.hold(m -> m.is(ACCEPT) && m.isFrom("n2"));
+          TestProbe<PaxosMessage> toN1 = paxos.observe(m -> m.is(REJECTED) && m.isTo("n1"));
+          CompletableFuture<Long> red = paxos.put("n1", "color", "red");
+          paxos.campaign("n2");
+          slowN1.end();
+          assertEquals(new Ballot(2, "n2"), toN1.receiveMessage().ballot());
+          assertFalse(red.isDone());
 
-      // Now the proposal of n2 is slow, and n1 returns with a higher ballot.
-      TestProbe<PaxosMessage> toN2 = paxos.observe(m -> m.is(REJECTED) && m.isTo("n2"));
-      CompletableFuture<Long> blue = paxos.put("n2", "color", "blue");
-      paxos.campaign("n1");
-      slowN2.end();
-      assertEquals(new Ballot(3, "n1"), toN2.receiveMessage().ballot());
+          // Now the proposal of n2 is slow, and n1 returns with a higher ballot.
+          TestProbe<PaxosMessage> toN2 = paxos.observe(m -> m.is(REJECTED) && m.isTo("n2"));
+          CompletableFuture<Long> blue = paxos.put("n2", "color", "blue");
+          paxos.campaign("n1");
+          slowN2.end();
+          assertEquals(new Ballot(3, "n1"), toN2.receiveMessage().ballot());
 
-      // Nobody preempts n1 again. The gateways retry, and all replicas apply the same order.
-      paxos.runUntil(() -> red.isDone() && blue.isDone());
-      assertTrue(paxos.isLeader("n1"));
-      paxos.timePasses(Duration.ofSeconds(1));
-      Optional<String> color = paxos.valueAt("n1", "color");
-      assertTrue(color.isPresent());
-      assertEquals(color, paxos.valueAt("n2", "color"));
-      assertEquals(color, paxos.valueAt("n3", "color"));
-    }
+          // Nobody preempts n1 again. The gateways retry, and all replicas apply the same order.
+          paxos.await(red);
+          paxos.await(blue);
+          assertTrue(paxos.isLeader("n1"));
+          paxos.timePasses(Duration.ofSeconds(1));
+          Optional<String> color = paxos.valueAt("n1", "color");
+          assertTrue(color.isPresent());
+          assertEquals(color, paxos.valueAt("n2", "color"));
+          assertEquals(color, paxos.valueAt("n3", "color"));
+        });
   }
 }

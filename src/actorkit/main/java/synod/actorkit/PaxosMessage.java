@@ -1,7 +1,10 @@
 package synod.actorkit;
 
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Describes a message between two roles, which may be on the same node.
@@ -16,9 +19,18 @@ import java.util.Map;
  * @param writes the keys and values that an {@code ACCEPT} proposes, or that the votes in a {@code
  *     PROMISE} contain. It is empty for other messages, and for entries that only open a session or
  *     fill a gap
+ * @param deletes the keys that these entries delete
+ * @param nodes the names of all nodes of the cluster
  */
 public record PaxosMessage(
-    String from, String to, Kind kind, Ballot ballot, long slot, Map<String, String> writes) {
+    String from,
+    String to,
+    Kind kind,
+    Ballot ballot,
+    long slot,
+    Map<String, String> writes,
+    Set<String> deletes,
+    List<String> nodes) {
 
   /** The steps of the protocol. */
   public enum Kind {
@@ -65,13 +77,50 @@ public record PaxosMessage(
     return kind == wanted;
   }
 
-  /** Returns whether the given node has sent this message. */
+  /**
+   * Returns whether the given node has sent this message.
+   *
+   * @throws IllegalArgumentException if the cluster has no such node
+   */
   public boolean isFrom(String node) {
-    return from.equals(node);
+    return from.equals(requireKnown(node, nodes));
   }
 
-  /** Returns whether this message is addressed to the given node. */
+  /**
+   * Returns whether this message is addressed to the given node.
+   *
+   * @throws IllegalArgumentException if the cluster has no such node
+   */
   public boolean isTo(String node) {
-    return to.equals(node);
+    return to.equals(requireKnown(node, nodes));
+  }
+
+  static String requireKnown(String node, Collection<String> nodes) {
+    if (!nodes.contains(node)) {
+      throw new IllegalArgumentException("there is no node " + node + ", only " + nodes);
+    }
+    return node;
+  }
+
+  /** Returns the message as it appears in a {@link Trace}. */
+  @Override
+  public String toString() {
+    return from + " -> " + to + "  " + content();
+  }
+
+  String content() {
+    KeyChanges values = new KeyChanges(writes, deletes);
+    boolean isEmpty = writes.isEmpty() && deletes.isEmpty();
+    return kind
+        + switch (kind) {
+          case PREPARE -> " ballot " + ballot + ", from slot " + slot;
+          case PROMISE -> " ballot " + ballot + ", reports " + (isEmpty ? "no writes" : values);
+          case ACCEPT -> " ballot " + ballot + ", slot " + slot + ": " + values;
+          case ACCEPTED -> " ballot " + ballot + ", slot " + slot;
+          case REJECTED -> " because " + ballot + " was promised";
+          case CHOSEN -> " ballot " + ballot + ", up to slot " + slot;
+          case HEARTBEAT -> " ballot " + ballot;
+          case OTHER -> "";
+        };
   }
 }

@@ -8,28 +8,30 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.actorkit.Trace.Fate;
 import synod.model.KeyValue;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.health.NodeEvent;
 import synod.node.message.RoleMessage;
-import synod.paxos.Ballot;
-import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.store.ReadView;
 
@@ -42,7 +44,8 @@ import synod.store.ReadView;
  * advances the clock, so every run of a test is the same. Not thread-safe.
  *
  * <p>A method throws an {@link IllegalArgumentException} if it is given an unknown node, and an
- * {@link AssertionError} if a role has failed by itself or a predicate has thrown an exception.
+ * {@link AssertionError} if two values are chosen for a slot, a role has failed by itself, or a
+ * predicate has thrown an exception. Such an error carries the {@link Trace}.
  */
 public final class PaxosTestKit implements AutoCloseable {
   /** The actors of a node. */
@@ -59,7 +62,7 @@ public final class PaxosTestKit implements AutoCloseable {
 
   /** A disturbance of the network, which lasts until it is ended. */
   public interface Fault {
-    /** Ends the fault, and delivers any messages that it holds in their original order. */
+    /** Ends the fault, and delivers any messages that it has kept in their original order. */
     void end();
   }
 
@@ -80,19 +83,55 @@ public final class PaxosTestKit implements AutoCloseable {
 
   private final ActorTestKit kit;
   private final ManualScheduler clock;
-  private final TestNetwork network = new TestNetwork();
+  private final Trace trace;
+  private final TestNetwork network;
+  private final Votes votes;
+  private final RuleBreaker ruleBreaker;
   private final Map<String, TestNode> nodes = new LinkedHashMap<>();
 
   /** The first failure on an actor's turn, which supervision would otherwise hide from the test. */
   private volatile @Nullable AssertionError failure;
 
-  private PaxosTestKit(Config settings) {
+  private volatile boolean isClosed;
+  private int faults;
+
+  /** Shows the trace below the stack trace of a failure. */
+  private static final class TraceOfTheTest extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    TraceOfTheTest(Trace trace) {
+      super("the steps until the failure, without heartbeats:\n" + trace, null, false, false);
+    }
+  }
+
+  private PaxosTestKit(Config settings, List<String> names, TestQuorums quorums) {
     kit = ActorTestKit.create("synod", ConfigFactory.parseString(AKKA).withFallback(settings));
     clock = (ManualScheduler) kit.system().classicSystem().scheduler();
+    trace = new Trace(names, clock::now);
+    network = new TestNetwork(names, trace);
+    votes = new Votes(quorums, trace, this::violated);
+    ruleBreaker = new RuleBreaker(this, quorums);
   }
 
   /**
-   * Starts a cluster, and returns when n1 leads and every node has applied all chosen slots.
+   * {@linkplain #start Starts} a cluster, runs a test with it, and closes it. If the test fails,
+   * the {@link Trace} is attached to its exception, so that the test report shows it.
+   */
+  public static void run(int size, Consumer<PaxosTestKit> test) {
+    try (PaxosTestKit paxos = start(size)) {
+      try {
+        test.accept(paxos);
+      } catch (RuntimeException | AssertionError failed) {
+        paxos.withTrace(failed);
+        throw failed;
+      }
+    }
+  }
+
+  /**
+   * Starts a cluster, and returns when n1 leads and every node has applied all chosen slots. Prefer
+   * {@link #run}, because {@link #close} cannot see that one of the test's own assertions has
+   * failed.
    *
    * @param size the number of nodes, from 1 to 9
    */
@@ -101,12 +140,14 @@ public final class PaxosTestKit implements AutoCloseable {
       throw new IllegalArgumentException("a cluster has 1 to " + MAX_NODES + " nodes, not " + size);
     }
     List<String> names = IntStream.rangeClosed(1, size).mapToObj(number -> "n" + number).toList();
-    Config settings = settings(names);
-    PaxosTestKit paxos = new PaxosTestKit(settings);
+    Config settings = TestNode.settings(names);
+    TestQuorums quorums = new TestQuorums(names);
+    PaxosTestKit paxos = new PaxosTestKit(settings, names, quorums);
     for (String name : names) {
       TestNode node =
-          new TestNode(ConfigReader.read(settings, name), paxos.clock, paxos.network, paxos::node);
-      node.context.events().listen(event -> paxos.noteFailure(name, event));
+          new TestNode(
+              ConfigReader.read(settings, name), quorums, paxos.clock, paxos.network, paxos::node);
+      node.context.events().listen(event -> paxos.onEvent(name, event));
       node.spawnRoles(paxos.kit);
       paxos.nodes.put(name, node);
     }
@@ -114,48 +155,25 @@ public final class PaxosTestKit implements AutoCloseable {
     // A gateway opens its session at its first write, which would surprise a test with an extra
     // slot.
     Command nothing = new Command.Delete(new byte[] {0}, new Command.Condition.None(), false);
-    names.forEach(name -> paxos.runUntil(paxos.submit(name, nothing)::isDone));
+    names.forEach(name -> paxos.await(paxos.write(name, "open a session", nothing)));
     paxos.timePasses(Duration.ofSeconds(1));
+    paxos.trace.restart();
     return paxos;
-  }
-
-  /** Returns the settings of a cluster. Nothing listens at its addresses. */
-  private static Config settings(List<String> names) {
-    List<Map<String, Object>> members = new ArrayList<>();
-    for (String name : names) {
-      members.add(
-          Map.of(
-              "name",
-              name,
-              "host",
-              "127.0.0.1",
-              "peer-port",
-              25521 + members.size(),
-              "client-port",
-              8081 + members.size(),
-              "roles",
-              List.of("acceptor", "proposer", "learner", "gateway")));
-    }
-    return ConfigFiles.embedded(
-        ConfigFactory.parseMap(
-            Map.of(
-                "synod.cluster.name",
-                "synod",
-                "synod.cluster.nodes",
-                members,
-                "synod.cluster.acceptors",
-                names,
-                "synod.cluster.seed-nodes",
-                List.of("n1"),
-                "synod.cluster.quorum.phase1",
-                "majority",
-                "synod.cluster.quorum.phase2",
-                "majority")));
   }
 
   /** Returns Akka's test kit. The timers of actors that a test spawns in it use the manual time. */
   public ActorTestKit testKit() {
     return kit;
+  }
+
+  /** Returns what has happened since the start. The result keeps growing with the test. */
+  public Trace trace() {
+    return trace;
+  }
+
+  /** Returns the ways to violate a rule of Paxos in this cluster. */
+  public RuleBreaker breakRule() {
+    return ruleBreaker;
   }
 
   /** Advances the clock of all nodes. Heartbeats, retries and elections happen meanwhile. */
@@ -166,12 +184,13 @@ public final class PaxosTestKit implements AutoCloseable {
     clock.advance(duration.toNanos());
     AssertionError first = failure;
     if (first != null) {
-      throw first;
+      throw withTrace(first);
     }
   }
 
   /**
-   * Advances the clock in steps of a millisecond until a condition holds.
+   * Advances the clock in steps of a millisecond until a condition holds. To wait for a request,
+   * use {@link #await}, because {@code isDone} is also true if it has failed.
    *
    * @throws AssertionError if it does not hold within a minute of manual time
    */
@@ -179,45 +198,107 @@ public final class PaxosTestKit implements AutoCloseable {
     long deadline = clock.now() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (clock.now() >= deadline) {
-        throw new AssertionError("the condition does not hold after a minute of manual time");
+        throw withTrace(
+            new AssertionError("the condition does not hold after a minute of manual time"));
       }
       timePasses(STEP);
     }
   }
 
   /**
-   * Submits a write to a node's gateway. Wait for it with {@code runUntil(write::isDone)}, because
-   * the roles do not run while the test's thread is blocked.
+   * Advances the clock until a request has ended, and returns its result. Use this instead of
+   * {@code join}, because the roles do not run while the test's thread is blocked.
+   *
+   * @throws AssertionError if the request has failed
+   */
+  public <T> T await(CompletableFuture<T> request) {
+    runUntil(request::isDone);
+    try {
+      return request.join();
+    } catch (CompletionException e) {
+      throw withTrace(new AssertionError(requireNonNull(e.getCause()).getMessage(), e.getCause()));
+    }
+  }
+
+  /**
+   * Submits a write to a node's gateway. Wait for it with {@link #await}.
    *
    * @return the slot of the write. It fails with an {@link IllegalStateException} if the gateway
-   *     refuses the write or gives up, in which case the write may still be chosen
+   *     refuses the write or gives up after 30 seconds, in which case the write may still be chosen
    */
   public CompletableFuture<Long> put(String node, String key, String value) {
     byte[] bytes = value.getBytes(UTF_8);
+    Command put = new Command.Put(key.getBytes(UTF_8), bytes, Command.Condition.NONE, false, 0);
+    return write(node, "put " + key + "=" + value, put);
+  }
+
+  /** Like {@link #put}, but deletes the key if it exists. */
+  public CompletableFuture<Long> delete(String node, String key) {
+    Command delete = new Command.Delete(key.getBytes(UTF_8), Command.Condition.NONE, false);
+    return write(node, "delete " + key, delete);
+  }
+
+  /**
+   * Submits a linearizable read to a node's gateway. It needs a leader that reaches a quorum, and
+   * sees every write that was acknowledged before. Wait for it with {@link #await}.
+   *
+   * @return the key's value, or empty if the key does not exist. It fails with an {@link
+   *     IllegalStateException} if the gateway refuses the read or gives up after 30 seconds
+   */
+  public CompletableFuture<Optional<String>> get(String node, String key) {
+    Operation read = new Operation.LinearizableRead(new Query.Get(key.getBytes(UTF_8)));
+    return submit(node, "get " + key, read, outcome -> text(((Outcome.Answered) outcome).answer()));
+  }
+
+  private CompletableFuture<Long> write(String node, String what, Command command) {
     return submit(
-        node, new Command.Put(key.getBytes(UTF_8), bytes, new Command.Condition.None(), false, 0));
+        node, what, new Operation.Write(command), outcome -> ((Outcome.Written) outcome).slot());
   }
 
-  private CompletableFuture<Long> submit(String node, Command command) {
-    var outcome =
-        node(node).requests.submitAsNode(new Operation.Write(command), null, TIMEOUT.dividedBy(2));
+  private <T> CompletableFuture<T> submit(
+      String node, String what, Operation operation, Function<Outcome, T> result) {
+    TestNode target = node(node);
+    String request = what + " through " + node;
+    trace.action(request);
+    CompletableFuture<T> answer =
+        target
+            .requests
+            .submitAsNode(operation, null, TIMEOUT.dividedBy(2))
+            .thenApply(outcome -> answered(request, outcome, result))
+            .toCompletableFuture();
     settle();
-    return outcome.thenApply(PaxosTestKit::slot).toCompletableFuture();
+    return answer;
   }
 
-  private static long slot(Outcome outcome) {
-    if (outcome instanceof Outcome.Written written) {
-      return written.slot();
+  private <T> T answered(String request, Outcome outcome, Function<Outcome, T> result) {
+    if (outcome instanceof Outcome.Written || outcome instanceof Outcome.Answered) {
+      T value = result.apply(outcome);
+      note(request + " returns " + (outcome instanceof Outcome.Written ? "slot " : "") + value);
+      return value;
     }
-    throw new IllegalStateException("the write was not acknowledged: " + outcome);
+    String problem = request + " has failed: " + outcome;
+    note(problem);
+    throw new IllegalStateException(problem);
+  }
+
+  private static Optional<String> text(Query.Answer answer) {
+    return Optional.ofNullable(((Query.KeyAnswer) answer).found()).map(KeyValue::text);
+  }
+
+  /**
+   * Describes the values that are chosen for a slot, such as {@code color=red} or {@code no-op}, in
+   * the order of their choice. A value is chosen once a quorum has voted for it at one ballot, even
+   * if no node knows that. Paxos guarantees that there is at most one.
+   */
+  public List<String> chosenIn(long slot) {
+    return votes.in(slot);
   }
 
   /** Returns the value that a node's learner has applied for a key, without asking other nodes. */
   public Optional<String> valueAt(String node, String key) {
     try (ReadView view =
         requireNonNull(node(node).context.views().pin(), "the replica is closed")) {
-      var answer = (Query.KeyAnswer) view.read(new Query.Get(key.getBytes(UTF_8)));
-      return Optional.ofNullable(answer.found()).map(KeyValue::text);
+      return text(view.read(new Query.Get(key.getBytes(UTF_8))));
     }
   }
 
@@ -234,70 +315,100 @@ public final class PaxosTestKit implements AutoCloseable {
    */
   public void campaign(String node) {
     TestNode candidate = node(node);
-    AtomicBoolean hasStarted = new AtomicBoolean();
-    Runnable stopListening =
-        candidate
-            .context
-            .events()
-            .listen(
-                event -> {
-                  if (event instanceof NodeEvent.Protocol step
-                      && step.event() instanceof ProtocolEvent.CampaignStarted) {
-                    hasStarted.set(true);
-                  }
-                });
-    // A restarted proposer must first learn from its node's learner where the log ends.
-    candidate.roles.learner().send(new RoleMessage.FromPeer(node, new Message.ProgressQuery()));
-    settle();
-    // A proposer takes over only from the leader that it knows. After a restart, it knows none.
-    for (Ballot leader : List.of(candidate.context.facts().view().leader(), Ballot.NONE)) {
-      if (!hasStarted.get()) {
-        candidate
-            .roles
-            .proposer()
-            .send(new RoleMessage.FromPeer(node, new Message.Handover(leader)));
-        settle();
-      }
-    }
-    stopListening.run();
-    if (!hasStarted.get()) {
+    trace.action(node + " campaigns");
+    Optional<String> refusal = candidate.campaign(this::settle);
+    if (refusal.isPresent()) {
       throw new IllegalStateException(
-          "the proposer of "
-              + node
-              + " cannot campaign: it is stopped, is far behind, or already campaigns or leads");
+          "the proposer of " + node + " cannot campaign: " + refusal.get());
     }
   }
 
-  /** Makes a role fail. It loses its memory and all messages until {@link #restart} is called. */
+  /**
+   * Makes a role fail. It loses its memory and all messages until {@link #restart} is called. A
+   * leader announces that it stops, so that another proposer takes over without a timeout.
+   */
   public void stop(String node, Role role) {
-    node(node).roles.get(internal(role)).send(new RoleMessage.Stop(UNTIL_RESTARTED));
+    TestNode target = node(node);
+    trace.action("stop the " + internal(role).label() + " of " + node);
+    target.roles.get(internal(role)).send(new RoleMessage.Stop(UNTIL_RESTARTED));
     settle();
+  }
+
+  /**
+   * Stops all roles of a node without a word, like a power cut. The other nodes notice only the
+   * silence. The node keeps its disk.
+   */
+  public void crash(String node) {
+    TestNode target = node(node);
+    trace.action(node + " crashes");
+    target.isSilent = true;
+    target.roles.broadcast(new RoleMessage.Stop(UNTIL_RESTARTED));
+    settle();
+    target.isSilent = false;
   }
 
   /**
    * Lets a stopped role recover from its disk, which may advance the clock by some milliseconds.
    */
   public void restart(String node, Role role) {
-    TestNode target = node(node);
-    target.roles.lifecycle(internal(role)).endDowntime();
+    restart(node(node), "the " + internal(role).label() + " of " + node, List.of(internal(role)));
+  }
+
+  /** Restarts all stopped roles of a node, for example after a {@link #crash}. */
+  public void restart(String node) {
+    restart(node(node), node, List.of(synod.paxos.Role.values()));
+  }
+
+  private void restart(TestNode target, String what, List<synod.paxos.Role> roles) {
+    trace.action("restart " + what);
+    roles.forEach(role -> target.roles.lifecycle(role).endDowntime());
     settle();
     // The supervisor delays the restart of a role that has only just stopped.
-    runUntil(() -> target.context.facts().view().isUp(internal(role)));
+    runUntil(() -> roles.stream().allMatch(target::isUp));
   }
 
   /** Loses the matching messages. If several faults match a message, the oldest fault applies. */
   public Fault drop(Predicate<PaxosMessage> matches) {
-    return network.intercept(guarded(matches), delivery -> {})::run;
+    return fault("drop messages", matches, Fate.DROPPED);
   }
 
-  /** Delays the matching messages until the fault ends. */
+  /** Delays the matching messages until the fault ends. No other fault applies to them then. */
   public Fault hold(Predicate<PaxosMessage> matches) {
-    List<Runnable> held = new ArrayList<>();
-    Runnable remove = network.intercept(guarded(matches), held::add);
+    return fault("hold messages", matches, Fate.HELD);
+  }
+
+  /**
+   * Delivers the matching messages as usual, and a second time when the fault ends. A message that
+   * another fault drops or holds is not duplicated.
+   */
+  public Fault duplicate(Predicate<PaxosMessage> matches) {
+    return fault("duplicate messages", matches, Fate.DUPLICATED);
+  }
+
+  /**
+   * Loses all messages between the given nodes and the other nodes, in both directions.
+   *
+   * @throws IllegalArgumentException if either side would be empty
+   */
+  public Fault partition(String... side) {
+    Set<String> names = new TreeSet<>(List.of(side));
+    names.forEach(this::node);
+    if (names.isEmpty() || names.size() == nodes.size()) {
+      throw new IllegalArgumentException("name some but not all of the nodes " + nodes.keySet());
+    }
+    return fault(
+        "cut off " + names,
+        message -> names.contains(message.from()) != names.contains(message.to()),
+        Fate.DROPPED);
+  }
+
+  private Fault fault(String what, Predicate<PaxosMessage> matches, Fate fate) {
+    String name = "fault " + ++faults + " (" + what + ")";
+    trace.action("begin " + name);
+    Runnable end = network.intercept(guarded(matches), fate);
     return () -> {
-      remove.run();
-      held.forEach(Runnable::run);
-      held.clear();
+      trace.action("end " + name);
+      end.run();
       settle();
     };
   }
@@ -321,6 +432,7 @@ public final class PaxosTestKit implements AutoCloseable {
   /** Stops the actor system. */
   @Override
   public void close() {
+    isClosed = true;
     network.close();
     clock.release();
     kit.shutdownTestKit();
@@ -335,16 +447,50 @@ public final class PaxosTestKit implements AutoCloseable {
       try {
         return matches.test(message);
       } catch (RuntimeException | AssertionError e) {
-        fail(new AssertionError("a predicate has failed for " + message, e));
+        fail(
+            new AssertionError("a predicate has failed for " + message + ": " + e.getMessage(), e));
         return false;
       }
     };
   }
 
-  private void noteFailure(String node, NodeEvent event) {
-    if (event instanceof NodeEvent.RoleFailed || event instanceof NodeEvent.RoleFailedForGood) {
-      fail(new AssertionError("a role of " + node + " has failed: " + event));
+  private void onEvent(String node, NodeEvent event) {
+    if (isClosed) {
+      return;
     }
+    if (event instanceof NodeEvent.RoleFailed || event instanceof NodeEvent.RoleFailedForGood) {
+      violated("a role of " + node + " has failed: " + event);
+    } else if (event instanceof NodeEvent.Protocol step) {
+      if (step.event() instanceof ProtocolEvent.EntryAccepted vote) {
+        votes.cast(node, vote.entry());
+      } else if (step.event() instanceof ProtocolEvent.LeaderElected elected) {
+        note(node + " leads at ballot " + elected.ballot());
+      } else if (step.event() instanceof ProtocolEvent.SteppedDown down) {
+        note(node + " gives up ballot " + down.ballot() + ": " + down.reason());
+      }
+    }
+  }
+
+  /** The actors terminate on other threads, which must not touch the trace. */
+  private void note(String text) {
+    if (!isClosed) {
+      trace.note(text);
+    }
+  }
+
+  /** Fails the test, unless the test has asked for trouble. */
+  private void violated(String problem) {
+    note("VIOLATION: " + problem);
+    if (!ruleBreaker.isUsed()) {
+      fail(new AssertionError(problem));
+    }
+  }
+
+  private <T extends Throwable> T withTrace(T failed) {
+    if (Stream.of(failed.getSuppressed()).noneMatch(TraceOfTheTest.class::isInstance)) {
+      failed.addSuppressed(new TraceOfTheTest(trace));
+    }
+    return failed;
   }
 
   private void fail(AssertionError error) {
@@ -353,12 +499,8 @@ public final class PaxosTestKit implements AutoCloseable {
     }
   }
 
-  private TestNode node(String name) {
-    TestNode node = nodes.get(name);
-    if (node == null) {
-      throw new IllegalArgumentException("there is no node " + name + ", only " + nodes.keySet());
-    }
-    return node;
+  TestNode node(String name) {
+    return requireNonNull(nodes.get(PaxosMessage.requireKnown(name, nodes.keySet())));
   }
 
   private static synod.paxos.Role internal(Role role) {

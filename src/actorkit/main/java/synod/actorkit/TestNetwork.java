@@ -1,62 +1,104 @@
 package synod.actorkit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import synod.actorkit.PaxosMessage.Kind;
-import synod.model.internal.Command;
+import synod.actorkit.Trace.Fate;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Message;
-import synod.store.log.CommandCodec;
-import synod.store.log.EntryCodec;
 
 /** Shows each message to the observers, and delivers it unless a rule applies. Not thread-safe. */
 final class TestNetwork {
-  /** Takes the messages that match, together with the actions that would deliver them. */
-  private record Rule(Predicate<PaxosMessage> matches, Consumer<Runnable> take) {}
+  /** A message that is on its way. */
+  interface Delivery {
+    boolean isReceiverUp();
 
+    void deliver();
+  }
+
+  /** Drops, holds or duplicates the messages that match. */
+  private static final class Rule {
+    private final Predicate<PaxosMessage> matches;
+    private final Fate fate;
+    private final List<Runnable> kept = new ArrayList<>();
+
+    Rule(Predicate<PaxosMessage> matches, Fate fate) {
+      this.matches = matches;
+      this.fate = fate;
+    }
+  }
+
+  private final List<String> nodes;
+  private final Trace trace;
   private final List<Consumer<PaxosMessage>> observers = new ArrayList<>();
   private final List<Rule> rules = new ArrayList<>();
+  private volatile boolean isClosed;
 
-  /** Forgets the test's predicates, because the actors terminate on other threads. */
+  TestNetwork(List<String> nodes, Trace trace) {
+    this.nodes = nodes;
+    this.trace = trace;
+  }
+
+  /** Stops calling the test's predicates, because the actors terminate on other threads. */
   void close() {
-    observers.clear();
-    rules.clear();
+    isClosed = true;
   }
 
   void observe(Consumer<PaxosMessage> observer) {
     observers.add(observer);
   }
 
-  /** Adds a rule, and returns the action that removes it. The oldest matching rule applies. */
-  Runnable intercept(Predicate<PaxosMessage> matches, Consumer<Runnable> take) {
-    Rule rule = new Rule(matches, take);
+  /**
+   * Adds a rule, and returns the action that removes it and delivers the messages that it has kept.
+   *
+   * @param fate {@code DROPPED}, {@code HELD} or {@code DUPLICATED}
+   */
+  Runnable intercept(Predicate<PaxosMessage> matches, Fate fate) {
+    Rule rule = new Rule(matches, fate);
     rules.add(rule);
-    return () -> rules.remove(rule);
+    return () -> {
+      rules.remove(rule);
+      rule.kept.forEach(Runnable::run);
+      rule.kept.clear();
+    };
   }
 
   /**
-   * Returns whether a message may be delivered now.
+   * Returns whether a message may be delivered now. The oldest rule that drops or holds it applies.
+   * Only a message that passes those rules is duplicated.
    *
-   * @param later delivers the message if a rule holds it and then releases it
+   * @param later is used if a rule holds or duplicates the message
    */
-  boolean admits(String from, String to, Message message, Runnable later) {
+  boolean admits(String from, String to, Message message, Delivery later) {
+    if (isClosed) {
+      return false;
+    }
     PaxosMessage seen = describe(from, to, message);
     observers.forEach(observer -> observer.accept(seen));
     for (Rule rule : rules) {
-      if (rule.matches().test(seen)) {
-        rule.take().accept(later);
+      if (rule.fate != Fate.DUPLICATED && rule.matches.test(seen)) {
+        trace.message(seen, rule.fate);
+        if (rule.fate == Fate.HELD) {
+          rule.kept.add(() -> deliverLate(seen, later, Fate.RELEASED));
+        }
         return false;
       }
     }
+    for (Rule rule : rules) {
+      if (rule.fate == Fate.DUPLICATED && rule.matches.test(seen)) {
+        rule.kept.add(() -> deliverLate(seen, later, Fate.DUPLICATED));
+      }
+    }
+    trace.message(seen, later.isReceiverUp() ? Fate.DELIVERED : Fate.UNHEARD);
     return true;
+  }
+
+  private void deliverLate(PaxosMessage message, Delivery delivery, Fate fate) {
+    trace.message(message, delivery.isReceiverUp() ? fate : Fate.UNHEARD);
+    delivery.deliver();
   }
 
   private record Step(Kind kind, Ballot ballot, long slot, List<byte[]> values) {
@@ -65,10 +107,12 @@ final class TestNetwork {
     }
   }
 
-  private static PaxosMessage describe(String from, String to, Message message) {
+  private PaxosMessage describe(String from, String to, Message message) {
     Step step = step(message);
     var ballot = new PaxosMessage.Ballot(step.ballot().round(), step.ballot().proposer());
-    return new PaxosMessage(from, to, step.kind(), ballot, step.slot(), writes(step.values()));
+    KeyChanges writes = KeyChanges.in(step.values());
+    return new PaxosMessage(
+        from, to, step.kind(), ballot, step.slot(), writes.puts(), writes.deletes(), nodes);
   }
 
   private static Step step(Message message) {
@@ -89,24 +133,5 @@ final class TestNetwork {
       return new Step(Kind.HEARTBEAT, heartbeat.ballot(), 0);
     }
     return new Step(Kind.OTHER, Ballot.NONE, 0);
-  }
-
-  private static Map<String, String> writes(List<byte[]> values) {
-    Map<String, String> writes = new TreeMap<>();
-    values.stream()
-        .filter(value -> !EntryCodec.isNoOp(value))
-        .flatMap(value -> EntryCodec.decode(value).batches().stream())
-        .map(CommandCodec.Batch::commands)
-        .flatMap(List::stream)
-        .forEach(sent -> addWrite(sent.command(), writes));
-    return Collections.unmodifiableMap(writes);
-  }
-
-  private static void addWrite(Command command, Map<String, String> writes) {
-    if (command instanceof Command.Authorized authorized) {
-      addWrite(authorized.command(), writes);
-    } else if (command instanceof Command.Put put) {
-      writes.put(new String(put.key(), UTF_8), new String(put.value(), UTF_8));
-    }
   }
 }

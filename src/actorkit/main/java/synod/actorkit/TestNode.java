@@ -6,17 +6,20 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipView;
@@ -25,6 +28,7 @@ import synod.membership.PeerReport;
 import synod.model.Reason;
 import synod.model.internal.FormatVersion;
 import synod.model.request.Outcome;
+import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.ActorMessage;
@@ -45,10 +49,12 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.state.LogTime;
+import synod.paxos.Ballot;
 import synod.paxos.Message;
+import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
-import synod.storage.MemoryStorage;
+import synod.paxos.proposer.Proposer;
 
 /**
  * The four production role actors of one node. The node runs no membership protocol: it starts as a
@@ -58,24 +64,34 @@ final class TestNode {
   final NodeContext context;
   final LocalRoles roles;
   final Requests requests;
+  final ForgetfulStorage storage;
+
+  /** Whether the node sends nothing, not even the farewell of a proposer that stops. */
+  boolean isSilent;
+
+  /** Whether the proposer receives promises without their votes. */
+  boolean ignoresVotes;
+
   private final TestNetwork network;
   private final Function<String, TestNode> nodes;
 
-  /** The messages from this node to itself that were held, and have since been released. */
-  private final Set<Object> released = Collections.newSetFromMap(new IdentityHashMap<>());
+  /** The proposer's progress, if it has declined to campaign because its replica is far behind. */
+  private Message.@Nullable Progress declined;
 
   TestNode(
       NodeConfig config,
+      Quorums quorums,
       ManualScheduler clock,
       TestNetwork network,
       Function<String, TestNode> nodes) {
     this.network = network;
     this.nodes = nodes;
-    MembershipView view = founded(config);
+    MembershipView view = founded(config, quorums);
+    storage = new ForgetfulStorage(view.stored(), clock);
     context =
         new NodeContext(
             config,
-            new MemoryStorage(view.stored(), clock),
+            storage,
             clock::now,
             () -> clock.now() / 1_000_000,
             new Random(config.self().name().hashCode()),
@@ -94,7 +110,41 @@ final class TestNode {
                     new Outcome.Refused(Reason.UNAVAILABLE, "the members of a test are fixed")));
   }
 
-  private static MembershipView founded(NodeConfig config) {
+  /** Returns the settings of a cluster. Nothing listens at its addresses. */
+  static Config settings(List<String> names) {
+    List<Map<String, Object>> members = new ArrayList<>();
+    for (String name : names) {
+      members.add(
+          Map.of(
+              "name",
+              name,
+              "host",
+              "127.0.0.1",
+              "peer-port",
+              25521 + members.size(),
+              "client-port",
+              8081 + members.size(),
+              "roles",
+              List.of("acceptor", "proposer", "learner", "gateway")));
+    }
+    return ConfigFiles.embedded(
+        ConfigFactory.parseMap(
+            Map.of(
+                "synod.cluster.name",
+                "synod",
+                "synod.cluster.nodes",
+                members,
+                "synod.cluster.acceptors",
+                names,
+                "synod.cluster.seed-nodes",
+                List.of("n1"),
+                "synod.cluster.quorum.phase1",
+                "majority",
+                "synod.cluster.quorum.phase2",
+                "majority")));
+  }
+
+  private static MembershipView founded(NodeConfig config, Quorums quorums) {
     String self = config.self().name();
     Map<String, Members.Vote> votes = new TreeMap<>();
     SortedMap<String, MembershipView.Route> peers = new TreeMap<>();
@@ -105,7 +155,7 @@ final class TestNode {
             member.name(), new MembershipView.Route(member.address(), true, 1, Long.MAX_VALUE));
       }
     }
-    Members members = Members.founding("test", "", config.nodes(), config.quorums(), votes);
+    Members members = Members.founding("test", "", config.nodes(), quorums, votes);
     NodeRecord stored =
         new NodeRecord(
             NodeRecord.Stage.FORMED, self, "", List.of(), members, members, 0, null, null, false);
@@ -144,45 +194,136 @@ final class TestNode {
         NodeDispatchers.LOOP);
   }
 
+  boolean isUp(Role role) {
+    return context.facts().view().isUp(role);
+  }
+
+  /**
+   * Makes the proposer campaign as if the leader had handed over to it.
+   *
+   * @param settle runs the actors until they are idle
+   * @return why the proposer did not campaign; empty if it did
+   */
+  Optional<String> campaign(Runnable settle) {
+    if (!isUp(Role.PROPOSER)) {
+      return Optional.of("it is stopped; call restart first");
+    } else if (context.facts().view().leading()) {
+      return Optional.of(
+          "it believes that it leads; let it hear of a higher ballot, or restart it");
+    } else if (context
+        .load()
+        .electionTimer()
+        .filter(timer -> timer.phase() == Proposer.Phase.PREPARING)
+        .isPresent()) {
+      return Optional.of("it is still waiting for the promises of its last campaign");
+    }
+    // A restarted proposer must first learn from its node's learner where the log ends.
+    roles.learner().send(new RoleMessage.FromPeer(context.name(), new Message.ProgressQuery()));
+    settle.run();
+    long round = storage.round();
+    declined = null;
+    // A proposer takes over only from the leader that it knows. After a restart, it knows none.
+    for (Ballot leader : List.of(context.facts().view().leader(), Ballot.NONE)) {
+      roles.proposer().send(new RoleMessage.FromPeer(context.name(), new Message.Handover(leader)));
+      settle.run();
+      if (storage.round() > round) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(whyNotReady());
+  }
+
+  private String whyNotReady() {
+    if (declined != null) {
+      return String.format(
+          Locale.ROOT,
+          "its replica has applied only %s of %s chosen slots; let it catch up",
+          declined.firstUnchosenSlot() - 1,
+          declined.chosenUpTo());
+    }
+    return "its own learner has not told it where the log ends, because "
+        + (isUp(Role.LEARNER)
+            ? "a fault intercepts the messages from " + context.name() + " to itself"
+            : "that learner is stopped");
+  }
+
+  /** A message for one of this node's roles, which is not shown to the network again. */
+  private final class Arrival implements TestNetwork.Delivery {
+    private final Role role;
+    private final RoleMessage message;
+
+    Arrival(Role role, RoleMessage message) {
+      this.role = role;
+      this.message = message;
+    }
+
+    @Override
+    public boolean isReceiverUp() {
+      return isUp(role);
+    }
+
+    @Override
+    public void deliver() {
+      roles.get(role).send(message);
+    }
+  }
+
   /** Subjects the messages between this node's roles, which use no transport, to the network. */
   private final class Loopback<M> extends BehaviorInterceptor<M, M> {
     private final Role role;
+    private final Class<M> protocol;
 
     Loopback(Role role, Class<M> protocol) {
       super(protocol);
+      this.protocol = protocol;
       this.role = role;
     }
 
     @Override
     public Behavior<M> aroundReceive(
         TypedActorContext<M> actor, M message, ReceiveTarget<M> target) {
-      if (message instanceof RoleMessage.FromHere here && !released.remove(here)) {
-        Runnable later =
-            () -> {
-              released.add(here);
-              roles.get(role).send(here);
-            };
-        if (!network.admits(context.name(), context.name(), here.message(), later)) {
-          return Behaviors.same();
-        }
+      if (message instanceof RoleMessage.FromHere here && !admits(here.message())) {
+        return Behaviors.same();
+      }
+      if (ignoresVotes && message instanceof RoleMessage.FromHere here) {
+        return target.apply(
+            actor, protocol.cast(new RoleMessage.FromHere(withoutVotes(here.message()))));
+      } else if (ignoresVotes && message instanceof RoleMessage.FromPeer sent) {
+        return target.apply(
+            actor,
+            protocol.cast(new RoleMessage.FromPeer(sent.peer(), withoutVotes(sent.message()))));
       }
       return target.apply(actor, message);
     }
+
+    private boolean admits(Message message) {
+      if (role == Role.PROPOSER
+          && message instanceof Message.Progress progress
+          && progress.configuration() == null) {
+        declined = progress; // the answer to the handover of campaign()
+        return false;
+      }
+      String self = context.name();
+      Arrival later = new Arrival(role, new RoleMessage.FromPeer(self, message));
+      return !isSilent && network.admits(self, self, message, later);
+    }
+  }
+
+  private static Message withoutVotes(Message message) {
+    return message instanceof Message.Promise promise
+        ? new Message.Promise(
+            promise.ballot(), promise.from(), List.of(), 0, promise.trimmedBelow())
+        : message;
   }
 
   /** Carries the messages of the roles. The actors that need the other methods do not run. */
   private final class Transport implements PeerTransport {
     @Override
     public void send(String to, Role role, Message message) {
-      Runnable delivery =
-          () ->
-              nodes
-                  .apply(to)
-                  .roles
-                  .get(role)
-                  .send(new RoleMessage.FromPeer(context.name(), message));
-      if (network.admits(context.name(), to, message, delivery)) {
-        delivery.run();
+      Arrival arrival =
+          nodes.apply(to).new Arrival(role, new RoleMessage.FromPeer(context.name(), message));
+      if (!isSilent && network.admits(context.name(), to, message, arrival)) {
+        arrival.deliver();
       }
     }
 

@@ -3,14 +3,18 @@ package synod.actorkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import synod.actorkit.PaxosMessage.Kind;
 import synod.actorkit.PaxosTestKit.Fault;
 import synod.actorkit.PaxosTestKit.Role;
+import synod.paxos.PaxosSettings;
 
 /** Tests the fixture itself. The scenarios of Paxos are in {@code examples/simulation}. */
 class PaxosTestKitTest {
@@ -24,7 +28,7 @@ class PaxosTestKitTest {
     try (PaxosTestKit paxos = PaxosTestKit.start(5)) {
       paxos.drop(message -> !sent.add(message));
       paxos.stop("n1", Role.PROPOSER);
-      paxos.runUntil(paxos.put("n4", "k", "v")::isDone);
+      paxos.await(paxos.put("n4", "k", "v"));
       paxos.timePasses(Duration.ofSeconds(2));
     }
     return sent;
@@ -47,8 +51,9 @@ class PaxosTestKitTest {
     try (PaxosTestKit paxos = PaxosTestKit.start(3)) {
       Fault partition = paxos.drop(message -> !message.isTo(message.from()));
       CompletableFuture<Long> lost = paxos.put("n2", "k", "lost");
-      paxos.runUntil(lost::isDone);
-      assertThat(lost).isCompletedExceptionally();
+      assertThatThrownBy(() -> paxos.await(lost))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageStartingWith("put k=lost through n2 has failed");
       partition.end();
       CompletableFuture<Long> write = paxos.put("n2", "k", "v");
       paxos.runUntil(write::isDone);
@@ -65,7 +70,7 @@ class PaxosTestKitTest {
         paxos.runUntil(early::isDone);
         assertThat(early).as("without the %s", role).isCompletedExceptionally();
         paxos.restart("n1", role);
-        paxos.runUntil(paxos.put("n1", "k", role.name())::isDone);
+        paxos.await(paxos.put("n1", "k", role.name()));
         assertThat(paxos.valueAt("n1", "k")).contains(role.name());
       }
     }
@@ -75,11 +80,130 @@ class PaxosTestKitTest {
   void aRestartedProposerCanCampaign() {
     try (PaxosTestKit paxos = PaxosTestKit.start(3)) {
       paxos.stop("n3", Role.PROPOSER);
-      assertThatThrownBy(() -> paxos.campaign("n3")).hasMessageContaining("cannot campaign");
+      assertThatThrownBy(() -> paxos.campaign("n3")).hasMessageContaining("it is stopped");
       paxos.restart("n3", Role.PROPOSER);
       paxos.campaign("n3");
       assertThat(paxos.isLeader("n3")).isTrue();
     }
+  }
+
+  @Test
+  void aRefusedCampaignNamesItsReason() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          assertThatThrownBy(() -> paxos.campaign("n1")).hasMessageContaining("that it leads");
+
+          Fault unanswered = paxos.drop(message -> message.is(Kind.PREPARE));
+          paxos.campaign("n2");
+          assertThatThrownBy(() -> paxos.campaign("n2")).hasMessageContaining("still waiting");
+          unanswered.end();
+
+          paxos.crash("n2");
+          paxos.restart("n2", Role.PROPOSER);
+          assertThatThrownBy(() -> paxos.campaign("n2")).hasMessageEndingWith("learner is stopped");
+          paxos.drop(message -> message.isFrom("n2") && message.isTo("n2"));
+          paxos.restart("n2");
+          assertThatThrownBy(() -> paxos.campaign("n2")).hasMessageEndingWith("from n2 to itself");
+        });
+  }
+
+  @Test
+  void aProposerThatIsFarBehindCannotCampaign() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          paxos.drop(
+              m -> m.isTo("n3") && !m.isFrom("n3") && (m.is(Kind.ACCEPT) || m.is(Kind.OTHER)));
+          for (int i = 0; i <= PaxosSettings.CAUGHT_UP_SLOTS; i++) {
+            paxos.await(paxos.put("n1", "k", "v"));
+          }
+          paxos.timePasses(Duration.ofMillis(200));
+          assertThatThrownBy(() -> paxos.campaign("n3")).hasMessageEndingWith("let it catch up");
+        });
+  }
+
+  @Test
+  void aReadInAMinorityWaitsInsteadOfReturningADeletedValue() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          paxos.await(paxos.put("n1", "k", "v"));
+          assertThat(paxos.await(paxos.get("n3", "k"))).contains("v");
+          Fault partition = paxos.partition("n3");
+          assertThat(paxos.chosenIn(paxos.await(paxos.delete("n2", "k"))))
+              .containsExactly("delete k");
+
+          CompletableFuture<Optional<String>> read = paxos.get("n3", "k");
+          assertThat(read).isNotDone();
+          assertThat(paxos.valueAt("n3", "k")).contains("v");
+          partition.end();
+          assertThat(paxos.await(read)).isEmpty();
+        });
+  }
+
+  @Test
+  void aDuplicatedVoteCountsOnce() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          Fault copies = paxos.duplicate(m -> m.is(Kind.ACCEPT));
+          paxos.drop(m -> m.is(Kind.ACCEPT) && !m.isTo("n2"));
+          TestProbe<PaxosMessage> votes = paxos.observe(m -> m.is(Kind.ACCEPTED));
+          CompletableFuture<Long> write = paxos.put("n1", "k", "v");
+          copies.end();
+          assertThat(votes.receiveSeveralMessages(2)).allMatch(vote -> vote.isFrom("n2"));
+          assertThat(write).isNotDone();
+        });
+  }
+
+  @Test
+  void aCrashedLeaderIsReplacedOnlyAfterATimeout() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          paxos.await(paxos.put("n1", "k", "v"));
+          paxos.crash("n1");
+          CompletableFuture<Long> write = paxos.put("n2", "other", "v");
+          paxos.timePasses(Duration.ofMillis(400));
+          assertThat(write).isNotDone();
+          paxos.await(write);
+          paxos.restart("n1");
+          assertThat(paxos.await(paxos.get("n1", "k"))).contains("v");
+        });
+  }
+
+  @Test
+  void aFailedTestShowsItsTrace() {
+    Consumer<PaxosTestKit> test =
+        paxos -> {
+          paxos.partition("n3");
+          paxos.await(paxos.put("n1", "k", "a;b"));
+          assertThat(paxos.trace().toMermaid())
+              .startsWith("sequenceDiagram\n    participant n1\n")
+              .contains("    Note over n1,n3: test: put k=a#59;b through n1\n")
+              .containsPattern(
+                  "    n1-xn3: ACCEPT ballot 1.n1, slot \\d+: k=a#59;b \\(dropped\\)\n");
+          throw new AssertionError("the test's own assertion");
+        };
+
+    assertThatThrownBy(() -> PaxosTestKit.run(3, test))
+        .hasMessage("the test's own assertion")
+        .hasStackTraceContaining("n2 -> n1  ACCEPTED ballot 1.n1")
+        .hasStackTraceContaining("have chosen k=a;b");
+  }
+
+  @Test
+  void anUnknownNodeInAPredicateFailsTheTest() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          assertThatThrownBy(() -> paxos.partition("n4")).hasMessageContaining("no node n4");
+          assertThatThrownBy(() -> paxos.breakRule().shrinkQuorums(2)).hasMessageContaining("half");
+          paxos.drop(message -> message.isTo("n4"));
+          assertThatThrownBy(() -> paxos.put("n1", "k", "v"))
+              .hasMessageEndingWith("there is no node n4, only [n1, n2, n3]");
+        });
   }
 
   @Test

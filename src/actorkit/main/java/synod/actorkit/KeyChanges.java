@@ -1,0 +1,51 @@
+package synod.actorkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import synod.model.internal.Command;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+
+/** The net effect of some values of the log on the keys. */
+record KeyChanges(Map<String, String> puts, Set<String> deletes) {
+  static KeyChanges in(List<byte[]> values) {
+    KeyChanges writes = new KeyChanges(new TreeMap<>(), new TreeSet<>());
+    values.stream()
+        .filter(value -> !EntryCodec.isNoOp(value))
+        .flatMap(value -> EntryCodec.decode(value).batches().stream())
+        .map(CommandCodec.Batch::commands)
+        .flatMap(List::stream)
+        .forEach(sent -> writes.add(sent.command()));
+    return new KeyChanges(
+        Collections.unmodifiableMap(writes.puts), Collections.unmodifiableSet(writes.deletes));
+  }
+
+  private void add(Command command) {
+    if (command instanceof Command.Authorized authorized) {
+      add(authorized.command());
+    } else if (command instanceof Command.Put put) {
+      String key = new String(put.key(), UTF_8);
+      deletes.remove(key);
+      puts.put(key, new String(put.value(), UTF_8));
+    } else if (command instanceof Command.Delete delete) {
+      String key = new String(delete.key(), UTF_8);
+      puts.remove(key);
+      deletes.add(key);
+    }
+  }
+
+  @Override
+  public String toString() {
+    List<String> parts = new ArrayList<>();
+    puts.forEach((key, value) -> parts.add(key + "=" + value));
+    deletes.forEach(key -> parts.add("delete " + key));
+    return parts.isEmpty() ? "no-op" : String.join(", ", parts);
+  }
+}
