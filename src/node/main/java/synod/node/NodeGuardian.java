@@ -179,7 +179,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private NodeServices startServices(StartServices start) {
     AkkaRoutes routes = peers.akka();
     if (routes != null) {
-      spawnResuming(AkkaClusterActor.create(node, roles, routes), "akka-cluster");
+      spawnResuming(AkkaClusterActor.create(node, roles, routes), AkkaClusterActor.NAME);
     }
     return new NodeServices(
         getContext().getSystem(),

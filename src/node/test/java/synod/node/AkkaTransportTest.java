@@ -182,6 +182,32 @@ class AkkaTransportTest {
     }
   }
 
+  @Tag("slow")
+  @Test
+  void aNodeThatTheAkkaClusterDoesNotAdmitIsReachedAtItsAddress() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA)) {
+      // The founder then ignores every request to join.
+      cluster.configure("n1", "akka.remote.artery.trusted-selection-paths = []");
+      awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
+
+      assertThat(status(cluster, "n2").akka().orElseThrow().condition().hasJoined()).isFalse();
+      assertServes(cluster, List.of("n1", "n2"));
+    }
+  }
+
+  @Test
+  void oneAkkaClusterFormsAlthoughEachNodeListsAnotherSeedFirst() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA)) {
+      cluster.configure("n1", "synod.cluster.seed-nodes = [n2, n1]");
+      cluster.configure("n2", "synod.cluster.seed-nodes = [n1, n2]");
+      awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
+      for (String node : List.of("n1", "n2")) {
+        assertThat(status(cluster, node).akka().orElseThrow().joinedThrough())
+            .containsExactly("n1");
+      }
+    }
+  }
+
   private static Message prepare(long epoch, long round) {
     return new Message.Prepare(new Ballot(epoch, round, "n1", 1), 1);
   }

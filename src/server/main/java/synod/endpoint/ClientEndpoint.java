@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.messages.PutRequest;
 import synod.http.admin.Metrics;
+import synod.http.io.Json;
 import synod.node.Endpoint;
 import synod.node.NodeServices;
 import synod.node.health.NodeEvent;
@@ -14,6 +15,10 @@ public final class ClientEndpoint implements Endpoint {
   private final Metrics metrics = new Metrics();
   private final EtcdOptions options;
   private final CompletableFuture<ClientServer> server = new CompletableFuture<>();
+
+  /** Jackson takes half a second to start, which must not happen on an event loop. */
+  private final CompletableFuture<?> json =
+      CompletableFuture.supplyAsync(Json::mapper, task -> new Thread(task, "synod-json").start());
 
   /** Creates an endpoint that listens at the ports in the node's configuration. */
   public ClientEndpoint() {
@@ -38,6 +43,7 @@ public final class ClientEndpoint implements Endpoint {
 
   @Override
   public CompletionStage<?> open(NodeServices services) {
+    json.join();
     return ClientServer.start(services, metrics, options).thenAccept(server::complete);
   }
 

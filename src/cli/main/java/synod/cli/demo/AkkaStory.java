@@ -74,10 +74,11 @@ final class AkkaStory {
           () -> {
             JsonNode transport = node.status().orElse(MissingNode.getInstance()).path("transport");
             transports.put(node.name(), transport);
-            return transport.path("routes").findValuesAsText("via").stream()
-                    .filter("akka"::equals)
-                    .count()
-                == nodes.size() - 1;
+            return !transport.path("joinedThrough").isEmpty()
+                && transport.path("routes").findValuesAsText("via").stream()
+                        .filter("akka"::equals)
+                        .count()
+                    == nodes.size() - 1;
           });
     }
     Map<String, String> joiners = new TreeMap<>();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -164,6 +165,20 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
                 .distinct()
                 .count()
             == 1;
+  }
+
+  /** Describes each route between two nodes that does not use Akka. */
+  public List<String> detours() {
+    List<String> detours = new ArrayList<>();
+    for (String from : nodes.keySet()) {
+      for (String to : nodes.keySet()) {
+        JsonNode route = of(from).at("/transport/routes").path(to);
+        if (!from.equals(to) && !route.path("via").asText().equals("akka")) {
+          detours.add(from + " to " + to + ": " + route.path("reason").asText("no route"));
+        }
+      }
+    }
+    return detours;
   }
 
   private JsonNode of(String node) {

@@ -16,7 +16,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
@@ -92,6 +94,9 @@ final class TortureRun {
             : new HttpLoad(shared, directory, options.seed());
     torture(faults, load);
     readAfterConvergence(load);
+    if (options.transport.equals("akka")) {
+      awaitAkkaRoutes();
+    }
     try {
       load.finish();
     } catch (CommandFailedException e) {
@@ -184,6 +189,23 @@ final class TortureRun {
     if (lab.nodes().stream().allMatch(LocalNode::isAlive) && attempt(awaitRest)) {
       attempt(load::readEverywhere);
       attempt(awaitRest);
+    }
+  }
+
+  /** The peer channel hides a broken Akka cluster from every other check. */
+  private void awaitAkkaRoutes() {
+    AtomicReference<List<String>> detours = new AtomicReference<>(List.of());
+    boolean hasHealed =
+        Poll.until(
+            Lab.RECOVERY_TIMEOUT,
+            () -> {
+              detours.set(NodeStatuses.read(lab.nodes(), lab.http()).detours());
+              return List.of().equals(detours.get());
+            });
+    if (hasHealed) {
+      report.line("after the faults, all nodes that answer reach each other through Akka");
+    } else {
+      report.problem("the messages have not returned to Akka: %s", String.valueOf(detours.get()));
     }
   }
 

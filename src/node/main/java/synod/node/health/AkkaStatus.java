@@ -25,8 +25,8 @@ public record AkkaStatus(
 
   /** What to do about a lasting fallback to the peer channel. */
   public static final String REMEDY =
-      "Requests are not affected. Check that all nodes list the same seed-nodes and can reach each other's akka-port."
-          + " Then restart the nodes that are outside the Akka cluster or quarantined, one at a time.";
+      "Requests are not affected. Check that all nodes can reach each other's akka-port."
+          + " Then restart the nodes that are quarantined or have been removed from the Akka cluster, one at a time.";
 
   /**
    * How small Paxos messages reach a peer.

@@ -85,11 +85,25 @@ public record NodeCondition(
    * @param hasJoined whether the node is in an Akka cluster, or is founding one
    * @param fallback which peers the node has not reached through Akka for a long time, and why, as
    *     the predicate of a sentence; empty if there are none
+   * @param nomination null if the node is starting, or runs release 0.11
    */
-  public record Akka(int port, boolean isPortFixed, boolean hasJoined, String fallback) {
+  public record Akka(
+      int port,
+      boolean isPortFixed,
+      boolean hasJoined,
+      String fallback,
+      @Nullable Nomination nomination) {
     /** The condition of a node that uses Akka, but has not opened its port yet. */
-    public static final Akka STARTING = new Akka(0, false, false, "");
+    public static final Akka STARTING = new Akka(0, false, false, "", null);
   }
+
+  /**
+   * The node's part in choosing the founder of the Akka cluster.
+   *
+   * @param rank the node's position among its own seed nodes
+   * @param founder the node that it nominates; empty if it has not chosen yet
+   */
+  public record Nomination(int rank, String founder) {}
 
   /** The name of a limit that refuses clients, and a sentence that says what to do about it. */
   public record Refusing(String limit, String remedy) {}
@@ -120,7 +134,9 @@ public record NodeCondition(
                 out.varint(each.port)
                     .bool(each.isPortFixed)
                     .bool(each.hasJoined)
-                    .string(each.fallback))
+                    .string(each.fallback)
+                    .optional(
+                        each.nomination, (end, own) -> end.varint(own.rank).string(own.founder)))
         .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
         .varint(space.lowBytes)
         .toBytes();
@@ -144,7 +160,9 @@ public record NodeCondition(
     Long certificate = from.optional(ByteReader::varint);
     Backup backup =
         from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string()));
-    Akka akka = from.optional(in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string()));
+    Akka akka =
+        from.optional(
+            in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
     List<Refusing> refusing = List.of();
     // The reports of 0.11.0 end here.
     if (from.remaining() > 0) {
@@ -170,5 +188,12 @@ public record NodeCondition(
         backup,
         akka,
         refusing);
+  }
+
+  /** The condition of release 0.11 ends before this field. */
+  private static @Nullable Nomination nomination(ByteReader from) {
+    return from.remaining() == 0
+        ? null
+        : from.optional(in -> new Nomination(in.intVarint(), in.string()));
   }
 }

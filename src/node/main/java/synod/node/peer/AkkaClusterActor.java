@@ -18,11 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import synod.log.Log;
 import synod.membership.Members;
 import synod.membership.PeerReport;
@@ -36,11 +34,15 @@ import synod.node.state.NodeFacts;
 
 /**
  * Joins the Akka cluster, and downs the members whose process is gone so that their successors can
- * join. Quorums never depend on the Akka cluster: a node that is outside it, or in another one,
- * uses the peer channel.
+ * join. Quorums never depend on the Akka cluster: a node that is outside it, or in another one, is
+ * reached at its address or through the peer channel.
  */
 public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Command> {
   private static final Log LOG = Log.of(AkkaClusterActor.class);
+
+  /** The actor's name, which is part of the address at which other nodes find the directory. */
+  public static final String NAME = "akka-cluster";
+
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -70,6 +72,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   private List<String> joinedThrough = List.of();
 
   private List<Address> tried = List.of();
+  private String nominee = "";
   private int checksWithQuorum;
   private Stage stage = Stage.JOINING;
 
@@ -84,7 +87,8 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   public static Behavior<Command> create(NodeContext node, LocalRoles roles, AkkaRoutes routes) {
     return Behaviors.setup(
         context -> {
-          context.spawn(Supervision.resuming(RoleDirectory.create(node, roles, routes)), "roles");
+          context.spawn(
+              Supervision.resuming(RoleDirectory.create(node, roles, routes)), RoleDirectory.NAME);
           return Behaviors.withTimers(
               timers -> {
                 timers.startTimerWithFixedDelay(Timer.CHECK, INTERVAL);
@@ -103,7 +107,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
         context.messageAdapter(
             ClusterEvent.MemberEvent.class, event -> new MemberChanged(event.member()));
     cluster.subscriptions().tell(Subscribe.create(events, ClusterEvent.MemberEvent.class));
-    monitor.publish(stage, joinedThrough, List.of());
+    monitor.publish(stage, joinedThrough, nomination());
   }
 
   @Override
@@ -136,21 +140,22 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
     if (AkkaPeer.all(node).stream().anyMatch(peer -> routes.routeTo(peer.name()) == null)) {
       AkkaListener.resume(getContext().getSystem());
     }
-    List<Member> members = new ArrayList<>();
+    nominee = Founders.nominee(node.name(), nominee, node.config().seedNodes(), conditions());
     if (stage == Stage.JOINING) {
       join();
     } else if (stage == Stage.JOINED) {
+      List<Member> members = new ArrayList<>();
       cluster.state().getMembers().forEach(members::add);
       members.removeIf(member -> member.status().equals(MemberStatus.down()));
       members.stream().filter(this::isGone).forEach(this::down);
     }
-    monitor.publish(stage, joinedThrough, members.stream().map(Member::address).toList());
+    monitor.publish(stage, joinedThrough, nomination());
     return this;
   }
 
   /**
    * Joins through the seed nodes that are in an Akka cluster, or through other members if no seed
-   * is. If no member is, the first seed that answers founds the cluster.
+   * is. If no member is, the first seed that answers founds the cluster: see {@link Founders}.
    */
   private void join() {
     List<PeerReport> reports = node.membership().view().verifiedReports();
@@ -167,7 +172,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
         joined.stream().filter(peer -> seeds.contains(peer.name())).toList();
     List<AkkaPeer> through = joinedSeeds.isEmpty() ? joined : joinedSeeds;
     List<Address> addresses = through.stream().map(AkkaPeer::address).toList();
-    if (founder(seeds, conditions()).equals(Optional.of(node.name()))) {
+    if (Founders.mayFound(node.name(), conditions())) {
       joinedThrough = List.of(node.name());
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     } else if (!through.isEmpty() && !addresses.equals(tried)) {
@@ -191,21 +196,14 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
         conditions.put(report.name(), akka);
       }
     }
+    // This node's own report may be out of date.
+    conditions.put(node.name(), new NodeCondition.Akka(0, false, false, "", nomination()));
     return conditions;
   }
 
-  /**
-   * Returns the node that must found the Akka cluster; empty if one exists. Members that are still
-   * starting count, because Akka cannot merge two clusters.
-   */
-  static Optional<String> founder(
-      List<String> seeds, SortedMap<String, NodeCondition.Akka> members) {
-    if (members.values().stream().anyMatch(NodeCondition.Akka::hasJoined)) {
-      return Optional.empty();
-    }
-    return Stream.concat(seeds.stream(), members.keySet().stream())
-        .filter(members::containsKey)
-        .findFirst();
+  private NodeCondition.Nomination nomination() {
+    int rank = Founders.rank(node.name(), node.config().seedNodes());
+    return new NodeCondition.Nomination(stage == Stage.REMOVED ? Founders.REMOVED : rank, nominee);
   }
 
   /**

@@ -1,7 +1,7 @@
 package synod.node.peer;
 
-import akka.actor.Address;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -11,8 +11,11 @@ import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import synod.log.Log;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
@@ -23,8 +26,19 @@ import synod.paxos.Role;
  * and keeps asking the other directories for their roles. The questions use the same connection as
  * Paxos messages, so an answer proves that the route works. Akka's failure detector does not,
  * because it uses another connection.
+ *
+ * <p>The Receptionist lists only members of this node's Akka cluster, which admits no restarted
+ * node at its old address while another member is silent. Akka's remoting needs no membership, so a
+ * directory that has not been found in time is asked at its well-known path.
  */
 final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
+  static final String NAME = "roles";
+
+  /** How long a peer may be without a route before its directory is asked at its path. */
+  static final Duration LISTING_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Log LOG = Log.of(RoleDirectory.class);
+  private static final String PATH = "/user/" + AkkaClusterActor.NAME + "/" + NAME;
   private static final ServiceKey<Command> KEY = ServiceKey.create(Command.class, "synod-roles");
 
   sealed interface Command {}
@@ -52,6 +66,12 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
   private final LocalRoles roles;
   private final AkkaRoutes routes;
   private Set<ActorRef<Command>> directories = Set.of();
+
+  /** Since when each peer has had no route, by its ticket, which a restart changes. */
+  private final Map<Long, Long> missingSince = new HashMap<>();
+
+  /** The directories that were looked up by their path, by the peer's ticket. */
+  private final Map<Long, ActorRef<Command>> unlisted = new HashMap<>();
 
   static Behavior<Command> create(NodeContext node, LocalRoles roles, AkkaRoutes routes) {
     return Behaviors.withTimers(
@@ -96,15 +116,40 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
 
   /** Anyone can register a directory, so a ticket goes only to the address of its issuer. */
   private Behavior<Command> onAsk() {
-    for (AkkaPeer peer : AkkaPeer.all(node)) {
-      Address address = peer.address();
-      for (ActorRef<Command> directory : directories) {
-        if (directory.path().address().equals(address)) {
-          directory.tell(new GetRoles(peer.ticket(), node.now(), getContext().getSelf()));
-        }
+    List<AkkaPeer> peers = AkkaPeer.all(node);
+    List<Long> tickets = peers.stream().map(AkkaPeer::ticket).toList();
+    missingSince.keySet().retainAll(tickets);
+    unlisted.keySet().retainAll(tickets);
+    for (AkkaPeer peer : peers) {
+      for (ActorRef<Command> directory : directoriesOf(peer)) {
+        directory.tell(new GetRoles(peer.ticket(), node.now(), getContext().getSelf()));
       }
     }
     return this;
+  }
+
+  private List<ActorRef<Command>> directoriesOf(AkkaPeer peer) {
+    if (routes.routeTo(peer.name()) != null) {
+      missingSince.remove(peer.ticket());
+    } else if (node.now() - missingSince.computeIfAbsent(peer.ticket(), first -> node.now())
+        >= LISTING_TIMEOUT.toNanos()) {
+      unlisted.computeIfAbsent(peer.ticket(), first -> lookUp(peer));
+    }
+    ActorRef<Command> byPath = unlisted.get(peer.ticket());
+    return byPath != null
+        ? List.of(byPath)
+        : directories.stream()
+            .filter(listed -> listed.path().address().equals(peer.address()))
+            .toList();
+  }
+
+  private ActorRef<Command> lookUp(AkkaPeer peer) {
+    LOG.info(
+        "{} has not reached {} through the Receptionist, and now asks at {}",
+        node.name(),
+        peer.name(),
+        peer.address());
+    return ActorRefResolver.get(getContext().getSystem()).resolveActorRef(peer.address() + PATH);
   }
 
   private Behavior<Command> onGetRoles(GetRoles question) {

@@ -46,10 +46,10 @@ final class RouteMonitor {
     isPortFixed = AkkaSettings.hasFixedPort(system.settings().config());
   }
 
-  /**
-   * @param members the addresses of the members of this node's Akka cluster
-   */
-  void publish(AkkaClusterActor.Stage stage, List<String> joinedThrough, List<Address> members) {
+  void publish(
+      AkkaClusterActor.Stage stage,
+      List<String> joinedThrough,
+      NodeCondition.Nomination nomination) {
     SortedMap<String, AkkaStatus.Route> shown = new TreeMap<>();
     SortedMap<String, String> lasting = new TreeMap<>();
     Map<Long, Long> since = new HashMap<>();
@@ -62,9 +62,9 @@ final class RouteMonitor {
             AkkaStatus.Route.akka(acceptor == null ? null : acceptor.path().toString()));
         continue;
       }
-      String reason = whyNoRoute(stage, peer, members);
-      shown.put(peer.name(), AkkaStatus.Route.channel(reason));
       long began = fallbackSince.getOrDefault(peer.ticket(), node.now());
+      String reason = whyNoRoute(stage, peer, node.now() - began);
+      shown.put(peer.name(), AkkaStatus.Route.channel(reason));
       since.put(peer.ticket(), began);
       if (node.now() - began >= LASTING.toNanos()) {
         lasting.put(peer.name(), reason);
@@ -82,7 +82,8 @@ final class RouteMonitor {
         stage == AkkaClusterActor.Stage.JOINED
             || (stage == AkkaClusterActor.Stage.JOINING && joinedThrough.contains(node.name()));
     var condition =
-        new NodeCondition.Akka(self.getPort().orElseThrow(), isPortFixed, hasJoined, fallback);
+        new NodeCondition.Akka(
+            self.getPort().orElseThrow(), isPortFixed, hasJoined, fallback, nomination);
     node.status().akka(new AkkaStatus(self.toString(), joinedThrough, shown, condition));
   }
 
@@ -93,15 +94,14 @@ final class RouteMonitor {
         + reasons.values().stream().distinct().collect(Collectors.joining("; "));
   }
 
-  private String whyNoRoute(AkkaClusterActor.Stage stage, AkkaPeer peer, List<Address> members) {
-    if (stage == AkkaClusterActor.Stage.JOINING) {
-      return node.name() + " has not joined the Akka cluster";
-    } else if (stage == AkkaClusterActor.Stage.REMOVED) {
+  private String whyNoRoute(AkkaClusterActor.Stage stage, AkkaPeer peer, long nanos) {
+    boolean needsCluster = nanos < RoleDirectory.LISTING_TIMEOUT.toNanos();
+    if (stage == AkkaClusterActor.Stage.REMOVED) {
       return node.name() + " has been removed from the Akka cluster";
-    } else if (!peer.hasJoined()) {
+    } else if (needsCluster && stage == AkkaClusterActor.Stage.JOINING) {
+      return node.name() + " has not joined the Akka cluster";
+    } else if (needsCluster && !peer.hasJoined()) {
       return peer.name() + " is not in the Akka cluster";
-    } else if (!members.contains(peer.address())) {
-      return peer.name() + " is in a separate Akka cluster";
     }
     return peer.address() + " does not answer or is quarantined";
   }

@@ -324,8 +324,8 @@ class ClusterHealthTest {
     node("n2").backup = new Backup(HOUR, 3 * HOUR, "");
     node("n3").backup = new Backup(HOUR, null, "No space left on device");
     node("n3").akka =
-        new NodeCondition.Akka(1, true, false, "sends to n1 through the peer channel");
-    node("n4").akka = new NodeCondition.Akka(1, true, true, "");
+        new NodeCondition.Akka(1, true, false, "sends to n1 through the peer channel", null);
+    node("n4").akka = new NodeCondition.Akka(1, true, true, "", null);
 
     assertThat(findings())
         .containsExactly(

@@ -33,7 +33,8 @@ class NodeConditionTest {
           new NodeCondition.Users(7, true),
           -8L,
           new NodeCondition.Backup(9, -10L, "problem"),
-          new NodeCondition.Akka(11, false, true, "fallback"),
+          new NodeCondition.Akka(
+              11, false, true, "fallback", new NodeCondition.Nomination(2, "n1")),
           List.of(new NodeCondition.Refusing("limit", "remedy")));
 
   private static final NodeCondition BARE =
@@ -68,6 +69,14 @@ class NodeConditionTest {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);
     }
+  }
+
+  @Test
+  void aConditionOfTheEarlierReleaseHasNoNomination() {
+    byte[] whole = FULL.encode();
+    // The nomination takes 5 bytes, and the fields after it take 15.
+    assertThat(decode(Arrays.copyOf(whole, whole.length - 20)).akka())
+        .isEqualTo(new NodeCondition.Akka(11, false, true, "fallback", null));
   }
 
   private static NodeCondition decode(byte[] condition) {
