@@ -51,7 +51,10 @@ final class TurnWatchdog {
   private long samples;
   private long lastSeen = IDLE;
   private long repeats;
-  private long nextLong;
+
+  /** A starting node loads classes in its first turns, which is no fault unless a turn stalls. */
+  private long nextLong = QUIET_SAMPLES;
+
   private long nextStalled;
 
   /** Runs an event loop on the calling thread, and watches it until it ends. */

@@ -19,7 +19,13 @@ class TurnWatchdogTest {
   }
 
   @Test
+  void aStartingNodeReportsOnlyAStall() {
+    assertThat(turn(1, TurnWatchdog.STALLED_SAMPLES + 1)).containsExactly(Finding.STALLED);
+  }
+
+  @Test
   void longTurnsAreReportedAtALimitedRate() {
+    assertThat(turn(TurnWatchdog.IDLE, TurnWatchdog.QUIET_SAMPLES)).isEmpty();
     assertThat(turn(1, TurnWatchdog.LONG_SAMPLES)).isEmpty();
     assertThat(turn(2, TurnWatchdog.LONG_SAMPLES + 1)).containsExactly(Finding.LONG);
     assertThat(turn(3, TurnWatchdog.STALLED_SAMPLES + 1)).containsExactly(Finding.STALLED);
