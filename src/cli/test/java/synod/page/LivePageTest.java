@@ -73,7 +73,7 @@ class LivePageTest {
     open("n1");
     browser.await(
         "summary",
-        "The cluster is available. n[123] leads, and all 3 acceptors are up. The cluster can tolerate 1 failure",
+        "The cluster is available\\. n[123] leads, and all 3 acceptors are up. The cluster can tolerate 1 failure",
         TIMEOUT);
     List<LogEntry> log = browser.driver().manage().logs().get(LogType.BROWSER).getAll();
     assertThat(log).noneMatch(entry -> entry.getLevel().intValue() >= 1000 && !isOfAnOutage(entry));
@@ -254,13 +254,37 @@ class LivePageTest {
   @Test
   void aWriteIsFollowedToEveryLearner() {
     open("n1");
+    show("Paxos");
     browser.id("follow").click();
     browser.await("steps", "is chosen[^]*applies it[^]*applies it", TIMEOUT);
   }
 
   @Test
+  void theDiagramNeedsNoScrollingAndAPhoneShowsTheVerdictFirst() {
+    open("n1");
+    show("Paxos");
+    browser.id("follow").click();
+    browser.await("steps", "is chosen", TIMEOUT);
+    assertThat(top("diagram")).isLessThan(600);
+
+    show("Cluster");
+    browser.size(390, 900);
+    try {
+      browser.await("innerWidth < 760 && !document.getElementById('picture').hidden", TIMEOUT);
+      assertThat(List.of(top("verdict"), top("picture"), top("player"))).isSorted();
+    } finally {
+      browser.size(1280, 900);
+    }
+  }
+
+  private static int top(String id) {
+    return browser.id(id).getLocation().getY();
+  }
+
+  @Test
   void theLogResumesAfterASlotIsSelectedAndThePointerLeaves() throws Exception {
     open("n1");
+    show("Paxos");
     browser.id("follow").click();
     browser.await("steps", "is chosen", TIMEOUT);
     browser.await("document.querySelectorAll('.slot').length > 0", TIMEOUT);
@@ -432,6 +456,7 @@ class LivePageTest {
       browser.await("connection", "live, from n[23]", TIMEOUT);
       browser.await("summary", "is available.* 1 of 3 acceptors is down .n1.", TIMEOUT);
       browser.await("members", "n1Down[a-z]*–––––––127", TIMEOUT);
+      show("Paxos");
       browser.id("follow").click();
       browser.await("steps", "is chosen", TIMEOUT);
     } finally {
@@ -503,7 +528,7 @@ class LivePageTest {
             const show = () => shown.push(`${model.standing('n3').text}: ${summarize(model)[1]}`);
             const progress = (node, ...connected) => take('progress', node, { connected, moment: atMicros });
             model.configure(status);
-            const report = (node) => take('status', node, { status: { ...status, node, leading: node === 'n1' } });
+            const report = (node) => take('status', node, { status: { ...status, node, leading: node === 'n1', health: null } });
             report('n1');
             progress('n1', 'n2', 'n3');
             show();
@@ -524,7 +549,7 @@ class LivePageTest {
         .containsExactly(
             "No report yet: Waiting for reports.",
             "No recent report: The cluster is available.",
-            "Down: The cluster is available.",
+            "Down: The cluster is available, but degraded.",
             "Down: Writes are blocked.");
   }
 
@@ -553,8 +578,8 @@ class LivePageTest {
             """);
     assertThat(shown.lines())
         .containsExactly(
-            "Witness, Provisional, 3 vote: The cluster is available.",
-            "Witness, Fenced, 2 vote: The cluster is available.",
+            "Witness, Provisional, 3 vote: The cluster is available, but degraded.",
+            "Witness, Fenced, 2 vote: The cluster is available, but degraded.",
             "Witness, Diverged, 2 vote: Acknowledged writes were lost.");
   }
 
@@ -673,7 +698,6 @@ class LivePageTest {
     browser.await("summary", "all 3 acceptors are up", TIMEOUT);
     browser.await(
         "document.querySelectorAll('.role[data-state=up]:enabled').length === 12", TIMEOUT);
-    show("Paxos");
   }
 
   private static void show(String view) {

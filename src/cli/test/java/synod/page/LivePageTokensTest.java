@@ -171,7 +171,7 @@ class LivePageTokensTest {
   }
 
   private static void assertNothingIsOfferedToBeStopped() {
-    show("Paxos");
+    show("Cluster");
     browser.await("document.querySelectorAll('.role[data-state=up]').length === 4", TIMEOUT);
     assertThat(browser.driver().findElements(By.cssSelector(".role:enabled, .node :enabled")))
         .isEmpty();

@@ -79,7 +79,7 @@ class PagesWithoutClusterTest {
     }
 
     try (PageServer server = PlaybackCommand.serve(recording)) {
-      browser.driver().get(server.url() + "#/paxos");
+      browser.driver().get(server.url());
       browser.await("news", "acceptor of n1 stopped", TIMEOUT);
       browser.await("play", "Play", TIMEOUT);
       assertThat(browser.driver().findElements(By.cssSelector(".role:enabled, .node :enabled")))
@@ -96,7 +96,7 @@ class PagesWithoutClusterTest {
         .executeCdpCommand(
             "Browser.setDownloadBehavior",
             Map.of("behavior", "allow", "downloadPath", directory.toString()));
-    browser.driver().get(node.url() + "/#/paxos");
+    browser.driver().get(node.url() + "/");
     browser.await("summary", "n1 leads", TIMEOUT);
     click("#record");
     browser.await("record-note", "Recording", TIMEOUT);

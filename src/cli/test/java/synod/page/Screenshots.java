@@ -107,13 +107,13 @@ public final class Screenshots {
     try {
       Thread.sleep(LOAD.toMillis());
       open(leader);
-      browser.driver().findElement(By.linkText("Cluster")).click();
+      view("Cluster");
       stop(follower, "acceptor", "60s");
       browser.await("summary", "1 of 5 acceptors is down", TIMEOUT);
       take("cluster", "summary", "summary", 1000, "light");
       take("page", "summary", "rate-plot", 1280, "light");
-      take("page-narrow", "summary", "rate-plot", 390, "dark");
-      browser.driver().findElement(By.linkText("Members")).click();
+      take("page-narrow", "summary", "player", 390, "dark");
+      view("Members");
       take("members", "members", "members", 1280, "light");
     } finally {
       done.complete(null);
@@ -129,7 +129,7 @@ public final class Screenshots {
     }
     browser.await("summary", "all 5 acceptors are up", TIMEOUT);
     follow();
-    take("start", "summary", "strip", 1000, "light");
+    take("start", "summary", "diagram", 1280, "light");
     take("phase-2", "diagram", "diagram", 1000, "light");
 
     String first = leader();
@@ -147,21 +147,22 @@ public final class Screenshots {
     stop(others.get(2), "acceptor", "60s");
     browser.await("summary", "2 of 5 acceptors are down", TIMEOUT);
     follow();
-    take("two-down", "summary", "strip", 1280, "dark");
-    browser.driver().findElement(By.linkText("Keys")).click();
+    view("Cluster");
+    take("two-down", "summary", "summary", 1280, "dark");
+    view("Keys");
     browser.await("keys", "capital", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='capital/']")).click();
     browser.await("keys", "norway", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='capital/norway']")).click();
     browser.await("past-note", "No earlier", TIMEOUT);
     take("keys", 1000, "light");
-    browser.driver().findElement(By.linkText("Paxos")).click();
+    view("Cluster");
 
     stop(others.get(3), "acceptor", "20s");
     browser.await("summary", "no quorum of 3", TIMEOUT);
     CompletableFuture<HttpResponse<String>> waiting =
         HTTP.sendAsync(put("n1", "/v1/kv/pending?timeout=60s", "written"), BodyHandlers.ofString());
-    take("no-quorum", "summary", "strip", 1000, "light");
+    take("no-quorum", "summary", "summary", 1000, "light");
     expect(waiting.join());
     browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", START_TIMEOUT);
 
@@ -171,7 +172,8 @@ public final class Screenshots {
     cluster.node(cutOff).pause();
     browser.await("summary", "n. leads, .* down .n.", TIMEOUT);
     follow();
-    take("cut-off", "summary", "strip", 1000, "light");
+    view("Cluster");
+    take("cut-off", "summary", "summary", 1000, "light");
     browser.await(
         "a prepare",
         () -> {
@@ -179,7 +181,7 @@ public final class Screenshots {
           return browser.text("step").contains("prepares");
         },
         TIMEOUT);
-    take("rewind", "player", "summary", 1000, "light");
+    take("rewind", "summary", "player", 1000, "light");
     browser.id("live").click();
     cluster.node(cutOff).resume();
     browser.await("news", cutOff + " steps down", TIMEOUT);
@@ -212,6 +214,10 @@ public final class Screenshots {
     browser.colours("light");
     browser.driver().get(cluster.node(node).url() + "/#/paxos");
     browser.await("connection", "live, from " + node, TIMEOUT);
+  }
+
+  private void view(String name) {
+    browser.driver().findElement(By.linkText(name)).click();
   }
 
   /** Performs a write and shows the sequence of messages that the write causes. */

@@ -47,6 +47,8 @@ export function summarize(model) {
   const more = down.length > 0 ? ' more' : '';
   const tolerance = unknown.length > 0 ? missing
     : spare <= 0 ? `One${more} failure will block writes.` : `The cluster can tolerate ${spare}${more} failure${spare > 1 ? 's' : ''}.`;
-  const isHealthy = down.length + unknown.length === 0 && (model.health()?.verdict ?? 'healthy') === 'healthy';
-  return [isHealthy ? 'good' : 'degraded', 'The cluster is available.', `${leader.node} leads, and ${state}. ${tolerance}`];
+  // The alerts below call the cluster degraded, so the headline uses the same word.
+  const isDegraded = down.length > 0 || (model.health()?.verdict ?? 'healthy') !== 'healthy';
+  const verdict = isDegraded ? 'The cluster is available, but degraded.' : 'The cluster is available.';
+  return [isDegraded || unknown.length > 0 ? 'degraded' : 'good', verdict, `${leader.node} leads, and ${state}. ${tolerance}`];
 }

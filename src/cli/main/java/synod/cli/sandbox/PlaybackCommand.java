@@ -31,7 +31,7 @@ public final class PlaybackCommand implements AddedCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (PageServer server = serve(file)) {
-      server.serveUntilEnded("#/paxos");
+      server.serveUntilEnded("");
     }
     return 0;
   }
