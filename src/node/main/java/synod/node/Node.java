@@ -45,6 +45,7 @@ import synod.node.peer.AkkaRoutes;
 import synod.node.peer.ChannelTransport;
 import synod.node.peer.NetworkFaults;
 import synod.node.peer.Peers;
+import synod.node.peer.RemotingExecutors;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.peer.guard.PlainEngines;
@@ -288,6 +289,7 @@ public final class Node {
       // Otherwise the first reports would look like those of a node without Akka, and the next seed
       // would found a second Akka cluster.
       node.status().akka(AkkaStatus.STARTING);
+      setup = RemotingExecutors.addTo(setup, loop);
       if (node.config().security().tls().isEmpty()) {
         setup = PlainEngines.addTo(setup, routes);
       }

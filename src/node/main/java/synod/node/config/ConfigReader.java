@@ -354,6 +354,8 @@ public final class ConfigReader {
     settings.acceptElsewhere("synod.storage-dispatcher.");
     settings.acceptElsewhere("synod.readers.");
     settings.acceptElsewhere("synod.loop-dispatcher.");
+    settings.acceptElsewhere("synod.remoting-dispatcher.");
+    settings.acceptElsewhere("synod.selector-dispatcher.");
     settings.acceptElsewhere("synod.log.");
     settings.acceptElsewhere("synod.node");
     settings.acceptElsewhere(FINGERPRINT);
