@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import synod.client.ConnectionMonitor;
 import synod.client.EphemeralKey;
 import synod.client.GroupMember;
@@ -14,7 +15,6 @@ import synod.client.GroupMembership;
 import synod.client.GroupView;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
-import synod.client.Pending;
 import synod.client.Permit;
 import synod.client.PrefixCache;
 import synod.client.RangeQuery;
@@ -24,7 +24,9 @@ import synod.client.SynodLock;
 import synod.client.SynodReadWriteLock;
 import synod.client.SynodSemaphore;
 import synod.client.TxnResult;
+import synod.client.TypedCache;
 import synod.client.TypedKeys;
+import synod.client.TypedValue;
 import synod.client.ValueCodec;
 import synod.client.Watch;
 import synod.client.WatchQuery;
@@ -35,6 +37,7 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.model.HealthReport;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
+import synod.model.LossReason;
 
 /** The examples from docs/java.md, in order. */
 public final class Tour {
@@ -57,6 +60,7 @@ public final class Tour {
       group(client);
       register(client);
       typed(client);
+      configure(client);
       cache(client);
       health(client);
       long ticket = client.counter("tickets").add(1).block();
@@ -115,18 +119,26 @@ public final class Tour {
     }
   }
 
-  private static void lock(SynodClient client) {
+  private static void lock(SynodClient client) throws InterruptedException {
     SynodLock lock = client.lock("backup");
-    lock.lock();
-    try {
-      lock.ownership().lost().thenAccept(why -> System.out.println("stop at once: " + why));
-      System.out.println("backup with token " + lock.token());
-    } finally {
-      lock.unlock();
+    long token =
+        lock.withLock(
+            held -> {
+              held.lost().thenAccept(why -> System.out.println("stop at once: " + why));
+              return held.token();
+            });
+    System.out.println("backup with token " + token);
+
+    try (Ownership held = lock.acquire()) {
+      TxnResult fenced =
+          client.transaction().ifHeld(held).put("backup/state", "done").commit().block();
+      System.out.println(fenced.succeeded() ? "recorded" : "the lock was lost");
     }
-    Pending<Ownership> granted = lock.acquireAsync();
-    CompletionStage<Void> released = granted.thenCompose(Ownership::release);
-    released.toCompletableFuture().join();
+
+    CompletableFuture<WriteResult> written =
+        lock.withLockAsync(held -> client.put("backup/state", "verified"))
+            .orTimeout(10, TimeUnit.SECONDS);
+    written.join();
   }
 
   private static void share(SynodClient client) throws InterruptedException {
@@ -149,7 +161,7 @@ public final class Tour {
           }
 
           @Override
-          public void revoked(String reason) {
+          public void revoked(LossReason reason) {
             System.out.println("stepping down: " + reason);
           }
         };
@@ -189,6 +201,20 @@ public final class Tour {
     runs.put("backup", Instant.now()).block();
     Optional<Instant> last = runs.get("backup").block();
     System.out.println("last backup: " + last.orElseThrow());
+    TypedValue<Instant> read = runs.getEntry("backup").block().orElseThrow();
+    runs.compareAndSet("backup", read.modRevision(), Instant.now()).block();
+  }
+
+  private static void configure(SynodClient client) {
+    TypedKeys<Integer> limits =
+        client.typedKeys("limits/", ValueCodec.ofText(Object::toString, Integer::valueOf));
+    try (TypedCache<Integer> config = limits.cache(TypedCache.OnBadValue.KEEP_LAST).block()) {
+      limits.put("uploads", 20).block();
+      long mistyped = client.put("limits/uploads", "2o").block().revision();
+      config.reached(mistyped).block();
+      System.out.println("uploads: " + config.get("uploads").orElse(10)); // still 20
+      System.out.println("bad values: " + config.getAll().badValues().keySet());
+    }
   }
 
   private static void cache(SynodClient client) {

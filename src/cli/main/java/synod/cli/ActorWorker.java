@@ -63,6 +63,16 @@ final class ActorWorker implements Worker {
     execute(client -> InternalClient.operations(client).outcome(operation, timeout), whenDone);
   }
 
+  @Override
+  public void onStoreReplaced(Runnable listener) {
+    execute(
+        client -> {
+          InternalClient.operations(client).onStoreReplaced(listener);
+          return CompletableFuture.completedStage(true);
+        },
+        added -> {});
+  }
+
   private <T> void execute(Function<SynodClient, CompletionStage<T>> task, Consumer<T> whenDone) {
     started.thenAccept(
         system ->

@@ -1,19 +1,30 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import synod.client.internal.Operations;
 import synod.client.thread.Scheduler;
+import synod.client.thread.SystemScheduler;
 import synod.concurrent.Worker;
+import synod.model.LossReason;
 import synod.model.internal.Command;
 import synod.model.request.Outcome;
 
 /** The connections, clock, threads and leases of a {@link SynodClient}. Thread-safe. */
 final class ClientContext {
+  private static final Duration CLOSING = Duration.ofSeconds(5);
+
   /** The part of the close timeout spent on leases. Unrevoked leases expire later. */
   private static final Duration REVOKING = Duration.ofSeconds(4);
 
@@ -21,26 +32,36 @@ final class ClientContext {
   private final Scheduler scheduler;
   private final LeaseRenewer renewer;
   private final Operations operations;
-  private final Revisions revisions;
-  private final ChangeFeed feed = new ChangeFeed(this);
+  private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
   private final LockHolds holds = new LockHolds();
   private final KeyUpdates updates = new KeyUpdates();
   private final LeaseKeeper leases = new LeaseKeeper();
   private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final CompletionStage<Void> stopped;
+  private volatile StoreHistory history;
 
   ClientContext(Worker worker, Scheduler scheduler) {
     this.worker = worker;
     this.scheduler = scheduler;
     this.operations = new Operations(worker);
     this.renewer = new LeaseRenewer(operations, scheduler);
-    this.revisions = new Revisions(this);
-    worker
-        .stopped()
-        .whenComplete(
-            (done, failure) -> {
-              isClosed.set(true);
-              leases.loseAll("the client has stopped");
-            });
+    this.history = new StoreHistory(this);
+    operations.onStoreReplaced(this::storeReplaced);
+    stopped = worker.stopped().handle((done, failure) -> true).thenRun(this::stop);
+  }
+
+  private void stop() {
+    isClosed.set(true);
+    leases.loseAll(new Loss(LossReason.CLOSED, "the client has stopped"));
+    watches.forEach(Watch::check);
+    scheduler.release();
+  }
+
+  /** The new cluster may use the old revisions and lease IDs for something else. */
+  private void storeReplaced() {
+    history = new StoreHistory(this);
+    leases.loseAll(new Loss(LossReason.STORE_REPLACED, "another cluster has replaced the store"));
+    watches.forEach(Watch::check);
   }
 
   Operations operations() {
@@ -55,12 +76,14 @@ final class ClientContext {
     return scheduler;
   }
 
-  Revisions revisions() {
-    return revisions;
+  /** Returns the history of the cluster that answered last. */
+  StoreHistory history() {
+    return history;
   }
 
-  ChangeFeed feed() {
-    return feed;
+  /** Returns the watches that have not ended. */
+  Set<Watch> watches() {
+    return watches;
   }
 
   LockHolds holds() {
@@ -81,11 +104,29 @@ final class ClientContext {
 
   Pending<Void> close() {
     if (isClosed.compareAndSet(false, true)) {
-      CompletableFuture<Void> revoked = leases.revokeAll();
-      scheduler.later(REVOKING, () -> revoked.complete(null));
-      revoked.whenComplete((done, failure) -> worker.close());
+      handOverLeases(lease -> true).thenRun(worker::close);
     }
-    return deliver(worker.finished().thenAccept(finished -> {}));
+    return deliver(stopped.thenCompose(done -> worker.finished()).thenAccept(finished -> {}));
+  }
+
+  /** Notifies the holders of leases and then revokes them, for a limited time. Never fails. */
+  CompletionStage<Void> handOverLeases(Predicate<Lease> which) {
+    CompletableFuture<Void> revoked = leases.revokeAll(which);
+    scheduler.later(REVOKING, () -> revoked.complete(null));
+    return revoked.exceptionally(failure -> null);
+  }
+
+  /** Waits for a client to close, as {@link SynodClient#close} describes. */
+  static void awaitClosed(Pending<Void> closed) {
+    try {
+      closed.get(CLOSING.toMillis(), TimeUnit.MILLISECONDS);
+      SystemScheduler.awaitThreads();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException | ExecutionException e) {
+      LoggerFactory.getLogger(SynodClient.class)
+          .warn("The client has not stopped within {} s", CLOSING.toSeconds(), e);
+    }
   }
 
   /**

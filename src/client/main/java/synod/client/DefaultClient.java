@@ -4,12 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import synod.client.internal.Refusals;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Worker;
@@ -26,8 +22,6 @@ import synod.model.request.Operation;
 
 /** Translates the calls of a {@link SynodClient} into operations. Thread-safe. */
 final class DefaultClient implements SynodClient {
-  private static final Duration CLOSING = Duration.ofSeconds(5);
-
   /** Leaves room for the second that a node waits for silent members. */
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(3);
 
@@ -88,7 +82,7 @@ final class DefaultClient implements SynodClient {
 
   @Override
   public Pending<TxnResult> transact(Txn transaction) {
-    return commit(transaction.build(), transaction.timeout());
+    return commit(transaction.buildFenced(), transaction.timeout());
   }
 
   @Override
@@ -177,14 +171,7 @@ final class DefaultClient implements SynodClient {
 
   @Override
   public void close() {
-    try {
-      closeAsync().get(CLOSING.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (TimeoutException | ExecutionException e) {
-      LoggerFactory.getLogger(SynodClient.class)
-          .warn("The client has not stopped within {} s", CLOSING.toSeconds(), e);
-    }
+    ClientContext.awaitClosed(closeAsync());
   }
 
   private CompletionStage<RangeReading> reading(RangeQuery range, ReadOptions options) {

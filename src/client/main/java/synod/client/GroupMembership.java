@@ -15,11 +15,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.exception.RefusedException;
 import synod.client.internal.RecipeKind;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SerialListener;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
+import synod.model.LossReason;
+import synod.model.Reason;
 import synod.model.internal.LeaseBudget;
 
 /**
@@ -141,6 +144,10 @@ public final class GroupMembership implements AutoCloseable {
   private @Nullable GroupView published;
 
   private @Nullable PrefixCache cache;
+
+  /** Why the store refuses to report the members; null while it does, and during an outage. */
+  private @Nullable RefusedException refusal;
+
   private @Nullable LockRequest request;
   private @Nullable Ownership place;
   private @Nullable String lastWarning;
@@ -160,10 +167,30 @@ public final class GroupMembership implements AutoCloseable {
   /**
    * Returns the current view, which has no members until they have been read. Sends no request.
    * {@link GroupView#self} is checked against the clock, so it is correct even just after a pause.
+   *
+   * @throws RefusedException if this object or its client has been closed, or while the store
+   *     refuses to report the members, for example for lack of permission
    */
   public synchronized GroupView view() {
+    // The listener's last calls may overlap with closing.
+    if (!listener.isCurrentThread()) {
+      if (isClosed || client.isClosed()) {
+        throw new RefusedException(Reason.CLOSED, "the group " + name + " or its client is closed");
+      } else if (refusal != null) {
+        throw new RefusedException(
+            refusal.reason(),
+            "cannot follow the group " + name + ": " + refusal.getMessage(),
+            refusal);
+      }
+    }
+    return currentView();
+  }
+
+  private synchronized GroupView currentView() {
     long token = place != null && place.isHeld() ? place.token() : 0;
-    return new GroupView(members, members.stream().filter(each -> each.token() == token).findAny());
+    return new GroupView(
+        members,
+        members.stream().filter(each -> each.token() == token && each.id().equals(id)).findAny());
   }
 
   /**
@@ -197,7 +224,7 @@ public final class GroupMembership implements AutoCloseable {
     byte[] wanted = payload.getBytes(UTF_8);
     Ownership current = place;
     boolean differs =
-        view()
+        currentView()
             .self()
             .filter(self -> !Arrays.equals(self.payload().getBytes(UTF_8), wanted))
             .isPresent();
@@ -242,12 +269,22 @@ public final class GroupMembership implements AutoCloseable {
     if (!hasEnded()) {
       PrefixCache.of(client, prefix, (updated, changes) -> update(updated))
           .thenCompose(PrefixCache::ended)
-          .whenCompleteAsync((end, failure) -> retry(failure, this::follow), scheduler.callbacks());
+          .whenCompleteAsync((end, failure) -> followAgain(failure), scheduler.callbacks());
     }
+  }
+
+  private synchronized void followAgain(@Nullable Throwable failure) {
+    if (failure != null
+        && !Retries.isTransient(client, failure)
+        && Causes.unwrap(failure) instanceof RefusedException refused) {
+      refusal = refused;
+    }
+    retry(failure, this::follow);
   }
 
   private synchronized void update(PrefixCache updated) {
     cache = updated;
+    refusal = null;
     if (isClosed) {
       updated.close();
       return;
@@ -279,7 +316,7 @@ public final class GroupMembership implements AutoCloseable {
 
   /** Completes when the listener has handled the current view. */
   private synchronized CompletionStage<?> publishChange() {
-    GroupView view = view();
+    GroupView view = currentView();
     if (cache != null && !view.equals(published)) {
       published = view;
       listener.accept(view);
@@ -326,7 +363,7 @@ public final class GroupMembership implements AutoCloseable {
         cache.close();
       }
       if (place != null) {
-        place.stepDown("the member left");
+        place.stepDown(LossReason.CLOSED, "the member left");
       }
       publishChange().thenRun(this::leave);
       // A listener that never returns must not keep this member in the group.

@@ -31,18 +31,32 @@ final class Internals {
   }
 
   /** Looks through decorators and proxies. Returns null for a mock. */
-  @SuppressWarnings("ReferenceEquality")
-  private static @Nullable ClientContext find(SynodClient client) {
+  static @Nullable ClientContext find(SynodClient client) {
     if (client instanceof DefaultClient own) {
       return own.context();
     }
+    SynodClient inner = inner(client);
+    return inner == null ? null : find(inner);
+  }
+
+  /** Returns a client's key as the store knows it, with the prefixes of all namespaces. */
+  static byte[] storedKey(SynodClient client, byte[] key) {
+    SynodClient inner = inner(client);
+    return inner == null
+        ? key
+        : storedKey(inner, client instanceof NamespacedClient view ? view.stored(key) : key);
+  }
+
+  /** Returns the target of a decorator or a proxy, or null if there is none. */
+  @SuppressWarnings("ReferenceEquality")
+  private static @Nullable SynodClient inner(SynodClient client) {
     // The fields of a generated subclass, such as a proxy or a mock, are not initialized.
     if (client instanceof ForwardingClient decorator && decorator.delegate != null) {
-      return find(decorator.delegate);
+      return decorator.delegate;
     }
     // A proxy passes this call to its target, so the view refers to that target.
     return client.namespace("/") instanceof NamespacedClient view && view.delegate != client
-        ? find(view.delegate)
+        ? view.delegate
         : null;
   }
 
@@ -61,7 +75,7 @@ final class Internals {
   static Pending<Lease> borrowLease(SynodClient client, Duration ttl) {
     return context(client)
         .leases()
-        .takeSpare(ttl)
+        .takeSpare(ttl, client)
         .map(Pending::completed)
         .orElseGet(() -> client.grantLease(ttl));
   }
@@ -72,7 +86,7 @@ final class Internals {
    * @param holder receives the reason for a loss, on a callback thread. A closing client revokes
    *     the lease only after the returned stage has completed
    */
-  static void setHolder(Lease lease, Function<String, CompletionStage<?>> holder) {
+  static void setHolder(Lease lease, Function<Loss, CompletionStage<?>> holder) {
     lease.setHolder(holder);
   }
 

@@ -24,7 +24,9 @@ final class KeyUpdates {
   private record Target(SynodClient client, String key) {}
 
   private record Update(
-      Function<Optional<byte[]>, byte[]> change, CompletableFuture<Void> applied) {}
+      SynodClient client,
+      Function<Optional<byte[]>, byte[]> change,
+      CompletableFuture<Void> applied) {}
 
   /** The updates for the next round. A key is present while one of its rounds is in flight. */
   private final Map<Target, List<Update>> waiting = new HashMap<>();
@@ -39,7 +41,7 @@ final class KeyUpdates {
   CompletableFuture<Void> update(
       SynodClient client, String key, Function<Optional<byte[]>, byte[]> change) {
     Target target = new Target(client, key);
-    Update update = new Update(change, new CompletableFuture<>());
+    Update update = new Update(client, change, new CompletableFuture<>());
     boolean isIdle;
     synchronized (this) {
       isIdle = !waiting.containsKey(target);
@@ -62,11 +64,18 @@ final class KeyUpdates {
       }
       waiting.put(target, new ArrayList<>());
     }
+    // Equal namespaces share their rounds, and some of them may have been closed.
+    SynodClient client =
+        round.stream()
+            .map(Update::client)
+            .filter(each -> !each.isClosed())
+            .findFirst()
+            .orElse(round.get(0).client());
     Map<Update, Throwable> rejected = new HashMap<>();
     // Composing also catches a decorator's exception, which would otherwise block the key forever.
     CompletableFuture.completedFuture(target.key().getBytes(UTF_8))
-        .thenCompose(key -> target.client().get(key))
-        .thenCompose(read -> write(target, read, round, rejected))
+        .thenCompose(client::get)
+        .thenCompose(read -> write(new Target(client, target.key()), read, round, rejected))
         .whenComplete(
             (isApplied, failure) -> {
               if (failure == null && !isApplied) {

@@ -20,6 +20,7 @@ import synod.client.exception.RefusedException;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
+import synod.model.LossReason;
 import synod.model.Reason;
 import synod.model.internal.LeaseBudget;
 
@@ -49,7 +50,8 @@ public final class LeaderElection implements AutoCloseable {
      * Called when this candidate has become the leader. Leadership continues after this method
      * returns. If the method is still running when leadership ends, its thread is interrupted.
      *
-     * @throws Exception to make the candidate resign; the exception is logged
+     * @throws Exception to make the candidate resign and join the queue again. The exception is
+     *     logged, and the other listeners are still called first
      */
     void elected(Ownership leadership) throws Exception;
 
@@ -59,7 +61,7 @@ public final class LeaderElection implements AutoCloseable {
      * the TTL. After a loss, a successor may be elected a quarter of the TTL later. {@link
      * SynodClient#close} also waits for this method.
      */
-    default void revoked(String reason) {}
+    default void revoked(LossReason reason) {}
   }
 
   /** Configures a candidate, or reads the leader without being one. Not thread-safe. */
@@ -123,10 +125,13 @@ public final class LeaderElection implements AutoCloseable {
      * because changes that occur while the listener runs are merged into one call.
      *
      * @param listener receives the leader's entry, or empty if there is no leader. Calls are
-     *     sequential and run on callback threads, so the listener may block
-     * @return the underlying cache; close it to stop observing
+     *     sequential and run on callback threads, so the listener may block. An exception is
+     *     logged, and later leaders are still reported
+     * @return the underlying cache; close it to stop observing. Its {@link PrefixCache#ended} fails
+     *     if the store rejects it
      */
     public Pending<PrefixCache> observe(Consumer<Optional<KeyValue>> listener) {
+      Objects.requireNonNull(listener, "listener");
       AtomicReference<Optional<KeyValue>> last = new AtomicReference<>();
       return PrefixCache.of(
           client,
@@ -225,7 +230,7 @@ public final class LeaderElection implements AutoCloseable {
    * block.
    */
   public void resign() {
-    leadership().ifPresent(current -> current.stepDown("the leader resigned"));
+    leadership().ifPresent(current -> current.stepDown(LossReason.RESIGNED, "the leader resigned"));
   }
 
   /** Like {@link #close}, but doesn't wait. */
@@ -235,7 +240,7 @@ public final class LeaderElection implements AutoCloseable {
       notifyAll();
       Ownership current = term;
       if (current != null) {
-        current.stepDown("the election was closed");
+        current.stepDown(LossReason.CLOSED, "the election was closed");
         Retries.after(client, queue.ttl(), () -> finishAfter(current.leave()));
       } else if (request != null) {
         finishAfter(request.withdraw());
@@ -330,6 +335,8 @@ public final class LeaderElection implements AutoCloseable {
 
   /** Adds each listener that it calls to {@code notified}. Returns false if a listener failed. */
   private boolean notifyElected(Ownership won, List<Listener> notified) {
+    Runnable resign = () -> won.stepDown(LossReason.LISTENER_FAILED, "a listener failed");
+    boolean hasFailed = false;
     for (Listener listener : listeners) {
       if (!won.isHeld()) {
         // An earlier listener may have consumed the only interrupt.
@@ -341,12 +348,16 @@ public final class LeaderElection implements AutoCloseable {
       } catch (Throwable e) {
         if (won.isHeld() || !(e instanceof InterruptedException)) {
           LOG.error("Resigning from {} because a listener failed", name(), e);
-          won.stepDown("a listener failed: " + e);
-          return false;
+          hasFailed = true;
+          // A later listener may block until the leadership ends.
+          Retries.later(client, resign);
         }
       }
     }
-    return true;
+    if (hasFailed) {
+      resign.run();
+    }
+    return !hasFailed;
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -367,12 +378,12 @@ public final class LeaderElection implements AutoCloseable {
     isInterruptible = mayBeInterrupted;
   }
 
-  private void stepDown(Ownership ended, String why, List<Listener> notified, boolean pauses) {
-    LOG.info("No longer the leader of {}: {}", name(), why);
+  private void stepDown(Ownership ended, Loss why, List<Listener> notified, boolean pauses) {
+    LOG.info("No longer the leader of {}: {}", name(), why.detail());
     setNotifier(Thread.currentThread(), false);
     for (Listener listener : notified) {
       try {
-        listener.revoked(why);
+        listener.revoked(why.reason());
       } catch (Throwable e) {
         LOG.error("A listener of the election {} failed", name(), e);
       }

@@ -2,6 +2,7 @@ package synod.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -12,6 +13,7 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.Refusals;
 import synod.client.thread.Scheduler;
+import synod.model.LossReason;
 import synod.model.internal.Command;
 import synod.model.internal.LeaseBudget;
 import synod.model.internal.Result;
@@ -29,6 +31,7 @@ public final class Lease implements AutoCloseable {
 
   private final ClientContext client;
   private final Scheduler scheduler;
+  private final StoreHistory history;
   private final long id;
   private final Duration ttl;
 
@@ -39,7 +42,7 @@ public final class Lease implements AutoCloseable {
    * The recipe that has borrowed this lease; see {@link Internals#setHolder}. Guarded by this
    * object's monitor.
    */
-  private Function<String, CompletionStage<?>> holder = CompletableFuture::completedStage;
+  private Function<Loss, CompletionStage<?>> holder = CompletableFuture::completedStage;
 
   /** Completes when the callbacks of {@link #lost} have returned and the holder has reacted. */
   private final CompletableFuture<Void> notified = new CompletableFuture<>();
@@ -51,7 +54,12 @@ public final class Lease implements AutoCloseable {
   private volatile long renewedAt;
 
   private volatile boolean isReleased;
-  private volatile boolean isLost;
+
+  /** Why the lease was lost; null if it was not. */
+  private volatile @Nullable Loss loss;
+
+  /** The client or namespace that obtained the lease, if that is known; null for a spare lease. */
+  private volatile @Nullable SynodClient user;
 
   /** Whether the store has reported that the lease no longer exists. */
   private volatile boolean hasEnded;
@@ -65,6 +73,7 @@ public final class Lease implements AutoCloseable {
   Lease(ClientContext client, long id, Duration ttl, long grantedAt) {
     this.client = client;
     this.scheduler = client.scheduler();
+    this.history = client.history();
     this.id = id;
     this.ttl = ttl;
     this.renewedAt = grantedAt;
@@ -96,7 +105,7 @@ public final class Lease implements AutoCloseable {
       // The answer must be final: a late renewal could otherwise hide the loss that it reports.
       watchEnd();
     }
-    return !isReleased && !isLost;
+    return !isReleased && loss == null;
   }
 
   /**
@@ -105,7 +114,9 @@ public final class Lease implements AutoCloseable {
    */
   public Duration remaining() {
     long nanos = renewedAt + ttl.toNanos() - scheduler.nanoTime();
-    return isReleased || hasEnded ? Duration.ZERO : Duration.ofNanos(Math.max(0, nanos));
+    return isReleased || hasEnded || isOfReplacedStore()
+        ? Duration.ZERO
+        : Duration.ofNanos(Math.max(0, nanos));
   }
 
   /** Nanoseconds until the lease is considered lost, unless it is renewed. */
@@ -114,13 +125,42 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Completes with the reason when the lease is lost; never completes after {@link #revoke}.
+   * Completes with a message when the lease is lost; never completes after {@link #revoke}.
    * Callbacks run on separate threads and may block. A closing client waits for the callbacks
    * before it revokes the lease.
    */
   public CompletionStage<String> lost() {
     // A caller that completed or waited on the shared future could suppress or run other callbacks.
     return lost.minimalCompletionStage();
+  }
+
+  /** Returns why the lease was {@link #lost}; empty if it was not. */
+  public Optional<LossReason> lossReason() {
+    return loss().map(Loss::reason);
+  }
+
+  Optional<Loss> loss() {
+    isAlive(); // After a pause, this thread may run before the timer that reports the loss.
+    return Optional.ofNullable(loss);
+  }
+
+  /** Returns whether the lease's ID and keys may mean something else in the current cluster. */
+  boolean isOfReplacedStore() {
+    return !history.equals(client.history());
+  }
+
+  /** Ties the lease to a namespace, which revokes it when it is closed. */
+  Lease usedBy(SynodClient namespace) {
+    user = namespace;
+    if (namespace.isClosed()) {
+      handOver();
+    }
+    return this;
+  }
+
+  boolean hasClosedUser() {
+    SynodClient current = user;
+    return current != null && current.isClosed();
   }
 
   /** Returns the time since the last successful renewal was sent. */
@@ -132,7 +172,7 @@ public final class Lease implements AutoCloseable {
    * Returns whether the lease still needs renewals. Revokes it if it has been spare for too long.
    */
   boolean prepareRenewal() {
-    if (isReleased || (isLost && !isHandingOver)) {
+    if (isReleased || (loss != null && !isHandingOver) || isOfReplacedStore()) {
       return false;
     }
     Long spare = spareSince;
@@ -152,7 +192,7 @@ public final class Lease implements AutoCloseable {
   /** Handles a renewal that found the lease expired or revoked. */
   void ended() {
     hasEnded = true;
-    lose("the lease " + name() + " has ended");
+    lose(new Loss(LossReason.REVOKED, "the lease " + name() + " has ended"));
   }
 
   boolean mayHaveExpired() {
@@ -162,51 +202,55 @@ public final class Lease implements AutoCloseable {
   /** Marks the lease as lost when its time runs out, even if no node responds. */
   private void watchEnd() {
     long left = left();
-    if (isReleased || isLost) {
+    if (isReleased || loss != null) {
       return;
     }
     if (left <= 0) {
-      lose("the lease " + name() + " could not be renewed in time, and is about to end");
+      String detail = "the lease " + name() + " could not be renewed in time, and is about to end";
+      lose(new Loss(LossReason.EXPIRED, detail));
     } else {
       scheduler.later(Duration.ofNanos(left), this::watchEnd);
     }
   }
 
-  synchronized void setHolder(Function<String, CompletionStage<?>> borrower) {
+  synchronized void setHolder(Function<Loss, CompletionStage<?>> borrower) {
     holder = borrower;
-    if (isLost) {
-      lost.thenApplyAsync(borrower, scheduler.callbacks());
+    Loss earlier = loss;
+    if (earlier != null) {
+      lost.thenComposeAsync(detail -> borrower.apply(earlier), scheduler.callbacks());
     }
   }
 
   /** Ends the lease locally. The result completes when its holder has been notified. */
-  synchronized CompletionStage<Void> lose(String why) {
+  synchronized CompletionStage<Void> lose(Loss why) {
     client.leases().remove(this);
-    if (!isReleased && !isLost) {
-      isLost = true;
-      if (spareSince == null && !client.isClosed()) {
+    if (!isReleased && loss == null) {
+      loss = why;
+      if (spareSince == null && !client.isClosed() && why.reason() != LossReason.CLOSED) {
         client.leases().countLoss();
-        LOG.info("Lost a lease: {}", why);
+        LOG.info("Lost a lease: {}", why.detail());
       }
-      Function<String, CompletionStage<?>> current = holder;
+      Function<Loss, CompletionStage<?>> current = holder;
       scheduler
           .callbacks()
           .execute(
               () -> {
-                lost.complete(why);
+                lost.complete(why.detail());
                 current.apply(why).whenComplete((done, failure) -> notified.complete(null));
               });
     }
-    return isLost ? notified : CompletableFuture.completedStage(null);
+    return loss != null ? notified : CompletableFuture.completedStage(null);
   }
 
   /**
    * Reports the lease as lost, and revokes it after its holder has been notified. The lease is
    * renewed meanwhile, so that no successor starts while the holder is still stopping its work.
    */
-  synchronized CompletionStage<Long> handOver(String why) {
-    isHandingOver = !isLost;
-    return lose(why).thenCompose(done -> revoke());
+  synchronized CompletionStage<Long> handOver() {
+    if (loss == null) {
+      isHandingOver = true;
+    }
+    return lose(Loss.CLIENT_CLOSED).thenCompose(done -> revoke());
   }
 
   /**
@@ -215,6 +259,9 @@ public final class Lease implements AutoCloseable {
    */
   public Pending<Long> revoke() {
     stopRenewing();
+    if (isOfReplacedStore()) {
+      return Pending.completed(0L);
+    }
     return client.write(
         new Command.RevokeLease(id),
         null,
@@ -235,15 +282,17 @@ public final class Lease implements AutoCloseable {
 
   /** See {@link Internals#giveBack}. */
   void giveBack() {
+    user = null;
     spareSince = scheduler.nanoTime();
     client.leases().addSpare(this);
   }
 
   /** Hands this lease to the next borrower. Returns false if the lease is already lost. */
-  synchronized boolean borrow() {
+  synchronized boolean borrow(SynodClient borrower) {
     boolean isBorrowed = isAlive();
     if (isBorrowed) {
       spareSince = null;
+      user = borrower;
     }
     return isBorrowed;
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 
@@ -35,14 +37,7 @@ final class LeaseKeeper {
       Function<Result, Lease> reader) {
     CompletableFuture<Lease> response =
         client.operations().write(command, null, written -> reader.apply(written.result()));
-    Pending<Lease> result = Pending.delivered(response, client.scheduler().completions());
-    result.whenComplete(
-        (delivered, failure) -> {
-          if (delivered == null) {
-            response.thenAccept(abandon);
-          }
-        });
-    return result;
+    return Pending.owning(client.deliver(response), () -> response.thenAccept(abandon));
   }
 
   int size() {
@@ -57,7 +52,7 @@ final class LeaseKeeper {
     losses.incrementAndGet();
   }
 
-  void loseAll(String why) {
+  void loseAll(Loss why) {
     open.forEach(lease -> lease.lose(why));
   }
 
@@ -78,14 +73,14 @@ final class LeaseKeeper {
   }
 
   /** Takes a live lease with this TTL from the pool, if there is one. */
-  synchronized Optional<Lease> takeSpare(Duration ttl) {
+  synchronized Optional<Lease> takeSpare(Duration ttl, SynodClient user) {
     for (Iterator<Lease> all = spare.iterator(); all.hasNext(); ) {
       Lease lease = all.next();
       if (!lease.isAlive()) {
         all.remove();
       } else if (lease.ttl().toMillis() == ttl.toMillis()) {
         all.remove();
-        if (lease.borrow()) {
+        if (lease.borrow(user)) {
           return Optional.of(lease);
         }
       }
@@ -94,13 +89,17 @@ final class LeaseKeeper {
   }
 
   /**
-   * Revokes each lease after its holder has been notified. Completes when every revocation has
-   * succeeded or failed.
+   * Revokes each selected lease after its holder has been notified. Completes when every revocation
+   * has succeeded or failed. If the caller completes the result first, the remaining leases expire.
    */
-  CompletableFuture<Void> revokeAll() {
-    return CompletableFuture.allOf(
-        open.stream()
-            .map(lease -> lease.handOver("the client was closed").toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+  CompletableFuture<Void> revokeAll(Predicate<Lease> which) {
+    List<Lease> leases = open.stream().filter(which).toList();
+    CompletableFuture<Void> revoked =
+        CompletableFuture.allOf(
+            leases.stream()
+                .map(lease -> lease.handOver().toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    revoked.whenComplete((done, failure) -> leases.forEach(Lease::stopRenewing));
+    return revoked;
   }
 }

@@ -95,9 +95,7 @@ final class LeaseRenewer {
       }
       schedule(alive, Duration.ZERO);
     } else if (operations.isStopped()) {
-      leases.forEach(
-          lease ->
-              lease.lose("the client is closed and no longer renews the lease " + lease.name()));
+      leases.forEach(lease -> lease.lose(Loss.CLIENT_CLOSED));
     } else if (leases.size() > 1
         && outcome instanceof Outcome.Refused refused
         && refused.reason() == Reason.PERMISSION_DENIED) {

@@ -54,6 +54,12 @@ final class LockHolds {
     }
   }
 
+  /** Returns whether the thread has acquired the lock exclusively, and still holds it. */
+  synchronized boolean hasAcquiredExclusively(LockQueue queue) {
+    return acquired.getOrDefault(new Holder(queue), Set.of()).stream()
+        .anyMatch(ownership -> !ownership.isShared() && !ownership.ended().isDone());
+  }
+
   /** Returns whether the thread has acquired the other side of a read-write lock. */
   synchronized boolean hasAcquiredOtherSide(LockQueue queue) {
     return acquired.getOrDefault(new Holder(queue), Set.of()).stream()

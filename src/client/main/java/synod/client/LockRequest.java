@@ -79,7 +79,9 @@ final class LockRequest {
   }
 
   private void giveUp() {
-    if (granted.complete(Optional.empty())) {
+    if (client.isClosed()
+        ? granted.completeExceptionally(closed())
+        : granted.complete(Optional.empty())) {
       withdraw();
     }
   }
@@ -106,27 +108,31 @@ final class LockRequest {
     }
   }
 
-  /** Makes a request without blocking. A result that fails or is cancelled withdraws it. */
+  /** Makes a request without blocking. A caller that gives up the result withdraws it. */
   static <T> Pending<T> submit(
       LockQueue queue, long nanos, Function<Optional<Ownership>, T> converter) {
     LockRequest request = start(queue, LockQueue.NO_VALUE, nanos);
-    Pending<T> result =
-        Pending.of(
-            request.granted.handleAsync(
-                (ownership, failure) -> {
-                  if (failure != null) {
-                    throw refusal(queue.name(), failure);
-                  }
-                  return converter.apply(ownership);
-                },
-                Internals.scheduler(queue.client()).callbacks()));
-    result.whenComplete(
-        (delivered, failure) -> {
-          if (failure != null) {
-            request.withdraw();
-          }
-        });
-    return result;
+    return Pending.owning(
+        request.granted.handleAsync(
+            (ownership, failure) -> {
+              if (failure != null) {
+                throw refusal(queue.name(), failure);
+              }
+              return converter.apply(ownership);
+            },
+            Internals.scheduler(queue.client()).callbacks()),
+        request::withdraw);
+  }
+
+  /** Makes a request, and runs a task as {@link SynodLock#withLockAsync} describes. */
+  static <T> Pending<T> scoped(
+      LockQueue queue, Function<Ownership, ? extends CompletionStage<T>> task) {
+    Pending<Ownership> granted = submit(queue, FOREVER, Optional::orElseThrow);
+    // The caller never gets this stage, so nobody can keep it from releasing a grant.
+    CompletionStage<T> done =
+        granted.thenComposeAsync(
+            held -> held.releaseAfter(task), Internals.scheduler(queue.client()).callbacks());
+    return Pending.owning(done, () -> granted.cancel(false));
   }
 
   static void checkInterrupt() throws InterruptedException {
@@ -199,7 +205,7 @@ final class LockRequest {
     place = own;
     // Completes with false if the request would have to wait, but does not.
     CompletableFuture<Boolean> atFront = new CompletableFuture<>();
-    own.ended().thenAccept(why -> atFront.completeExceptionally(unavailable(why)));
+    own.ended().thenAccept(why -> atFront.completeExceptionally(unavailable(why.detail())));
     atFront.whenComplete(
         (reached, failure) -> {
           if (failure == null && !reached) {

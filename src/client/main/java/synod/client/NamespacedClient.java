@@ -2,21 +2,37 @@ package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import synod.client.exception.RefusedException;
+import synod.model.ClusterMember;
+import synod.model.HealthReport;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
+import synod.model.Reason;
 import synod.model.internal.Selection;
 import synod.model.internal.Transaction;
 import synod.model.internal.Transaction.Comparison;
 import synod.model.internal.Transaction.Step;
 
-/** Adds a prefix to the keys of all requests, and removes it from all results. Thread-safe. */
+/**
+ * Adds a prefix to the keys of all requests, and removes it from all results. Closing it ends only
+ * the leases and watches that were created through it. Thread-safe.
+ */
 final class NamespacedClient extends ForwardingClient {
   private final byte[] prefix;
+  private final AtomicBoolean isClosing = new AtomicBoolean();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  /** Whether requests are refused. Holders may still use the store while they are notified. */
+  private volatile boolean isStopped;
 
   NamespacedClient(SynodClient delegate, String prefix) {
     super(delegate);
@@ -29,50 +45,120 @@ final class NamespacedClient extends ForwardingClient {
 
   @Override
   public Pending<WriteResult> put(byte[] key, byte[] value, WriteOptions options) {
-    return super.put(stored(key), value, options).map(result -> result.withEntries(this::shown));
+    return ifOpen(
+        () ->
+            super.put(stored(key), value, options).map(result -> result.withEntries(this::shown)));
   }
 
   @Override
   public Pending<WriteResult> delete(byte[] key, WriteOptions options) {
-    return super.delete(stored(key), options).map(result -> result.withEntries(this::shown));
+    return ifOpen(
+        () -> super.delete(stored(key), options).map(result -> result.withEntries(this::shown)));
   }
 
   @Override
   public Pending<GetResult> get(byte[] key, ReadOptions options) {
-    return super.get(stored(key), options)
-        .map(read -> new GetResult(read.entry().map(this::shown), read.revision()));
+    return ifOpen(
+        () ->
+            super.get(stored(key), options)
+                .map(read -> new GetResult(read.entry().map(this::shown), read.revision())));
   }
 
   @Override
   public Pending<RangeResult> range(RangeQuery range, ReadOptions options) {
-    return super.range(new RangeQuery(stored(range.selection())), options)
-        .map(read -> new RangeResult(shown(read.entries()), read.more(), read.revision()));
+    return ifOpen(
+        () ->
+            super.range(new RangeQuery(stored(range.selection())), options)
+                .map(read -> new RangeResult(shown(read.entries()), read.more(), read.revision())));
   }
 
   @Override
   public Pending<Long> count(RangeQuery range, ReadOptions options) {
-    return super.count(new RangeQuery(stored(range.selection())), options);
+    return ifOpen(() -> super.count(new RangeQuery(stored(range.selection())), options));
   }
 
   @Override
   public Pending<TxnResult> transact(Txn transaction) {
-    return super.transact(transaction.with(stored(transaction.build()))).map(this::shown);
+    return ifOpen(
+        () -> super.transact(transaction.with(stored(transaction.build()))).map(this::shown));
   }
 
   @Override
   public Watch watch(WatchQuery query, Watch.Listener listener) {
     Objects.requireNonNull(listener, "listener");
     return super.watch(
-        query.withKeys(stored(query.keys())),
+        stored(query),
         (changes, revision) ->
             listener.changed(changes.stream().map(this::shown).toList(), revision));
   }
 
   @Override
   public Flow.Publisher<KeyChange> changes(WatchQuery query) {
-    Flow.Publisher<KeyChange> changes = super.changes(query.withKeys(stored(query.keys())));
+    Flow.Publisher<KeyChange> changes = super.changes(stored(query));
     return subscriber ->
         changes.subscribe(new Shown(Objects.requireNonNull(subscriber, "subscriber")));
+  }
+
+  @Override
+  public Pending<Lease> grantLease(Duration ttl) {
+    return ifOpen(() -> super.grantLease(ttl).mapOwned(lease -> lease.usedBy(this), Lease::revoke));
+  }
+
+  @Override
+  public Pending<Lease> keepLease(long id) {
+    return ifOpen(
+        () -> super.keepLease(id).mapOwned(lease -> lease.usedBy(this), Lease::stopRenewing));
+  }
+
+  @Override
+  public Pending<Long> compact(long revision) {
+    return ifOpen(() -> super.compact(revision));
+  }
+
+  @Override
+  public Pending<List<ClusterMember>> members() {
+    return ifOpen(super::members);
+  }
+
+  @Override
+  public Pending<HealthReport> health() {
+    return ifOpen(super::health);
+  }
+
+  private <T> Pending<T> ifOpen(Supplier<Pending<T>> operation) {
+    return isStopped
+        ? Pending.failed(new RefusedException(Reason.CLOSED, "the namespace is closed"))
+        : operation.get();
+  }
+
+  @Override
+  public boolean isClosed() {
+    return isClosing.get() || super.isClosed();
+  }
+
+  @Override
+  public Pending<Void> closeAsync() {
+    ClientContext context = Internals.find(delegate);
+    boolean isFirst = isClosing.compareAndSet(false, true);
+    if (context == null) {
+      isStopped = true;
+      return Pending.of(CompletableFuture.allOf());
+    }
+    if (isFirst) {
+      context.handOverLeases(Lease::hasClosedUser).thenRun(() -> stop(context));
+    }
+    return context.deliver(closed);
+  }
+
+  private void stop(ClientContext context) {
+    isStopped = true;
+    context.watches().forEach(Watch::check);
+    closed.complete(null);
+  }
+
+  @Override
+  public void close() {
+    ClientContext.awaitClosed(closeAsync());
   }
 
   /** Equal views have the same locks, so that a thread can re-enter a lock through either. */
@@ -89,13 +175,17 @@ final class NamespacedClient extends ForwardingClient {
   }
 
   /** An empty key stays empty, so that it is refused as it is without a namespace. */
-  private byte[] stored(byte[] key) {
+  byte[] stored(byte[] key) {
     if (key.length == 0) {
       return key;
     }
     byte[] whole = Arrays.copyOf(prefix, prefix.length + key.length);
     System.arraycopy(key, 0, whole, prefix.length, key.length);
     return whole;
+  }
+
+  private WatchQuery stored(WatchQuery query) {
+    return query.within(stored(query.keys()), () -> isStopped);
   }
 
   private KeyRange stored(KeyRange range) {

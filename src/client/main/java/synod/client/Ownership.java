@@ -2,17 +2,21 @@ package synod.client;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.exception.LockLostException;
 import synod.concurrent.Causes;
 import synod.model.KeyRange;
+import synod.model.LossReason;
 
 /**
  * Represents this process's ownership of a {@link SynodLock}, or its leadership in an election.
@@ -44,7 +48,7 @@ public final class Ownership implements AutoCloseable {
   private volatile boolean isKeyGone;
 
   /** Completes with the reason when {@link #isHeld} becomes false. Not exposed to applications. */
-  private final CompletableFuture<String> ended = new CompletableFuture<>();
+  private final CompletableFuture<Loss> ended = new CompletableFuture<>();
 
   /** Completes when the first attempt to delete the key has ended. Never fails. */
   private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -57,7 +61,7 @@ public final class Ownership implements AutoCloseable {
   private boolean isReleased;
 
   /** Why the ownership was lost before its release; null if no loss is known. */
-  private @Nullable String loss;
+  private @Nullable Loss loss;
 
   Ownership(LockQueue queue, Lease lease, long token) {
     this.queue = queue;
@@ -77,13 +81,13 @@ public final class Ownership implements AutoCloseable {
     return isDowngraded || queue.isShared();
   }
 
-  CompletableFuture<String> ended() {
+  CompletableFuture<Loss> ended() {
     return ended;
   }
 
   /** Makes {@link #isHeld} false, but keeps successors waiting until {@link #release}. */
-  void stepDown(String why) {
-    ended.complete(why);
+  void stepDown(LossReason reason, String detail) {
+    ended.complete(new Loss(reason, detail));
   }
 
   /**
@@ -95,17 +99,17 @@ public final class Ownership implements AutoCloseable {
   }
 
   /** Runs the application's callbacks. The result completes when the key may be deleted. */
-  private CompletionStage<?> lose(String why) {
-    String first = recordLoss(why);
+  private CompletionStage<?> lose(Loss why) {
+    Loss first = recordLoss(why);
     if (first != null) {
       ended.complete(first);
-      lost.complete(first);
+      lost.complete(first.detail());
     }
     return isKept ? left : CompletableFuture.completedStage(null);
   }
 
   /** Returns the first reason for the loss, or null if the ownership was released in time. */
-  private synchronized @Nullable String recordLoss(String why) {
+  private synchronized @Nullable Loss recordLoss(Loss why) {
     if (!isReleased && loss == null) {
       loss = why;
     }
@@ -117,16 +121,28 @@ public final class Ownership implements AutoCloseable {
     return lostException(ended.getNow(whyLeaseEnded()));
   }
 
-  private LockLostException lostException(String why) {
-    return new LockLostException("the ownership of " + queue.name() + " was lost: " + why);
+  private LockLostException lostException(Loss why) {
+    return new LockLostException(
+        why.reason(), "the ownership of " + queue.name() + " was lost: " + why.detail());
   }
 
-  private String whyLeaseEnded() {
-    return client.isClosed() ? "the client was closed" : "its lease was not renewed in time";
+  /** A lease that has ended without a loss was revoked by its closing client. */
+  private Loss whyLeaseEnded() {
+    return lease.loss().orElse(Loss.CLIENT_CLOSED);
   }
 
-  private String whyKeyIsGone() {
-    return "the key " + name() + " was deleted, or its lease was revoked";
+  private Loss whyKeyIsGone() {
+    return new Loss(
+        LossReason.REVOKED, "the key " + name() + " was deleted, or its lease was revoked");
+  }
+
+  /** Returns the key as the store knows it, with the prefixes of all namespaces. */
+  byte[] storedKey() {
+    return Internals.storedKey(client, key);
+  }
+
+  boolean isOfReplacedStore() {
+    return lease.isOfReplacedStore();
   }
 
   /** Returns the key that represents this process in the queue. */
@@ -162,7 +178,7 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * Completes with the reason when ownership is lost, even if the loss is noticed only by {@link
+   * Completes with a message when ownership is lost, even if the loss is noticed only by {@link
    * #release}. The loss is reported a quarter of the TTL before another process can take over,
    * unless an operator has deleted the key or revoked its lease, which a watch reports, or the
    * client is closed. Closing the client makes {@link #isHeld} false and hands over after the
@@ -172,6 +188,15 @@ public final class Ownership implements AutoCloseable {
   public CompletionStage<String> lost() {
     // A caller that completed or waited on the shared future could suppress or run other callbacks.
     return lost.minimalCompletionStage();
+  }
+
+  /** Returns why the ownership was {@link #lost}; empty if it is held or was released in time. */
+  public Optional<LossReason> lossReason() {
+    // After its release, the lease may belong to another ownership.
+    Optional<Loss> ofLease = lease.loss();
+    synchronized (this) {
+      return (loss != null || isReleased ? Optional.ofNullable(loss) : ofLease).map(Loss::reason);
+    }
   }
 
   /** Starts watching the owner's key, because an operator can delete it or revoke its lease. */
@@ -226,7 +251,7 @@ public final class Ownership implements AutoCloseable {
   CompletionStage<Boolean> publish(byte[] value) {
     return client
         .transaction()
-        .ifCreatedAt(name(), token)
+        .ifHeld(this)
         .put(key, value, lease)
         .commit()
         .thenApply(TxnResult::succeeded);
@@ -279,16 +304,16 @@ public final class Ownership implements AutoCloseable {
    */
   CompletionStage<Void> leave() {
     // After a pause, this thread may run before the timer that reports the end of the lease.
-    boolean isAlive = lease.isAlive();
-    String why;
+    Loss ofLease = lease.isAlive() ? null : whyLeaseEnded();
+    Loss why;
     synchronized (this) {
       if (isReleased) {
         return left;
       }
-      why = isAlive ? loss : recordLoss(whyLeaseEnded());
+      why = ofLease == null ? loss : recordLoss(ofLease);
       isReleased = true;
     }
-    ended.complete(why == null ? "it was released" : why);
+    ended.complete(why == null ? new Loss(LossReason.RESIGNED, "it was released") : why);
     if (why == null) {
       client.delete(key).whenComplete(this::deleted);
     } else {
@@ -317,8 +342,11 @@ public final class Ownership implements AutoCloseable {
     }
   }
 
-  private void reportLoss(String why) {
-    Internals.scheduler(client).callbacks().execute(() -> lost.complete(why));
+  private void reportLoss(Loss why) {
+    synchronized (this) {
+      loss = why;
+    }
+    Internals.scheduler(client).callbacks().execute(() -> lost.complete(why.detail()));
     released.completeExceptionally(lostException(why));
   }
 
@@ -335,16 +363,39 @@ public final class Ownership implements AutoCloseable {
     }
   }
 
+  /**
+   * Runs a task, and releases this ownership when the task's stage has completed.
+   *
+   * @return the task's result, after the release. It fails with the task's exception, or else with
+   *     a {@link LockLostException} if the ownership had been lost
+   */
+  <T> CompletionStage<T> releaseAfter(Function<Ownership, ? extends CompletionStage<T>> task) {
+    CompletionStage<T> result =
+        CompletableFuture.completedStage(this)
+            .thenCompose(
+                held -> Objects.requireNonNull(task.apply(held), "the task returned no stage"));
+    return result
+        .handle((value, failure) -> release())
+        .thenCompose(release -> release.handle((done, failure) -> Optional.ofNullable(failure)))
+        .thenCompose(
+            failure ->
+                result.whenComplete((value, own) -> failure.ifPresent(e -> failed(e, "release"))));
+  }
+
   /** Waits for a step that ends or weakens this ownership. Throws only if it had been lost. */
   void await(CompletionStage<Void> step, String verb) {
     try {
       step.toCompletableFuture().join();
     } catch (CompletionException e) {
-      Throwable cause = Causes.unwrap(e);
-      if (cause instanceof LockLostException) {
-        throw new LockLostException(String.valueOf(cause.getMessage()));
-      }
-      LOG.warn("Could not {} {} yet: {}", verb, name(), cause.getMessage());
+      failed(e, verb);
     }
+  }
+
+  private void failed(Throwable failure, String verb) {
+    Throwable cause = Causes.unwrap(failure);
+    if (cause instanceof LockLostException earlier) {
+      throw new LockLostException(earlier.reason(), String.valueOf(cause.getMessage()));
+    }
+    LOG.warn("Could not {} {} yet: {}", verb, name(), cause.getMessage());
   }
 }

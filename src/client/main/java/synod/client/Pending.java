@@ -2,6 +2,7 @@ package synod.client;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -10,13 +11,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.client.exception.BadValueException;
 import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
+import synod.client.exception.StoreReplacedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.thread.SystemScheduler;
 import synod.concurrent.Causes;
@@ -25,9 +29,14 @@ import synod.concurrent.Causes;
  * The future result of an operation. Block on it with {@link #block}, or chain callbacks with the
  * methods of {@link CompletionStage}.
  *
- * <p>Only the operation completes its result. A caller can give up with {@link #cancel} or {@link
- * #orTimeout}, but the methods that set a result throw an {@link UnsupportedOperationException}.
- * Dependent stages are ordinary futures.
+ * <p>Each result is an ordinary {@link CompletableFuture} that belongs to its caller, and {@link
+ * #toCompletableFuture} returns the result itself. A caller gives up by cancelling or completing
+ * it, as {@link #orTimeout} does. That withdraws a request for a lock, a permit, a lease or a
+ * cache, and releases one that is granted at the same moment. One that the result already holds is
+ * not released. A write may still be applied.
+ *
+ * <p>As with any future, giving up a dependent stage, such as the result of {@code thenApply}, does
+ * not affect this result. Use {@link SynodLock#withLockAsync} to chain work to a lock.
  *
  * <p><b>Threads.</b> Callbacks run on the client's callback threads, or on a thread that registers
  * them or waits for this result. They never run on an I/O thread or on a thread of an embedded
@@ -86,12 +95,37 @@ public final class Pending<T> extends CompletableFuture<T> {
     return pending;
   }
 
-  private void completeWith(T result, @Nullable Throwable failure) {
-    if (failure == null) {
-      super.complete(result);
-    } else {
-      super.completeExceptionally(Causes.unwrap(failure));
-    }
+  /**
+   * Like {@link #of}, for a result that somebody must release.
+   *
+   * @param abandon runs once if the result completes with anything but the stage's value. It must
+   *     also release a value that arrives later
+   */
+  @SuppressWarnings("ReferenceEquality") // A value that a caller supplies is never the stage's own.
+  static <T> Pending<T> owning(CompletionStage<T> stage, Runnable abandon) {
+    Pending<T> pending = new Pending<>(null);
+    CompletableFuture<Void> abandoned = new CompletableFuture<>();
+    abandoned.thenRun(abandon);
+    AtomicReference<@Nullable Object> offered = new AtomicReference<>(new Object());
+    pending.whenComplete(
+        (result, failure) -> {
+          if (failure != null || result != offered.get()) {
+            abandoned.complete(null);
+          }
+        });
+    stage.whenComplete(
+        (result, failure) -> {
+          offered.set(result);
+          // A caller's callback can delay the check above, and may be waiting for the same lock.
+          if (!pending.completeWith(result, failure)) {
+            abandoned.complete(null);
+          }
+        });
+    return pending;
+  }
+
+  private boolean completeWith(T result, @Nullable Throwable failure) {
+    return failure == null ? complete(result) : completeExceptionally(Causes.unwrap(failure));
   }
 
   /** Converts the result. The function must neither block nor call application code. */
@@ -99,67 +133,26 @@ public final class Pending<T> extends CompletableFuture<T> {
     return of(thenApply(converter));
   }
 
-  @Override
-  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-    CompletableFuture<Void> timer = new CompletableFuture<Void>().orTimeout(timeout, unit);
-    timer.whenComplete(
-        (done, failure) -> {
-          if (failure != null) {
-            super.completeExceptionally(failure);
-          }
+  /** Like {@link #map}, but giving up the new result also gives up or releases this one. */
+  <U> Pending<U> mapOwned(Function<T, U> converter, Consumer<T> release) {
+    return owning(
+        thenApply(converter),
+        () -> {
+          cancel(false);
+          thenAccept(release);
         });
-    whenComplete((result, failure) -> timer.complete(null));
-    return this;
-  }
-
-  @Override
-  public boolean complete(T value) {
-    throw readOnly();
-  }
-
-  @Override
-  public boolean completeExceptionally(Throwable failure) {
-    throw readOnly();
-  }
-
-  @Override
-  public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
-    throw readOnly();
-  }
-
-  @Override
-  public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier) {
-    throw readOnly();
-  }
-
-  @Override
-  public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
-    throw readOnly();
-  }
-
-  @Override
-  public void obtrudeValue(T value) {
-    throw readOnly();
-  }
-
-  @Override
-  public void obtrudeException(Throwable failure) {
-    throw readOnly();
-  }
-
-  private static UnsupportedOperationException readOnly() {
-    return new UnsupportedOperationException(
-        "only the operation completes its result: cancel it, or complete a copy()");
   }
 
   /**
-   * Waits for the result.
+   * Waits for the result. An unchecked exception of an application's function is thrown as it is.
    *
    * @throws RefusedException if the operation was not applied and never will be
-   * @throws UnknownOutcomeException if the operation may or may not be applied, or if this thread
-   *     is interrupted. An interrupt also {@link #cancel cancels} this result, and the thread's
-   *     interrupt status stays set
+   * @throws UnknownOutcomeException if the operation may or may not be applied, if the limit of
+   *     {@link #orTimeout} expires, or if this thread is interrupted. An interrupt also {@link
+   *     #cancel cancels} this result, and the thread's interrupt status stays set
    * @throws LockLostException if this is the release of an ownership that had been lost
+   * @throws BadValueException if a typed value cannot be decoded or encoded
+   * @throws CancellationException if this result was cancelled
    */
   public T block() {
     try {
@@ -183,14 +176,20 @@ public final class Pending<T> extends CompletableFuture<T> {
       return new CompactedException(detail, compacted.compacted(), compacted);
     } else if (failure instanceof LeaseEndedException) {
       return new LeaseEndedException(detail, failure);
+    } else if (failure instanceof StoreReplacedException) {
+      return new StoreReplacedException(detail, failure);
     } else if (failure instanceof RefusedException refused) {
       return new RefusedException(refused.reason(), detail, refused);
-    } else if (failure instanceof LockLostException) {
-      return new LockLostException(detail);
+    } else if (failure instanceof LockLostException lost) {
+      return new LockLostException(lost.reason(), detail);
+    } else if (failure instanceof BadValueException bad) {
+      return new BadValueException(bad.key(), detail, bad.getCause());
     } else if (failure instanceof UnknownOutcomeException) {
       return new UnknownOutcomeException(detail, failure);
+    } else if (failure instanceof TimeoutException) {
+      return new UnknownOutcomeException("the caller's time limit has expired", failure);
     }
-    return new CompletionException(failure);
+    return failure instanceof RuntimeException own ? own : new CompletionException(failure);
   }
 
   @Override

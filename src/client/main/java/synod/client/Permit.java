@@ -1,7 +1,9 @@
 package synod.client;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import synod.model.LossReason;
 
 /**
  * One permit of a {@link SynodSemaphore}, which any thread may release. It can be lost in the same
@@ -21,9 +23,14 @@ public final class Permit implements AutoCloseable {
     return ownership.isHeld();
   }
 
-  /** Completes with the reason when the permit is lost, as {@link Ownership#lost} does. */
+  /** Completes with a message when the permit is lost, as {@link Ownership#lost} does. */
   public CompletionStage<String> lost() {
     return ownership.lost();
+  }
+
+  /** Returns why the permit was lost; empty if it is held or was released in time. */
+  public Optional<LossReason> lossReason() {
+    return ownership.lossReason();
   }
 
   /**

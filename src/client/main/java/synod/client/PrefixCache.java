@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -16,9 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.exception.CompactedException;
+import synod.client.exception.RefusedException;
+import synod.client.exception.StoreReplacedException;
 import synod.concurrent.Causes;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
+import synod.model.Reason;
 
 /**
  * An in-memory copy of all keys with a prefix, kept up to date by a watch. It always reflects one
@@ -28,6 +32,10 @@ import synod.model.KeyValue;
  * PrefixCache config = client.cache("config/").block();
  * config.get("config/colour")
  * }</pre>
+ *
+ * <p>The cache reloads its keys after a compaction, and when another cluster replaces the store. It
+ * {@linkplain #ended ends} when it or its client is closed, or when the store rejects it, for
+ * example for lack of permission. Reads then throw a {@link RefusedException}.
  *
  * <p>To read your own write, wait until the cache has {@link #reached} its revision. Keys that are
  * not valid UTF-8 are ignored. Thread-safe.
@@ -41,7 +49,8 @@ public final class PrefixCache implements AutoCloseable {
   public interface Listener {
     /**
      * Handles changes. Calls are sequential and run on callback threads, so this method may block.
-     * The cache does not change until this method returns.
+     * The cache does not change until this method returns. An exception is logged, and the cache
+     * continues with the next changes.
      *
      * @param cache the cache, with the changes applied
      * @param changes the changes in revision order; the first call has a put for every existing key
@@ -50,6 +59,7 @@ public final class PrefixCache implements AutoCloseable {
   }
 
   private final SynodClient client;
+  private final ClientContext context;
   private final String prefix;
   private final Listener listener;
   private final CompletableFuture<PrefixCache> ready = new CompletableFuture<>();
@@ -60,74 +70,134 @@ public final class PrefixCache implements AutoCloseable {
   private final NavigableMap<String, KeyValue> entries = new TreeMap<>();
   private final List<Awaited> awaited = new ArrayList<>();
   private long revision;
+
+  /** The history that {@link #revision} belongs to. */
+  private StoreHistory history;
+
+  /** The revision up to which the listener has returned. Invariant: at most {@link #revision}. */
+  private long notified;
+
+  /** The thread that is calling the listener. */
+  private @Nullable Thread notifier;
+
   private @Nullable Watch watch;
 
-  private record Awaited(long revision, CompletableFuture<Void> reached) {}
+  /** The failure that has ended the cache. */
+  private @Nullable Throwable failure;
+
+  private boolean isClosed;
+
+  private record Awaited(StoreHistory history, long revision, CompletableFuture<Void> reached) {}
 
   private PrefixCache(SynodClient client, String prefix, Listener listener) {
     this.client = client;
-    this.prefix = prefix;
-    this.listener = listener;
+    this.context = Internals.context(client);
+    this.prefix = Objects.requireNonNull(prefix, "prefix");
+    this.listener = Objects.requireNonNull(listener, "listener");
+    this.history = context.history();
   }
 
   static Pending<PrefixCache> of(SynodClient client, String prefix, Listener listener) {
     PrefixCache cache = new PrefixCache(client, prefix, listener);
-    cache.ended.whenComplete((end, failure) -> cache.failAwaited());
     cache.load();
-    Pending<PrefixCache> result = Pending.of(cache.ready);
-    result.whenComplete(
-        (loaded, failure) -> {
-          if (failure != null && !cache.ready.isCompletedExceptionally()) {
-            cache.close();
-          }
-        });
-    return result;
+    return Pending.owning(cache.ready, cache::close);
   }
 
-  /** The key's value and metadata; empty if it doesn't exist. */
+  /**
+   * Returns the key's value and metadata; empty if it doesn't exist.
+   *
+   * @param key the whole key, including the prefix
+   * @throws IllegalArgumentException if the key does not start with the prefix
+   * @throws RefusedException if the cache has ended
+   */
   public synchronized Optional<KeyValue> get(String key) {
+    if (!key.startsWith(prefix)) {
+      throw new IllegalArgumentException(
+          "the cache of " + prefix + " cannot contain " + key + ": pass the key with its prefix");
+    }
+    requireRunning();
     return Optional.ofNullable(entries.get(key));
   }
 
-  /** Returns a snapshot of all entries at one revision, sorted by key. */
+  /**
+   * Returns a snapshot of all entries at one revision, sorted by key.
+   *
+   * @throws RefusedException if the cache has ended
+   */
   public synchronized NavigableMap<String, KeyValue> entries() {
+    requireRunning();
     return new TreeMap<>(entries);
   }
 
-  /** Returns the store revision that the cache reflects. */
+  /** Returns the revision that the cache reflects. It can fall if the store is replaced. */
   public synchronized long revision() {
     return revision;
   }
 
+  synchronized long notifiedRevision() {
+    return notified;
+  }
+
+  synchronized void requireRunning() {
+    if (hasEnded()) {
+      throw refusal();
+    }
+  }
+
+  private synchronized boolean hasEnded() {
+    return isClosed
+        || failure != null
+        || context.operations().isStopped()
+        || (watch != null && watch.isClosed());
+  }
+
+  private synchronized RefusedException refusal() {
+    String subject = "the cache of " + prefix;
+    if (failure == null) {
+      return new RefusedException(Reason.CLOSED, subject + " or its client is closed");
+    }
+    Reason reason = failure instanceof RefusedException refused ? refused.reason() : Reason.CLOSED;
+    return new RefusedException(reason, subject + " has ended: " + failure.getMessage(), failure);
+  }
+
   /**
-   * Returns a result that completes when the cache has reached the given revision. It fails with an
-   * {@link IllegalStateException} if the cache {@linkplain #ended stops updating} before then.
+   * Returns a result that completes when the cache has reached the given revision, and its listener
+   * has returned from the changes up to that revision.
+   *
+   * @return fails with a {@link RefusedException} if the cache ends first, and with a {@link
+   *     StoreReplacedException} if the store is replaced first
+   * @throws IllegalStateException if the listener calls this method, because it would wait for
+   *     itself
    */
   public Pending<Void> reached(long value) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     synchronized (this) {
-      if (revision >= value) {
-        reached.complete(null);
-      } else {
-        awaited.add(new Awaited(value, reached));
+      if (Thread.currentThread().equals(notifier)) {
+        throw new IllegalStateException(
+            "the cache of "
+                + prefix
+                + " cannot advance while its listener runs: call reached elsewhere");
       }
+      // A revision that the caller has just received belongs to the cluster that answered last.
+      Awaited wanted = new Awaited(context.history(), value, reached);
+      if (settle(wanted)) {
+        return Pending.of(reached);
+      }
+      awaited.add(wanted);
     }
-    if (ended.isDone()) {
-      failAwaited();
-    }
-    return Pending.of(reached);
+    return context.deliver(reached);
   }
 
-  private void failAwaited() {
-    List<Awaited> unreached;
-    synchronized (this) {
-      unreached = List.copyOf(awaited);
-      awaited.clear();
+  /** Completes a wait and returns true if its outcome is known. Runs no application code. */
+  private synchronized boolean settle(Awaited wanted) {
+    if (hasEnded()) {
+      wanted.reached().completeExceptionally(refusal());
+    } else if (wanted.history().equals(history) && wanted.revision() <= notified) {
+      wanted.reached().complete(null);
+    } else if (!wanted.history().equals(context.history())) {
+      wanted.reached().completeExceptionally(new StoreReplacedException());
     }
-    for (Awaited each : unreached) {
-      String problem = "the cache of " + prefix + " stopped before revision " + each.revision();
-      each.reached().completeExceptionally(new IllegalStateException(problem));
-    }
+    return wanted.reached().isDone();
   }
 
   /**
@@ -138,82 +208,107 @@ public final class PrefixCache implements AutoCloseable {
     return Pending.of(ended);
   }
 
-  /** Loads all keys, initially and whenever the watch misses changes because of compaction. */
+  /** Loads all keys, initially and whenever the watch cannot continue from its revision. */
   private void load() {
+    if (hasEnded()) {
+      close();
+      return;
+    }
+    StoreHistory asked = context.history();
     client
         .range(RangeQuery.prefix(prefix))
         .whenCompleteAsync(
-            (read, failure) -> {
-              if (failure == null) {
-                begin(read);
-              } else if (!ready.isDone()) {
-                ready.completeExceptionally(Causes.unwrap(failure));
-              } else if (client.isClosed()) {
-                close();
-              } else if (!ended.isDone()) {
-                Retries.after(client, PAUSE, this::load);
+            (read, problem) -> {
+              if (problem != null) {
+                loadFailed(Causes.unwrap(problem));
+              } else if (asked.equals(context.history())) {
+                take(asked, difference(read), read.revision(), true);
+                watch(asked, read.revision() + 1);
+              } else {
+                load();
               }
             },
-            Internals.scheduler(client).callbacks());
+            context.scheduler().callbacks());
   }
 
-  private void begin(RangeResult read) {
-    List<KeyChange> changes = difference(read);
-    take(changes, read.revision());
-    try {
-      listener.changed(this, changes);
-    } catch (Throwable e) {
-      LOG.error("Closing the cache of {} because its listener failed", prefix, e);
-      ready.completeExceptionally(e);
-      ended.completeExceptionally(e);
-      return;
+  private void loadFailed(Throwable problem) {
+    if (!ready.isDone()) {
+      ready.completeExceptionally(problem);
+    } else if (client.isClosed()) {
+      close();
+    } else if (problem instanceof CompactedException || Retries.isTransient(client, problem)) {
+      Retries.after(client, PAUSE, this::load);
+    } else {
+      end(problem);
     }
-    watch(read.revision() + 1);
-    ready.complete(this);
   }
 
-  private synchronized void watch(long from) {
-    if (ended.isDone()) {
-      return;
-    }
-    watch =
+  private void watch(StoreHistory loaded, long from) {
+    Watch started =
         client.watch(
             WatchQuery.prefix(prefix).from(from),
             (changes, upTo) -> {
-              List<KeyChange> ofText =
-                  changes.stream().filter(change -> isText(change.key())).toList();
-              take(ofText, upTo);
-              if (!ofText.isEmpty()) {
-                listener.changed(this, ofText);
+              // The watch belongs to a later history if the store was replaced before it started.
+              if (loaded.equals(context.history())) {
+                take(
+                    loaded,
+                    changes.stream().filter(each -> isText(each.key())).toList(),
+                    upTo,
+                    false);
               }
             });
-    watch
-        .ended()
-        .whenComplete(
-            (end, failure) -> {
-              if (failure instanceof CompactedException) {
-                LOG.info("Reloading {}: {}", prefix, failure.getMessage());
-                load();
-              } else if (failure != null) {
-                ended.completeExceptionally(failure);
-              } else {
-                ended.complete(null);
-              }
-            });
+    synchronized (this) {
+      watch = started;
+    }
+    if (!loaded.equals(context.history())) {
+      started.end(new StoreReplacedException());
+    } else if (hasEnded()) {
+      started.close();
+    }
+    started.ended().whenComplete((end, problem) -> watchEnded(problem, loaded));
+    ready.complete(this);
   }
 
-  private void take(List<KeyChange> changes, long upTo) {
-    List<Awaited> reached;
+  private void watchEnded(@Nullable Throwable problem, StoreHistory loaded) {
+    if (problem == null) {
+      close();
+    } else if (problem instanceof CompactedException || !loaded.equals(context.history())) {
+      LOG.info("Reloading the cache of {}: {}", prefix, problem.getMessage());
+      load();
+    } else {
+      end(problem);
+    }
+  }
+
+  private void take(StoreHistory of, List<KeyChange> changes, long upTo, boolean isLoad) {
     synchronized (this) {
+      if (hasEnded()) {
+        return;
+      }
       for (KeyChange change : changes) {
         String key = change.keyText();
         change.entry().ifPresentOrElse(entry -> entries.put(key, entry), () -> entries.remove(key));
       }
+      notified = of.equals(history) ? notified : 0;
+      history = of;
       revision = upTo;
-      reached = awaited.stream().filter(each -> each.revision() <= upTo).toList();
-      awaited.removeAll(reached);
+      notifier = Thread.currentThread();
     }
-    reached.forEach(each -> each.reached().complete(null));
+    try {
+      if (isLoad || !changes.isEmpty()) {
+        listener.changed(this, changes);
+      }
+    } catch (Throwable e) {
+      // The reads of a listener that is running when the cache ends are refused.
+      if (!hasEnded() || !(e instanceof RefusedException)) {
+        LOG.error("The listener of the cache of {} failed at revision {}", prefix, upTo, e);
+      }
+    }
+    synchronized (this) {
+      notifier = null;
+      notified = upTo;
+      awaited.removeIf(this::settle);
+    }
   }
 
   /** Computes the changes that turn the cached entries into the entries that were read. */
@@ -221,8 +316,8 @@ public final class PrefixCache implements AutoCloseable {
     List<KeyChange> changes = new ArrayList<>();
     NavigableMap<String, KeyValue> gone = new TreeMap<>(entries);
     for (KeyValue entry : read.entries()) {
-      KeyValue old = gone.remove(entry.keyText());
-      if (isText(entry.key()) && (old == null || old.modRevision() != entry.modRevision())) {
+      // Another cluster may have another value at the same revision.
+      if (isText(entry.key()) && !entry.equals(gone.remove(entry.keyText()))) {
         changes.add(
             new KeyChange(
                 entry.modRevision(),
@@ -242,16 +337,30 @@ public final class PrefixCache implements AutoCloseable {
     return Arrays.equals(new String(key, UTF_8).getBytes(UTF_8), key);
   }
 
-  /** Stops updating the cache. Its current contents remain readable. */
+  private void end(Throwable problem) {
+    synchronized (this) {
+      if (isClosed) {
+        return;
+      }
+      failure = problem;
+      awaited.removeIf(this::settle);
+    }
+    LOG.warn("The cache of {} has ended, and refuses reads: {}", prefix, problem.getMessage());
+    ended.completeExceptionally(problem);
+  }
+
+  /** Ends the cache, which then refuses reads. A listener call in progress is not interrupted. */
   @Override
   public void close() {
-    ended.complete(null);
     Watch last;
     synchronized (this) {
+      isClosed = true;
+      awaited.removeIf(this::settle);
       last = watch;
     }
     if (last != null) {
       last.close();
     }
+    ended.complete(null);
   }
 }

@@ -69,7 +69,7 @@ final class Revisions {
     }
     if (isNews) {
       // The next poll asks for a later revision, so it would not release these waiters.
-      release(false);
+      release();
     }
     if (isThere) {
       then.run();
@@ -139,9 +139,6 @@ final class Revisions {
     synchronized (this) {
       isAsking = false;
     }
-    if (client.isClosed()) {
-      release(true);
-    }
     askLater();
   }
 
@@ -153,7 +150,7 @@ final class Revisions {
       synchronized (this) {
         known = Math.max(known, answered.answer().revision());
       }
-      release(false);
+      release();
     } else if (outcome instanceof Outcome.Refused refused && Refusals.isPermanent(refused)) {
       // Wake the waiting watch. Its own read will then fail with the same error as this poll.
       synchronized (this) {
@@ -170,10 +167,10 @@ final class Revisions {
     return true;
   }
 
-  private void release(boolean isOver) {
+  private void release() {
     List<Waiter> released;
     synchronized (this) {
-      Predicate<Waiter> isDue = waiter -> isOver || waiter.revision() <= known;
+      Predicate<Waiter> isDue = waiter -> waiter.revision() <= known;
       released = waiters.stream().filter(isDue).toList();
       waiters.removeIf(isDue);
     }

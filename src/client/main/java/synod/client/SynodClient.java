@@ -28,7 +28,7 @@ import synod.model.KeyChange;
  * an array argument until the operation has completed. Strings are encoded as UTF-8.
  *
  * <p>Operations in flight at the same time are concurrent; to order two operations, wait for the
- * first one.
+ * first one. Operations beyond {@link ClientSettings#outstandingMax} are refused.
  *
  * <p>The recipes, such as {@link #lock}, use the operations of the client that creates them. Their
  * keys start with {@code _synod/}, which applications must not use. A recipe's name is any text of
@@ -45,7 +45,8 @@ public interface SynodClient extends AutoCloseable {
   /**
    * Creates a client with the default settings, which discovers the cluster's other nodes.
    *
-   * @param addresses {@code HOST:PORT} of at least one node's client port
+   * @param addresses at least one node's client port, as {@code HOST:PORT} or as a URL. An argument
+   *     may list several, separated by commas
    * @throws IllegalArgumentException if there is no address, or an address is malformed
    */
   static SynodClient connect(String... addresses) {
@@ -343,7 +344,8 @@ public interface SynodClient extends AutoCloseable {
    * Returns a view of this client that adds a prefix to every key, and removes it from the keys in
    * results. The view cannot reach other keys, and its recipes are independent of the recipes in
    * other namespaces. Revisions, leases and compaction remain those of the whole store. The view
-   * shares this client's connections, and closing either closes both.
+   * shares this client's connections, and is closed with it. Closing the view ends only the leases,
+   * watches and recipes that were created through the view.
    *
    * @param prefix should end with a separator such as {@code /}, because the namespace {@code app}
    *     contains the keys of the namespace {@code app2}

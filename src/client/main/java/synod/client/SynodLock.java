@@ -1,10 +1,13 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import synod.client.LockHolds.Hold;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
@@ -24,18 +27,18 @@ import synod.client.exception.RefusedException;
  * }
  * }</pre>
  *
- * <p>With the methods of {@link Lock}, the lock belongs to the calling thread, which may re-enter
- * it. All {@code SynodLock} objects with the same client and name are the same lock. {@link
- * #acquire} and {@link #tryAcquire} instead return an {@link Ownership} that any thread may
- * release; they are not reentrant, and instead of waiting for a lock that the calling thread has
- * locked, they throw an {@link IllegalStateException}. In both cases the lock can be lost; {@link
- * Ownership} describes when, and how to guard against it.
+ * <p>With {@link #withLock} and the methods of {@link Lock}, the lock belongs to the calling
+ * thread, which may re-enter it. All {@code SynodLock} objects with the same client and name are
+ * the same lock. {@link #acquire} and {@link #tryAcquire} instead return an {@link Ownership} that
+ * any thread may release; they are not reentrant, and instead of waiting for a lock that the
+ * calling thread has locked, they throw an {@link IllegalStateException}. In both cases the lock
+ * can be lost; {@link Ownership} describes when, and how to guard against it.
  *
- * <p>Only {@link #acquireAsync} and {@link #tryAcquireAsync} wait without blocking a thread. A call
- * that times out, is interrupted or throws withdraws its request in the background, and releases
- * the lock if it was granted at the same moment. Waiting continues through outages of the store. A
- * {@link RefusedException} is thrown if the client is closed or the store rejects the request, for
- * example for lack of permission. Calls that do not wait also throw it if the store is unavailable.
+ * <p>Only the {@code Async} methods wait without blocking a thread. A call that times out, is
+ * interrupted or throws withdraws its request in the background, and releases the lock if it was
+ * granted at the same moment. Waiting continues through outages of the store. A {@link
+ * RefusedException} is thrown if the client is closed or the store rejects the request, for example
+ * for lack of permission. Calls that do not wait also throw it if the store is unavailable.
  *
  * <p>Without contention, acquiring and releasing take one round trip each, plus one to grant a
  * lease if the client has no spare lease. Thread-safe.
@@ -43,6 +46,18 @@ import synod.client.exception.RefusedException;
 public final class SynodLock implements Lock {
   /** The default TTL: the longest time that waiters are blocked after a holder dies. */
   public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+
+  /**
+   * Work that needs the lock.
+   *
+   * @param <T> the type of the result
+   * @param <E> the checked exception that the work throws, if any
+   */
+  @FunctionalInterface
+  public interface Task<T, E extends Exception> {
+    /** Does the work. The ownership has the fencing token, and must not be released here. */
+    T run(Ownership ownership) throws E;
+  }
 
   private final LockQueue queue;
   private final LockHolds holds;
@@ -52,7 +67,49 @@ public final class SynodLock implements Lock {
     holds = Internals.context(queue.client()).holds();
   }
 
-  /** Waits for the lock, and returns an ownership that is not tied to the current thread. */
+  /**
+   * Waits for the lock, runs a task on this thread, and unlocks however the task ends. The task may
+   * re-enter the lock.
+   *
+   * @return the task's result
+   * @throws LockLostException if the lock was lost meanwhile. If the task has also thrown, the loss
+   *     is added to its exception as suppressed
+   */
+  @SuppressWarnings("try") // The resource exists only to unlock.
+  public <T, E extends Exception> T withLock(Task<T, E> task) throws E, InterruptedException {
+    Objects.requireNonNull(task, "task");
+    lockInterruptibly();
+    try (Unlocking unlocking = this::unlock) {
+      return task.run(ownership());
+    }
+  }
+
+  private interface Unlocking extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /**
+   * Waits for the lock without blocking, starts a task on a callback thread, and releases the lock
+   * when the task's stage completes or the task throws. It is not reentrant.
+   *
+   * <p>Giving up the result withdraws a waiting request. A task that has started keeps the lock
+   * until its stage completes, whatever happens to the result or to its dependent stages.
+   *
+   * @return the task's result, after the release. It fails with the task's exception, or else with
+   *     a {@link LockLostException} if the lock was lost meanwhile
+   */
+  public <T> Pending<T> withLockAsync(Function<Ownership, ? extends CompletionStage<T>> task) {
+    return LockRequest.scoped(queue, Objects.requireNonNull(task, "task"));
+  }
+
+  /**
+   * Waits for the lock, and returns an ownership that any thread may release.
+   *
+   * @throws IllegalStateException if this thread has acquired the exclusive lock earlier and that
+   *     ownership is still open, so that it would wait forever. Code that hands ownerships to other
+   *     threads uses {@link #acquireAsync} instead
+   */
   public Ownership acquire() throws InterruptedException {
     return remember(await(LockRequest.FOREVER)).orElseThrow();
   }
@@ -73,8 +130,10 @@ public final class SynodLock implements Lock {
   }
 
   /**
-   * Like {@link #acquire}, but does not block. Cancelling the result withdraws the request. If the
-   * result has already completed, the caller must {@link Ownership#release release} it instead.
+   * Like {@link #acquire}, but does not block. Cancelling or completing the result withdraws the
+   * request. If the result already holds the ownership, the caller must {@link Ownership#release
+   * release} it instead. A dependent stage that is given up withdraws nothing, so prefer {@link
+   * #withLockAsync}.
    */
   public Pending<Ownership> acquireAsync() {
     return LockRequest.submit(queue, LockRequest.FOREVER, Optional::orElseThrow);
@@ -92,12 +151,12 @@ public final class SynodLock implements Lock {
 
   private Optional<Ownership> await(long nanos) throws InterruptedException {
     if (nanos > 0) {
-      checkMayWait();
+      checkMayWait(nanos);
     }
     return LockRequest.await(queue, nanos);
   }
 
-  private void checkMayWait() {
+  private void checkMayWait(long nanos) {
     if (holds.get(queue) != null) {
       throw new IllegalStateException(
           "this thread has locked " + queue.name() + " and would wait for itself: unlock it first");
@@ -109,6 +168,12 @@ public final class SynodLock implements Lock {
                   + queue.name()
                   + " and would wait for itself: downgrade or release it first")
           : cannotUpgrade();
+    }
+    if (nanos == LockRequest.FOREVER && holds.hasAcquiredExclusively(queue)) {
+      throw new IllegalStateException(
+          "this thread has acquired "
+              + queue.name()
+              + " and would wait for itself: close that ownership first, nest withLock instead, or use acquireAsync if another thread releases it");
     }
   }
 
@@ -128,7 +193,7 @@ public final class SynodLock implements Lock {
   @Override
   public void lock() {
     if (!reenter()) {
-      checkMayWait();
+      checkMayWait(LockRequest.FOREVER);
       enter(LockRequest.awaitUninterruptibly(queue, LockRequest.FOREVER));
     }
   }

@@ -1,8 +1,11 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * A fair distributed semaphore, which limits the number of holders across all threads and
@@ -39,6 +42,12 @@ public final class SynodSemaphore {
   /** Like {@link #acquire}, with a timeout as in {@link SynodLock#tryAcquire(Duration)}. */
   public Optional<Permit> tryAcquire(Duration timeout) throws InterruptedException {
     return LockRequest.await(queue, TimeUnit.NANOSECONDS.convert(timeout)).map(Permit::new);
+  }
+
+  /** Holds a permit for the duration of a task, as {@link SynodLock#withLockAsync} describes. */
+  public <T> Pending<T> withPermitAsync(Function<Permit, ? extends CompletionStage<T>> task) {
+    Objects.requireNonNull(task, "task");
+    return LockRequest.<T>scoped(queue, held -> task.apply(new Permit(held)));
   }
 
   /** Like {@link #acquire}, but does not block; see {@link SynodLock#acquireAsync}. */

@@ -26,7 +26,8 @@ import synod.model.internal.Transaction.Step;
  *     .commit()
  * }</pre>
  *
- * <p>Strings are encoded as UTF-8. A branch must not change a key twice. Not thread-safe.
+ * <p>A condition after {@link #orElse} causes an {@link IllegalStateException}. Strings are encoded
+ * as UTF-8. A branch must not change a key twice. Not thread-safe.
  */
 public final class Txn {
   /** A number in a key's metadata. Each is 0 for a key that does not exist. */
@@ -62,9 +63,13 @@ public final class Txn {
 
   private final SynodClient client;
   private final List<Comparison> conditions = new ArrayList<>();
+
+  /** The ownerships of {@link #ifHeld}, whose keys no namespace may change. */
+  private final List<Ownership> fences = new ArrayList<>();
+
   private final List<Step> success = new ArrayList<>();
   private final List<Step> failure = new ArrayList<>();
-  private List<Step> steps = success;
+  private boolean isInElse;
   private @Nullable Duration timeout;
 
   Txn(SynodClient client) {
@@ -99,18 +104,39 @@ public final class Txn {
     return when(only(key), KeyField.CREATE_REVISION, Operator.EQUAL, createRevision);
   }
 
+  /**
+   * Requires that a lock or a leadership is still held, by comparing the owner's key in the store.
+   * The steps then cannot run after a successor has taken over, however long this process was
+   * paused. The ownership may come from any client or namespace of the same cluster.
+   */
+  public Txn ifHeld(Ownership ownership) {
+    requireFirstBranch("a condition");
+    fences.add(Objects.requireNonNull(ownership, "ownership"));
+    return this;
+  }
+
+  private void requireFirstBranch(String what) {
+    if (isInElse) {
+      throw new IllegalStateException(
+          what
+              + " cannot follow orElse(): a transaction has one list of conditions and two branches");
+    }
+  }
+
   private static KeyRange only(String key) {
     return KeyRange.of(key.getBytes(UTF_8));
   }
 
   /** Requires that a comparison holds for every key in a range. An empty range has the field 0. */
   public Txn when(KeyRange keys, KeyField field, Operator operator, long operand) {
+    requireFirstBranch("a condition");
     conditions.add(new Comparison(keys, field.target, operator.relation, operand, NO_VALUE));
     return this;
   }
 
   /** Requires that a range has keys, and that a comparison holds for the bytes of each value. */
   public Txn whenValue(KeyRange keys, Operator operator, byte[] operand) {
+    requireFirstBranch("a condition");
     conditions.add(new Comparison(keys, CompareTarget.VALUE, operator.relation, 0, operand));
     return this;
   }
@@ -161,13 +187,14 @@ public final class Txn {
   }
 
   private Txn step(Step step) {
-    steps.add(step);
+    (isInElse ? failure : success).add(step);
     return this;
   }
 
   /** Starts the steps that run if a condition does not hold. */
   public Txn orElse() {
-    steps = failure;
+    requireFirstBranch("another orElse()");
+    isInElse = true;
     return this;
   }
 
@@ -184,8 +211,26 @@ public final class Txn {
     return client.transact(this);
   }
 
+  /** Returns the parts whose keys are relative to the namespace. */
   Transaction build() {
     return new Transaction(conditions, success, failure);
+  }
+
+  /** Returns the transaction to send to the store. */
+  Transaction buildFenced() {
+    List<Comparison> all = new ArrayList<>(conditions);
+    for (Ownership fence : fences) {
+      // Another cluster may have given the same key and revision to another owner.
+      long created = fence.isOfReplacedStore() ? Long.MAX_VALUE : fence.token();
+      all.add(
+          new Comparison(
+              KeyRange.of(fence.storedKey()),
+              CompareTarget.CREATE_REVISION,
+              Relation.EQUAL,
+              created,
+              NO_VALUE));
+    }
+    return new Transaction(all, success, failure);
   }
 
   @Nullable Duration timeout() {
@@ -198,6 +243,7 @@ public final class Txn {
     other.conditions.addAll(contents.comparisons());
     other.success.addAll(contents.success());
     other.failure.addAll(contents.failure());
+    other.fences.addAll(fences);
     other.timeout = timeout;
     return other;
   }

@@ -2,13 +2,14 @@ package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.NavigableMap;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import synod.client.exception.BadValueException;
 import synod.model.KeyValue;
 
 /**
@@ -21,8 +22,8 @@ import synod.model.KeyValue;
  * }</pre>
  *
  * <p>All keys in arguments and results are relative to the prefix. Reads are linearizable. If a
- * stored value cannot be decoded, the result fails with an {@link IllegalStateException} that names
- * the key. Thread-safe.
+ * value cannot be decoded or encoded, the result fails with a {@link BadValueException}.
+ * Thread-safe.
  *
  * @param <T> the type of the values
  */
@@ -39,12 +40,32 @@ public final class TypedKeys<T> {
 
   /** Reads a value; empty if the key does not exist. */
   public Pending<Optional<T>> get(String key) {
+    return getEntry(key).map(entry -> entry.map(TypedValue::value));
+  }
+
+  /** Like {@link #get}, with the revisions of the value. */
+  public Pending<Optional<TypedValue<T>>> getEntry(String key) {
     return Pending.of(client.get(bytes(key)).thenApply(read -> read.entry().map(this::decode)));
   }
 
-  /** Reads all values at one revision, sorted by key. The result must fit in memory. */
-  public Pending<NavigableMap<String, T>> getAll() {
+  /**
+   * Reads all values at one revision. A value that cannot be decoded does not fail the result, but
+   * is listed in {@link TypedRange#badValues}. The result must fit in memory.
+   */
+  public Pending<TypedRange<T>> getAll() {
     return Pending.of(client.range(RangeQuery.prefix(prefix)).thenApply(this::decodeAll));
+  }
+
+  /** Creates a cache of these keys. Completes when they are loaded. */
+  public Pending<TypedCache<T>> cache(TypedCache.OnBadValue policy) {
+    return cache(policy, (cache, keys) -> {});
+  }
+
+  /** Like {@link #cache(TypedCache.OnBadValue)}. The listener's first call precedes the result. */
+  public Pending<TypedCache<T>> cache(
+      TypedCache.OnBadValue policy, TypedCache.Listener<T> listener) {
+    TypedCache<T> cache = new TypedCache<>(this, policy, listener);
+    return client.cache(prefix, cache::take).mapOwned(loaded -> cache, PrefixCache::close);
   }
 
   /** Sets a value unconditionally. */
@@ -54,7 +75,21 @@ public final class TypedKeys<T> {
 
   /** Sets a value with a condition, a lease or a timeout. */
   public Pending<WriteResult> put(String key, T value, WriteOptions options) {
-    return client.put(bytes(key), codec.encode(value), options);
+    Objects.requireNonNull(value, "value");
+    try {
+      return client.put(bytes(key), encode(prefix + key, value), options);
+    } catch (BadValueException e) {
+      return Pending.failed(e);
+    }
+  }
+
+  /**
+   * Sets a value if its key has not changed since it was read.
+   *
+   * @param expectedRevision the {@link TypedValue#modRevision}; 0 if the key didn't exist
+   */
+  public Pending<WriteResult> compareAndSet(String key, long expectedRevision, T value) {
+    return put(key, value, WriteOptions.DEFAULT.ifRevision(expectedRevision));
   }
 
   /** Deletes a key unconditionally. */
@@ -84,31 +119,50 @@ public final class TypedKeys<T> {
                 fullKey,
                 current -> {
                   T value = change.apply(current.map(bytes -> decode(fullKey, bytes)));
-                  next.set(value);
-                  return codec.encode(value);
+                  next.set(Objects.requireNonNull(value, "the function returned null"));
+                  return encode(fullKey, value);
                 });
     Pending<T> result = Pending.of(applied.thenApply(done -> Objects.requireNonNull(next.get())));
     result.whenComplete((value, failure) -> applied.cancel(false));
     return result;
   }
 
-  private NavigableMap<String, T> decodeAll(RangeResult read) {
-    NavigableMap<String, T> values = new TreeMap<>();
+  private TypedRange<T> decodeAll(RangeResult read) {
+    Map<String, TypedValue<T>> entries = new HashMap<>();
+    Map<String, BadValueException> badValues = new HashMap<>();
     for (KeyValue entry : read.entries()) {
-      values.put(entry.keyText().substring(prefix.length()), decode(entry));
+      try {
+        entries.put(relative(entry.keyText()), decode(entry));
+      } catch (BadValueException e) {
+        badValues.put(relative(entry.keyText()), e);
+      }
     }
-    return values;
+    return new TypedRange<>(entries, badValues, read.revision());
   }
 
-  private T decode(KeyValue entry) {
-    return decode(entry.keyText(), entry.value());
+  String relative(String key) {
+    return key.substring(prefix.length());
+  }
+
+  TypedValue<T> decode(KeyValue entry) {
+    T value = decode(entry.keyText(), entry.value());
+    return new TypedValue<>(value, entry.createRevision(), entry.modRevision());
   }
 
   private T decode(String key, byte[] value) {
     try {
-      return codec.decode(value);
-    } catch (RuntimeException e) {
-      throw new IllegalStateException("the value of " + key + " cannot be decoded: " + e, e);
+      return Objects.requireNonNull(codec.decode(value), "the codec returned null");
+    } catch (Throwable e) {
+      // Even an error, as from deeply nested JSON, must not make a cache miss the other changes.
+      throw new BadValueException(key, "the value of " + key + " cannot be decoded: " + e, e);
+    }
+  }
+
+  private byte[] encode(String key, T value) {
+    try {
+      return Objects.requireNonNull(codec.encode(value), "the codec returned null");
+    } catch (Exception e) {
+      throw new BadValueException(key, "the value for " + key + " cannot be encoded: " + e, e);
     }
   }
 

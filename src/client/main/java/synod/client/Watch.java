@@ -8,10 +8,12 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
+import synod.client.exception.StoreReplacedException;
 import synod.client.internal.Refusals;
 import synod.model.KeyChange;
 import synod.model.internal.KvLimits;
@@ -22,7 +24,8 @@ import synod.model.request.Outcome;
 /**
  * A watch on a key, a prefix or a range. Its listener receives every change exactly once, in
  * revision order, even when nodes fail. The watch ends when it is closed, when undelivered changes
- * have been compacted, when the store rejects the watch, or when the listener throws. Thread-safe.
+ * have been compacted, when another cluster replaces the store, when the store rejects the watch,
+ * or when the listener throws. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -52,6 +55,17 @@ public final class Watch implements AutoCloseable {
   private final Executor backpressure;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+  /** Completes before {@link #ended}, on any thread. Nothing is read or delivered afterwards. */
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  private volatile boolean isClosed;
+
+  /** The history that {@link #next} belongs to; null until the start revision is known. */
+  private volatile @Nullable StoreHistory history;
+
+  /** Completes when the latest call of the listener has returned. */
+  private volatile CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
 
   // Reads and deliveries never run concurrently; each step happens-before the next step.
 
@@ -83,28 +97,63 @@ public final class Watch implements AutoCloseable {
   }
 
   void begin() {
+    client.watches().add(this);
+    stopped.thenRun(() -> client.watches().remove(this));
     long from = query.startRevision();
     if (from > 0) {
-      next = from;
-      started.complete(null);
+      start(client.history(), from);
       follow(0);
+    } else {
+      check();
+      findStart();
+    }
+  }
+
+  private void findStart() {
+    if (hasEnded()) {
       return;
     }
+    StoreHistory asked = client.history();
     client
         .operations()
         .execute(
             new Operation.LinearizableRead(new Query.Revisions(query.keys())),
             null,
             outcome -> {
-              if (outcome instanceof Outcome.Answered answered) {
-                long revision = answered.answer().revision();
-                next = revision + 1;
-                started.complete(null);
-                deliver(List.of(), next, revision);
+              if (!(outcome instanceof Outcome.Answered answered)) {
+                retry(outcome, this::findStart);
+              } else if (!asked.equals(client.history())) {
+                findStart();
               } else {
-                retry(outcome, this::begin);
+                long revision = answered.answer().revision();
+                start(asked, revision + 1);
+                deliver(List.of(), next, revision);
               }
             });
+  }
+
+  private void start(StoreHistory of, long from) {
+    history = of;
+    next = from;
+    check();
+    if (!hasEnded()) {
+      started.complete(null);
+    }
+  }
+
+  /** Ends the watch if its client has stopped or its store was replaced. Runs no callbacks. */
+  void check() {
+    StoreHistory own = history;
+    if (client.operations().isStopped() || query.isAbandoned()) {
+      closeSoon();
+    } else if (own != null && !own.equals(client.history())) {
+      end(new StoreReplacedException());
+    }
+  }
+
+  /** Returns whether the watch or its client was closed, even before {@link #ended} completes. */
+  boolean isClosed() {
+    return isClosed;
   }
 
   WatchQuery query() {
@@ -116,7 +165,7 @@ public final class Watch implements AutoCloseable {
   }
 
   boolean hasEnded() {
-    return ended.isDone();
+    return stopped.isDone();
   }
 
   /**
@@ -126,16 +175,20 @@ public final class Watch implements AutoCloseable {
    * @param seen the revision of the node that answered the last read
    */
   private void follow(long seen) {
+    if (hasEnded()) {
+      return;
+    }
     if (next <= seen) {
       read();
     } else {
-      client.revisions().await(next, seen, query.keys(), ended, () -> client.feed().add(this));
+      StoreHistory own = Objects.requireNonNull(history);
+      own.revisions.await(next, seen, query.keys(), stopped, () -> own.feed.add(this));
     }
   }
 
   /** Reads the next changes for this watch alone. */
   void read() {
-    if (ended.isDone()) {
+    if (hasEnded()) {
       return;
     }
     long from = next;
@@ -190,16 +243,17 @@ public final class Watch implements AutoCloseable {
     }
     callbacks.execute(
         () -> {
-          if (ended.isDone()) {
-            return;
-          }
+          CompletableFuture<Void> call = new CompletableFuture<>();
+          delivered = call;
           try {
-            listener.changed(changes, then - 1);
+            if (!hasEnded()) {
+              listener.changed(changes, then - 1);
+            }
           } catch (Throwable e) {
             LOG.error("Closing a watch because its listener failed", e);
             end(e);
-            return;
           }
+          call.complete(null);
           next = then;
           backpressure.execute(() -> follow(seen));
         });
@@ -208,16 +262,27 @@ public final class Watch implements AutoCloseable {
   /** Retries later, unless the client is closed or the error is permanent. */
   private void retry(Outcome outcome, Runnable again) {
     if (client.isClosed()) {
-      callbacks.execute(this::close);
+      closeSoon();
     } else if (outcome instanceof Outcome.Refused refused && Refusals.isPermanent(refused)) {
       end(new RefusedException(refused.reason(), refused.detail()));
-    } else if (!ended.isDone()) {
+    } else if (!hasEnded()) {
       client.scheduler().later(PAUSE, again);
     }
   }
 
-  private void end(Throwable why) {
-    callbacks.execute(() -> ended.completeExceptionally(why));
+  /** Reports a failure after the listener has returned, so that a successor cannot overlap it. */
+  void end(Throwable why) {
+    if (stopped.complete(null)) {
+      delivered.thenRunAsync(
+          () -> ended.completeExceptionally(why), client.scheduler().completions());
+    }
+  }
+
+  private void closeSoon() {
+    isClosed = true;
+    if (stopped.complete(null)) {
+      client.scheduler().completions().execute(this::close);
+    }
   }
 
   /**
@@ -232,8 +297,8 @@ public final class Watch implements AutoCloseable {
   /**
    * Completes when the watch has ended. It completes normally after {@link #close} or when the
    * client is closed. Otherwise it fails with a {@link CompactedException} if changes were
-   * compacted, with a {@link RefusedException} if the store refused the watch, or with the
-   * listener's exception.
+   * compacted, with a {@link StoreReplacedException} if another cluster has answered, with a {@link
+   * RefusedException} if the store refused the watch, or with the listener's exception.
    */
   public CompletionStage<Void> ended() {
     return Pending.of(ended);
@@ -242,6 +307,8 @@ public final class Watch implements AutoCloseable {
   /** Ends the watch. A listener call in progress is not interrupted. */
   @Override
   public void close() {
+    isClosed = true;
+    stopped.complete(null);
     ended.complete(null);
   }
 }

@@ -3,6 +3,7 @@ package synod.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
@@ -23,8 +24,15 @@ public final class WatchQuery {
   private final boolean wantsPrevious;
   private final boolean wantsProgress;
 
+  /** Whether a namespace through which the query has passed is closed. */
+  private final BooleanSupplier isAbandoned;
+
   private WatchQuery(
-      KeyRange keys, long startRevision, boolean wantsPrevious, boolean wantsProgress) {
+      KeyRange keys,
+      long startRevision,
+      boolean wantsPrevious,
+      boolean wantsProgress,
+      BooleanSupplier isAbandoned) {
     if (Objects.requireNonNull(keys, "keys").key().length == 0 || keys.isEmpty()) {
       throw new IllegalArgumentException(
           "the watch could never report a change: its key is empty, or its range ends before it starts");
@@ -37,6 +45,7 @@ public final class WatchQuery {
     this.startRevision = startRevision;
     this.wantsPrevious = wantsPrevious;
     this.wantsProgress = wantsProgress;
+    this.isAbandoned = isAbandoned;
   }
 
   /** Returns the keys that are followed. */
@@ -57,8 +66,14 @@ public final class WatchQuery {
     return wantsProgress;
   }
 
-  WatchQuery withKeys(KeyRange other) {
-    return new WatchQuery(other, startRevision, wantsPrevious, wantsProgress);
+  boolean isAbandoned() {
+    return isAbandoned.getAsBoolean();
+  }
+
+  /** Returns the query that a namespace passes on. */
+  WatchQuery within(KeyRange stored, BooleanSupplier isStopped) {
+    BooleanSupplier either = () -> isAbandoned() || isStopped.getAsBoolean();
+    return new WatchQuery(stored, startRevision, wantsPrevious, wantsProgress, either);
   }
 
   /** Follows one key, which need not exist. */
@@ -85,7 +100,7 @@ public final class WatchQuery {
    * @throws IllegalArgumentException if the range can contain no key
    */
   public static WatchQuery of(KeyRange keys) {
-    return new WatchQuery(keys, 0, false, true);
+    return new WatchQuery(keys, 0, false, true, () -> false);
   }
 
   /**
@@ -94,17 +109,17 @@ public final class WatchQuery {
    * @throws IllegalArgumentException if the revision is negative
    */
   public WatchQuery from(long revision) {
-    return new WatchQuery(keys, revision, wantsPrevious, wantsProgress);
+    return new WatchQuery(keys, revision, wantsPrevious, wantsProgress, isAbandoned);
   }
 
   /** Adds the entry that each change replaced, which {@link KeyChange#previous} returns. */
   public WatchQuery withPrevious() {
-    return new WatchQuery(keys, startRevision, true, wantsProgress);
+    return new WatchQuery(keys, startRevision, true, wantsProgress, isAbandoned);
   }
 
   /** Calls the listener only if there are changes, so that an idle watch occupies no thread. */
   public WatchQuery withoutProgress() {
-    return new WatchQuery(keys, startRevision, wantsPrevious, false);
+    return new WatchQuery(keys, startRevision, wantsPrevious, false, isAbandoned);
   }
 
   @Override

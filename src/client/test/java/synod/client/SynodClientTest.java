@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -280,15 +283,75 @@ class SynodClientTest {
   }
 
   @Test
-  void aCallerCanGiveUpAResultButNotCompleteIt() {
-    Pending<String> pending = Pending.of(new CompletableFuture<>());
-    assertThatThrownBy(() -> pending.toCompletableFuture().complete("forged"))
-        .isInstanceOf(UnsupportedOperationException.class);
-    assertThatThrownBy(() -> pending.completeExceptionally(new IllegalStateException()))
-        .isInstanceOf(UnsupportedOperationException.class);
-    assertThat(pending.copy().complete("own")).isTrue();
-    assertThat(pending).isNotDone();
-    assertThat(pending.cancel(false)).isTrue();
+  void aResultIsAnOrdinaryFuture() {
+    CompletableFuture<String> pending =
+        Pending.of(new CompletableFuture<String>()).toCompletableFuture();
+    assertThat(pending.completeOnTimeout("fallback", 1, TimeUnit.MILLISECONDS).join())
+        .isEqualTo("fallback");
+
+    Pending<String> limited = Pending.of(new CompletableFuture<>());
+    limited.orTimeout(1, TimeUnit.MILLISECONDS);
+    assertThatThrownBy(limited::block).isInstanceOf(UnknownOutcomeException.class);
+  }
+
+  @Test
+  void onlyAResultThatWasNotDeliveredIsAbandoned() {
+    AtomicInteger abandoned = new AtomicInteger();
+    Pending<String> delivered =
+        Pending.owning(CompletableFuture.completedStage("lock"), abandoned::incrementAndGet);
+    assertThat(delivered.cancel(false)).isFalse();
+    Pending.owning(new CompletableFuture<>(), abandoned::incrementAndGet).copy().cancel(false);
+    assertThat(abandoned).hasValue(0);
+
+    CompletableFuture<String> grant = new CompletableFuture<>();
+    Pending<String> replaced = Pending.owning(grant, abandoned::incrementAndGet);
+    // The grant arrives while the caller's callback runs, which may be waiting for the same lock.
+    CompletableFuture<Integer> seen =
+        replaced.thenApply(
+            fallback -> {
+              grant.complete("lock");
+              return abandoned.get();
+            });
+    replaced.complete(null);
+    assertThat(seen).isCompletedWithValue(1);
+    assertThat(abandoned).hasValue(1);
+  }
+
+  @Test
+  void anAddressMayBeAUrlOrAList() {
+    ClientSettings plain = ClientSettings.of("http://a:1/, b:2", "HTTP://[::1]:3");
+    assertThat(plain.nodes())
+        .map(node -> node.host() + " " + node.port())
+        .containsExactly("a 1", "b 2", "::1 3");
+    assertThat(plain.tls()).isEmpty();
+    assertThat(ClientSettings.of("https://a:1").tls()).isPresent();
+
+    assertThatThrownBy(() -> ClientSettings.of("http://a:1,https://b:2"))
+        .hasMessageContaining("mix");
+    assertThatThrownBy(() -> ClientSettings.of("http://a:1/v1")).hasMessageContaining("path");
+    assertThatThrownBy(() -> ClientSettings.of("http://ann:secret@a:1"))
+        .hasMessageNotContaining("secret");
+    ClientSettings.Builder secured =
+        ClientSettings.builder().tls(ClientSettings.of("https://a:1").tls().orElseThrow());
+    assertThatThrownBy(secured.address("http://a:1")::build).hasMessageContaining("TLS is set");
+  }
+
+  @Test
+  void aServerOtherThanSynodIsNamedOrSkipped() throws Exception {
+    HttpServer etcd =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    etcd.start();
+    opened.add(() -> etcd.stop(0));
+    int port = etcd.getAddress().getPort();
+
+    SynodClient wrong = open(SynodClient.connect(settings(port)));
+    assertThatThrownBy(() -> wrong.put("a", "1").block())
+        .isInstanceOfSatisfying(
+            RefusedException.class, e -> assertThat(e.reason()).isEqualTo(Reason.INVALID))
+        .hasMessageContaining("is not a Synod node");
+    SynodClient mixed =
+        open(SynodClient.connect(settings(port, open(RemoteGateway.store()).port())));
+    assertThat(get(mixed.put("a", "1")).isApplied()).isTrue();
   }
 
   @Test

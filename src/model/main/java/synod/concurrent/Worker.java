@@ -26,6 +26,13 @@ public interface Worker {
     submit(read, timeout, whenDone);
   }
 
+  /**
+   * Adds a listener that runs when another cluster has answered than before, ahead of that
+   * cluster's first outcome. The listener must not block. A replica in the same JVM never changes
+   * its cluster.
+   */
+  default void onStoreReplaced(Runnable listener) {}
+
   /** Aborts all unfinished operations, closes the session and stops the worker. */
   void close();
 

@@ -23,11 +23,13 @@ final class Cable implements AutoCloseable {
             return thread;
           });
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private volatile int target;
   private volatile boolean isCut;
   private volatile boolean isPlugged = true;
 
   Cable(int port) throws IOException {
-    threads.execute(() -> accept(port));
+    target = port;
+    threads.execute(this::accept);
   }
 
   int port() {
@@ -51,10 +53,17 @@ final class Cable implements AutoCloseable {
     isPlugged = true;
   }
 
-  private void accept(int port) {
+  /** Closes all connections, and leads new ones to another port. */
+  synchronized void moveTo(int port) throws IOException {
+    unplug();
+    target = port;
+    plugIn();
+  }
+
+  private void accept() {
     while (true) {
       try {
-        connect(socket.accept(), port);
+        connect(socket.accept());
       } catch (IOException closed) {
         return;
       }
@@ -62,12 +71,12 @@ final class Cable implements AutoCloseable {
   }
 
   /** Synchronized, so that {@link #unplug} cannot miss a connection that is being set up. */
-  private synchronized void connect(Socket from, int port) throws IOException {
+  private synchronized void connect(Socket from) throws IOException {
     if (!isPlugged) {
       from.close();
       return;
     }
-    Socket to = new Socket(InetAddress.getLoopbackAddress(), port);
+    Socket to = new Socket(InetAddress.getLoopbackAddress(), target);
     sockets.addAll(List.of(from, to));
     threads.execute(() -> copy(from, to));
     threads.execute(() -> copy(to, from));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -36,18 +37,21 @@ import synod.client.SynodClient;
 import synod.client.Txn;
 import synod.client.TxnResult;
 import synod.client.TypedKeys;
+import synod.client.TypedValue;
 import synod.client.ValueCodec;
 import synod.client.Watch;
 import synod.client.WatchQuery;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
+import synod.client.exception.BadValueException;
 import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
+import synod.model.LossReason;
 
 /** Tests the Java client against a real node. Each test uses its own keys. */
 class ClientHttpTest {
@@ -247,6 +251,7 @@ class ClientHttpTest {
       other.keepLease(lease.id()).block().revoke().block();
     }
     assertThat(lease.lost().toCompletableFuture().get(10, TimeUnit.SECONDS)).contains("has ended");
+    assertThat(lease.lossReason()).hasValue(LossReason.REVOKED);
   }
 
   private record Notification(List<KeyChange> changes, long revision) {}
@@ -394,12 +399,42 @@ class ClientHttpTest {
     keys.put("a", Duration.ofSeconds(1)).block();
     keys.update("a", value -> value.orElseThrow().multipliedBy(2)).block();
     assertThat(client.get("typed/a").block().text()).hasValue("PT2S");
-    assertThat(keys.getAll().block()).isEqualTo(Map.of("a", Duration.ofSeconds(2)));
+    assertThat(keys.getAll().block().values()).isEqualTo(Map.of("a", Duration.ofSeconds(2)));
 
     client.put("typed/b", "soon").block();
-    assertThatThrownBy(() -> keys.getAll().block()).hasMessageContaining("typed/b");
+    assertThatThrownBy(() -> keys.get("b").block())
+        .isInstanceOf(BadValueException.class)
+        .hasMessageContaining("typed/b");
+    assertThat(keys.getAll().block().values()).containsOnlyKeys("a");
+    assertThat(keys.getAll().block().badValues()).containsOnlyKeys("b");
     keys.delete("b").block();
     assertThat(keys.get("b").block()).isEmpty();
+
+    TypedValue<Duration> read = keys.getEntry("a").block().orElseThrow();
+    assertThat(keys.compareAndSet("a", read.modRevision(), Duration.ZERO).block().isApplied())
+        .isTrue();
+    assertThat(keys.compareAndSet("a", read.modRevision(), Duration.ZERO).block().isApplied())
+        .isFalse();
+  }
+
+  @Test
+  void aCodecMayThrowCheckedExceptions() {
+    ValueCodec.Conversion<String, String> failing =
+        text -> {
+          throw new IOException("not JSON");
+        };
+    TypedKeys<String> keys = client.typedKeys("checked/", ValueCodec.ofText(failing, failing));
+    assertThatThrownBy(keys.put("a", "1")::block)
+        .isInstanceOf(BadValueException.class)
+        .hasCauseInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aConditionCannotFollowTheSecondBranch() {
+    assertThatThrownBy(() -> client.transaction().orElse().ifAbsent("a"))
+        .isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> client.transaction().orElse().ifValue("a", "1"))
+        .isInstanceOf(IllegalStateException.class);
   }
 
   private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
@@ -559,6 +594,8 @@ class ClientHttpTest {
             "the door changed at revision N",
             "backup with token N",
             "leading with token N",
+            "recorded",
+            "bad values: [uploads]",
             "blue")
         .endsWith("hello");
   }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -50,6 +51,7 @@ import synod.client.SynodClient;
 import synod.client.SynodLock;
 import synod.client.SynodReadWriteLock;
 import synod.client.SynodSemaphore;
+import synod.client.Txn;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.client.access.InternalClient;
@@ -60,6 +62,7 @@ import synod.client.internal.HttpWorker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
 import synod.model.KeyValue;
+import synod.model.LossReason;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -181,6 +184,131 @@ class RecipesHttpTest {
   }
 
   @Test
+  void aCallerThatCompletesTheResultWithdrawsItsRequest() throws Exception {
+    SynodLock lock = client.lock("limited", LONG_TTL);
+    try (Ownership held = lock.acquire()) {
+      CompletableFuture<Ownership> failed = lock.acquireAsync().toCompletableFuture();
+      CompletableFuture<Optional<Ownership>> replaced = lock.tryAcquireAsync(LONG_TTL);
+      CompletableFuture<?> scoped = lock.withLockAsync(never -> client.put("limited", "ran"));
+      awaitKeys(LOCK.prefix("limited"), 4);
+
+      failed.completeExceptionally(new IllegalStateException("the caller's time limit"));
+      replaced.complete(Optional.empty());
+      scoped.cancel(false);
+
+      awaitKeys(LOCK.prefix("limited"), 1);
+      assertThat(held.isHeld()).isTrue();
+    }
+    assertThat(keys("limited")).isZero();
+  }
+
+  @Test
+  void aNestedAcquireThrowsInsteadOfWaitingForItself() throws Exception {
+    SynodLock lock = client.lock("nested", LONG_TTL);
+    try (Ownership outer = lock.acquire()) {
+      assertThatThrownBy(client.lock("nested")::acquire).hasMessageContaining("wait for itself");
+      assertThatThrownBy(lock::lock).hasMessageContaining("wait for itself");
+      assertThat(outer.isHeld()).isTrue();
+    }
+    int depth = lock.withLock(outer -> lock.withLock(inner -> lock.getHoldCount()));
+    assertThat(depth).isEqualTo(2);
+    assertThat(keys(LOCK.prefix("nested"))).isZero();
+  }
+
+  @Test
+  void aScopedLockIsReleasedHoweverItsTaskEnds() throws Exception {
+    SynodLock lock = client.lock("scoped", LONG_TTL);
+    RuntimeException mistake = new IllegalArgumentException("the application's own mistake");
+    SynodLock.Task<CompletionStage<Void>, RuntimeException> throwing =
+        held -> {
+          throw mistake;
+        };
+    assertThatThrownBy(() -> lock.withLock(throwing)).isSameAs(mistake);
+    assertThatThrownBy(lock.withLockAsync(throwing::run)::block).isSameAs(mistake);
+    assertThatThrownBy(lock.withLockAsync(held -> null)::block).hasMessageContaining("no stage");
+    assertThatThrownBy(lock.withLockAsync(held -> client.delete(held.key()))::block)
+        .isInstanceOfSatisfying(
+            LockLostException.class, e -> assertThat(e.reason()).isEqualTo(LossReason.REVOKED));
+    assertThat(keys(LOCK.prefix("scoped"))).isZero();
+
+    CompletableFuture<Permit> started = new CompletableFuture<>();
+    CompletableFuture<Void> work = new CompletableFuture<>();
+    Pending<Void> result =
+        client
+            .semaphore("scoped", 1, LONG_TTL)
+            .withPermitAsync(
+                permit -> {
+                  started.complete(permit);
+                  return work;
+                });
+    get(started);
+    result.cancel(false);
+    assertThat(get(started).isHeld()).as("the task is still running").isTrue();
+    work.complete(null);
+    awaitKeys(SEMAPHORE.prefix("scoped"), 0);
+  }
+
+  @Test
+  void aWriteIsFencedByALockOfAnotherNamespace() throws Exception {
+    SynodClient locks = new ForwardingClient(client.namespace("fence/")) {}.namespace("locks/");
+    SynodClient data = client.namespace("fence/data/");
+    Ownership first = locks.lock("a", LONG_TTL).acquire();
+    Txn fenced = data.transaction().ifHeld(first).put("k", "v");
+    assertThat(get(fenced.commit()).succeeded()).isTrue();
+    first.close();
+
+    // The successor reuses the lease, so only the revision distinguishes the two keys.
+    try (Ownership second = locks.lock("a", LONG_TTL).acquire()) {
+      assertThat(get(fenced.commit()).succeeded()).isFalse();
+      assertThat(get(client.transaction().ifHeld(second).commit()).succeeded()).isTrue();
+    }
+  }
+
+  @Test
+  void closingANamespaceEndsOnlyWhatItHasCreated() throws Exception {
+    try (SynodClient parent = connect(node.uri("/").getPort())) {
+      Ownership outside = parent.namespace("closed/").lock("other", LONG_TTL).acquire();
+      parent.lock("spare", LONG_TTL).acquire().close();
+      SynodClient view = parent.namespace("closed/");
+      Ownership withSpareLease = view.lock("a", LONG_TTL).acquire();
+      Ownership nested = view.namespace("inner/").lock("b", LONG_TTL).acquire();
+      PrefixCache cache = get(view.namespace("inner/").cache("c/"));
+
+      view.close();
+
+      assertThat(List.of(withSpareLease, nested))
+          .allSatisfy(each -> assertThat(each.lossReason()).hasValue(LossReason.CLOSED));
+      assertThatThrownBy(cache::entries).satisfies(RecipesHttpTest::isClosed);
+      assertThatThrownBy(view.get("a")::block).satisfies(RecipesHttpTest::isClosed);
+      assertThat(parent.count(RangeQuery.prefix("closed/")).block()).isOne();
+      outside.close();
+    }
+  }
+
+  @Test
+  void aFailingListenerDoesNotHideATermFromTheOtherListeners() throws Exception {
+    CompletableFuture<LossReason> revoked = new CompletableFuture<>();
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    LeaderElection.Listener failing =
+        new LeaderElection.Listener() {
+          @Override
+          public void elected(Ownership leadership) {
+            throw new IllegalStateException("the application's own mistake");
+          }
+
+          @Override
+          public void revoked(LossReason reason) {
+            revoked.complete(reason);
+          }
+        };
+    LeaderElection election =
+        client.election("others").listener(failing).listener(new Worker("b", events)).start();
+    assertThat(List.of(take(events), take(events))).containsExactly("b elected", "b revoked");
+    assertThat(revoked).isCompletedWithValue(LossReason.LISTENER_FAILED);
+    election.close();
+  }
+
+  @Test
   void onlyTheHoldingThreadReentersAndUnlocks() throws Exception {
     SynodLock lock = client.lock("reentrant");
     lock.lock();
@@ -272,7 +400,7 @@ class RecipesHttpTest {
     }
 
     @Override
-    public void revoked(String reason) {
+    public void revoked(LossReason reason) {
       events.add(name + " revoked");
     }
 
@@ -386,10 +514,8 @@ class RecipesHttpTest {
 
     cache.close();
 
-    assertThatThrownBy(() -> get(before)).hasCauseInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> get(cache.reached(Long.MAX_VALUE)))
-        .hasCauseInstanceOf(IllegalStateException.class);
-    get(cache.reached(cache.revision()));
+    assertThatThrownBy(() -> get(before)).cause().satisfies(RecipesHttpTest::isClosed);
+    assertThatThrownBy(cache.reached(cache.revision())::block).satisfies(RecipesHttpTest::isClosed);
   }
 
   @Test
@@ -403,7 +529,7 @@ class RecipesHttpTest {
   }
 
   @Test
-  void aCacheEndsIfItsCallerTimesOutOrItsListenerThrowsAnError() throws Exception {
+  void aCacheEndsIfItsCallerTimesOut() throws Exception {
     CompletableFuture<PrefixCache> loaded = new CompletableFuture<>();
     CompletableFuture<Void> proceed = new CompletableFuture<>();
     PrefixCache.Listener slow =
@@ -411,16 +537,11 @@ class RecipesHttpTest {
           loaded.complete(cache);
           proceed.join();
         };
-    client.cache("late/", slow).orTimeout(0, TimeUnit.SECONDS).exceptionally(late -> null).join();
+    Pending<PrefixCache> result = client.cache("late/", slow);
+    get(loaded);
+    result.orTimeout(0, TimeUnit.SECONDS).exceptionally(late -> null).join();
     proceed.complete(null);
     get(get(loaded).ended().toCompletableFuture());
-
-    PrefixCache.Listener broken =
-        (cache, changes) -> {
-          throw new NoClassDefFoundError();
-        };
-    assertThatThrownBy(() -> get(client.cache("broken/", broken)))
-        .hasCauseInstanceOf(NoClassDefFoundError.class);
   }
 
   @Test
@@ -591,7 +712,7 @@ class RecipesHttpTest {
           }
 
           @Override
-          public void revoked(String reason) {
+          public void revoked(LossReason reason) {
             notice.accept(ELECTION.prefix("noticed"));
           }
         };

@@ -3,15 +3,19 @@ package synod.client.config;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +25,16 @@ import org.jspecify.annotations.Nullable;
  * millisecond, and limits must be positive.
  */
 public final class ClientSettings {
+  static {
+    // Netty would register a listener with the flight recorder, which keeps an undeployed
+    // application in memory. Every use of Netty follows this class's initialization. The build
+    // renames the property along with the client's Netty, so the application's is not affected.
+    System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+  }
+
+  /** A URL that has only a scheme, a host and a port. */
+  private static final Pattern URL = Pattern.compile("(?i)(https?)://([^/@]+)/?");
+
   private final List<Node> nodes;
   private final boolean findsNodes;
   private final Optional<SSLContext> tls;
@@ -148,7 +162,7 @@ public final class ClientSettings {
   private ClientSettings(Builder builder) {
     nodes = List.copyOf(builder.nodes);
     findsNodes = builder.findsNodes;
-    tls = builder.tls;
+    tls = tls(builder);
     token = builder.token;
     user = builder.user;
     requestTimeout = builder.requestTimeout;
@@ -171,11 +185,25 @@ public final class ClientSettings {
     require(batchesInFlightMax > 0, "batchesInFlightMax is " + batchesInFlightMax);
   }
 
+  private static Optional<SSLContext> tls(Builder builder) {
+    boolean isPlain = builder.schemes.contains("http");
+    boolean isSecure = builder.schemes.contains("https");
+    require(!isPlain || !isSecure, "the addresses mix http:// and https://: use one of them");
+    require(
+        !isPlain || builder.tls.isEmpty(),
+        "TLS is set, but an address starts with http://: use https:// or HOST:PORT");
+    try {
+      return isSecure && builder.tls.isEmpty() ? Optional.of(SSLContext.getDefault()) : builder.tls;
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalArgumentException("the JVM's default TLS context can't be used: " + e, e);
+    }
+  }
+
   /**
    * Returns default settings with node discovery. At least one of the given nodes must be reachable
    * initially.
    *
-   * @param addresses {@code HOST:PORT}, using the HTTP port
+   * @param addresses each in a form that {@link Builder#address} accepts
    */
   public static ClientSettings of(String... addresses) {
     Builder builder = builder();
@@ -293,6 +321,7 @@ public final class ClientSettings {
   /** Builds the settings, starting from the defaults. Not thread-safe. */
   public static final class Builder {
     private final List<Node> nodes = new ArrayList<>();
+    private final Set<String> schemes = new HashSet<>();
     private boolean findsNodes;
     private Optional<SSLContext> tls = Optional.empty();
     private Optional<Supplier<String>> token = Optional.empty();
@@ -300,7 +329,7 @@ public final class ClientSettings {
     private Duration requestTimeout = Duration.ofSeconds(5);
     private Duration attemptTimeout = Duration.ofMillis(600);
     private Duration sessionTtl = Duration.ofMinutes(1);
-    private int outstandingMax = 4096;
+    private int outstandingMax = 16_384;
     private int inFlightMax = 1000;
     private int batchesInFlightMax = 2;
     private Consumer<Failover> failoverListener = failover -> {};
@@ -308,12 +337,27 @@ public final class ClientSettings {
     private Builder() {}
 
     /**
-     * Adds a seed node and enables discovery of the other nodes.
+     * Adds seed nodes and enables discovery of the other nodes.
      *
-     * @param value {@code HOST:PORT}, using the HTTP port
+     * @param value a node's client port as {@code HOST:PORT}, {@code http://HOST:PORT} or {@code
+     *     https://HOST:PORT}, or several of these separated by commas. Without {@link
+     *     #tls(SSLContext)}, {@code https} trusts the JVM's default CAs
      */
     public Builder address(String value) {
-      nodes.add(Node.at(value));
+      for (String each : value.split(",", -1)) {
+        String address = each.strip();
+        Matcher url = URL.matcher(address);
+        if (url.matches()) {
+          schemes.add(url.group(1).toLowerCase(Locale.ROOT));
+          address = url.group(2);
+        }
+        require(
+            !address.contains("/"),
+            "an address is HOST:PORT or http://HOST:PORT, without a path or a user, not \""
+                + address.replaceFirst("//.*@", "//...@")
+                + "\"");
+        nodes.add(Node.at(address));
+      }
       findsNodes = true;
       return this;
     }
@@ -389,7 +433,7 @@ public final class ClientSettings {
       return this;
     }
 
-    /** Sets the maximum number of unfinished operations: at least 1, and 4096 by default. */
+    /** Sets the maximum number of unfinished operations: at least 1, and 16,384 by default. */
     public Builder outstandingMax(int value) {
       outstandingMax = value;
       return this;

@@ -130,7 +130,9 @@ public final class ClientCore {
     } else if (closing) {
       whenDone.accept(new Outcome.Refused(Reason.CLOSED, "the client is closed"));
     } else if (outstanding >= settings.outstandingMax() && !Call.isRenewal(operation)) {
-      String detail = outstanding + " operations are outstanding, which is the client's limit";
+      String detail =
+          outstanding
+              + " operations are outstanding, which is the client's limit: wait for results before starting more, or raise outstandingMax";
       whenDone.accept(new Outcome.Refused(Reason.OVERLOADED, detail));
     } else {
       outstanding++;
@@ -223,6 +225,23 @@ public final class ClientCore {
   /** Updates the list of nodes that serve clients, as reported by a node. */
   void nodes(List<Node> members) {
     targets.learn(members);
+  }
+
+  /** Drops the session, because another cluster has answered. Its ID may be in use there. */
+  void forgetSession() {
+    sessions.forget();
+  }
+
+  /**
+   * Finishes a batch that a server other than Synod has answered. That is an error in the client's
+   * settings if every address has such a server, and an outage otherwise, as behind a proxy.
+   */
+  void foreign(Batch batch, Node node, String why) {
+    if (targets.areAllForeign(node)) {
+      rejected(batch, Reason.INVALID, "the server at " + node.name() + " " + why);
+    } else {
+      finished(batch, true, "it " + why);
+    }
   }
 
   /**

@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,17 +43,20 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   private final ClientSettings settings;
   private final SerialListener<ClientSettings.Failover> failovers;
   private final EventLoopGroup thread =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("synod-client", true), NioIoHandler.newFactory());
+      new MultiThreadIoEventLoopGroup(1, threads(), NioIoHandler.newFactory());
   private final Optional<BearerToken> token;
   private final AtomicLong lastAttempt = new AtomicLong();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  private final List<Runnable> replacementListeners = new CopyOnWriteArrayList<>();
 
   // The following fields are confined to the client's thread.
 
   private final Map<Node, List<NodeConnection>> connections = new HashMap<>();
   private final Optional<Login> login;
   private ClientCore core;
+
+  /** The ID of the cluster that answered last; null until a node has reported it. */
+  private @Nullable String cluster;
 
   public HttpWorker(ClientSettings settings) {
     this.settings = settings;
@@ -64,6 +69,30 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
     long interval = ClientCore.keepAliveInterval(settings).toNanos();
     thread.scheduleWithFixedDelay(
         () -> run(() -> core.keepAlive()), interval, interval, TimeUnit.NANOSECONDS);
+  }
+
+  private static ThreadFactory threads() {
+    ThreadFactory netty = new DefaultThreadFactory("synod-client", true);
+    return task -> SystemScheduler.track(netty.newThread(task));
+  }
+
+  @Override
+  public void onStoreReplaced(Runnable listener) {
+    replacementListeners.add(listener);
+  }
+
+  /** Records the cluster of a response, before the response's replies are handled. */
+  void answeredBy(String id) {
+    String before = cluster;
+    cluster = id;
+    if (before != null && !before.equals(id)) {
+      LOG.warn(
+          "The cluster {} has replaced {}, so leases are lost, watches end and caches reload",
+          id,
+          before);
+      core.forgetSession();
+      replacementListeners.forEach(Runnable::run);
+    }
   }
 
   Optional<String> token() {

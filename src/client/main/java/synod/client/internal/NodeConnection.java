@@ -60,6 +60,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final int BAD_REQUEST = 400;
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
+  private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
   private static final int TOO_LARGE = 413;
   private static final int SERVER_ERROR = 500;
@@ -221,6 +222,10 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       leader = head.headers().get("Synod-Leader", "");
       replies = new RepliesReader();
       text = new StringBuilder();
+      String cluster = head.headers().get("Synod-Cluster");
+      if (cluster != null) {
+        worker.run(() -> worker.answeredBy(cluster));
+      }
       String nodes = head.headers().get(NODES);
       if (nodes != null && sent != null) {
         ClientCore asked = sent.core();
@@ -297,6 +302,11 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       asked.finished(answered, true, "it closed the connection");
     } else if (status == OK) {
       asked.finished(answered, false, "its response lacks a reply");
+    } else if (status == NOT_FOUND && !DETAIL.matcher(text).find()) {
+      asked.foreign(
+          answered,
+          node,
+          "is not a Synod node, because it answered 404: use the client port of a Synod node. For etcd itself, use an etcd client such as jetcd");
     } else if (isLoggingIn && status < SERVER_ERROR) {
       String user = login.get().user().name();
       asked.rejected(

@@ -3,8 +3,10 @@ package synod.client.internal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ final class NodeSelector {
   private final Consumer<Failover> listener;
   private final Map<Node, Long> heardAt = new HashMap<>();
   private final Map<Node, Long> failedAt = new HashMap<>();
+  private final Set<Node> foreign = new HashSet<>();
   private int current;
 
   /** The most recent node to serve a request; null until a node has done so. */
@@ -94,6 +97,15 @@ final class NodeSelector {
   /** Records any response from a node, including a refusal. */
   void heard(Node node, long now) {
     heardAt.put(node, now);
+  }
+
+  /**
+   * Records that a node is not a Synod server. Returns whether that is true of all nodes, and has
+   * always been.
+   */
+  boolean areAllForeign(Node node) {
+    foreign.add(node);
+    return heardAt.isEmpty() && foreign.containsAll(nodes);
   }
 
   /** Whether a node has answered since this time. */

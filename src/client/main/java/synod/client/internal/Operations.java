@@ -55,6 +55,11 @@ public final class Operations {
     observers.add(observer);
   }
 
+  /** See {@link Worker#onStoreReplaced}. */
+  public void onStoreReplaced(Runnable listener) {
+    worker.onStoreReplaced(listener);
+  }
+
   /** Returns the number of unfinished operations, including the long poll of the watches. */
   public int active() {
     return waiting.size();

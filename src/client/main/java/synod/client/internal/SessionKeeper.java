@@ -101,6 +101,11 @@ final class SessionKeeper {
     return written;
   }
 
+  /** Makes the next write open a new session. */
+  void forget() {
+    session = null;
+  }
+
   /** Keeps the session alive while it is in use, and closes it when idle. */
   void keepAlive(long now) {
     if (session == null) {

@@ -29,4 +29,10 @@ public interface Scheduler {
   default Executor completions() {
     return callbacks();
   }
+
+  /**
+   * Reports that the client has stopped. Its remaining timers may then run early, and tasks are
+   * still accepted.
+   */
+  default void release() {}
 }

@@ -247,6 +247,9 @@ public final class BatchHandler {
               HttpResponse response =
                   HttpResponse.create()
                       .addHeader("Synod-Leader", services.status().view().leader().proposer());
+              // The client ends its watches and leases when another cluster answers.
+              Optional.ofNullable(services.status().view().clusterId())
+                  .ifPresent(id -> response.addHeader("Synod-Cluster", id));
               request
                   .getHeader(NODES)
                   .map(asked -> nodes(request))

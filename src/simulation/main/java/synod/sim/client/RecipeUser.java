@@ -24,6 +24,7 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.RecipeKind;
 import synod.model.KeyValue;
+import synod.model.LossReason;
 import synod.sim.Simulation;
 import synod.sim.mutant.RecipeMistake;
 import synod.sim.rule.RecipeRules;
@@ -192,7 +193,7 @@ public final class RecipeUser {
     }
 
     @Override
-    public void revoked(String reason) {
+    public void revoked(LossReason reason) {
       rules.require(term != null, "listener calls alternate", "%s was not elected", process);
       rules.released(term);
       term = null;

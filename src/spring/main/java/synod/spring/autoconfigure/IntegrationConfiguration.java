@@ -13,6 +13,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
 import synod.client.SynodClient;
+import synod.model.LossReason;
 import synod.spring.SynodLeadership;
 import synod.spring.SynodLockRegistry;
 
@@ -43,7 +44,7 @@ class IntegrationConfiguration {
     }
 
     @Override
-    public void revoked(String reason) {
+    public void revoked(LossReason reason) {
       publisher.publishEvent(new OnRevokedEvent(leadership, this, getRole()));
     }
 

@@ -10,6 +10,7 @@ import synod.client.LeaderElection;
 import synod.client.Ownership;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
+import synod.model.LossReason;
 import synod.spring.SynodLeadership;
 
 /**
@@ -190,7 +191,7 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
     }
 
     @Override
-    public void revoked(String reason) {
+    public void revoked(LossReason reason) {
       listener.revoked(reason);
     }
   }

@@ -1,7 +1,5 @@
 package synod.spring.leader;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
@@ -55,7 +53,7 @@ public final class JobStore {
   boolean write(String key, Progress progress, Ownership leadership) {
     return client
         .transaction()
-        .ifCreatedAt(new String(leadership.key(), UTF_8), leadership.token())
+        .ifHeld(leadership)
         .put(key, (progress.hasRun ? RAN : REGISTERED) + progress.time)
         .commit()
         .block()
