@@ -127,7 +127,7 @@
                   <silent>true</silent>
                   <overWriteReleases>true</overWriteReleases>
                   <includeArtifactIds>rocksdbjni</includeArtifactIds>
-                  <includes>org/**,librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,librocksdbjni-osx-*</includes>
+                  <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,librocksdbjni-osx-*</includes>
                   <outputDirectory>${nested.directory}/rocksdb</outputDirectory>
                 </configuration>
               </execution>
@@ -138,6 +138,22 @@
             <artifactId>maven-assembly-plugin</artifactId>
             <version>${maven.assembly.plugin.version}</version>
             <executions>
+              <execution>
+                <id>rocksdb</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <descriptors>
+                    <descriptor>${project.basedir}/main/rocksdb.xml</descriptor>
+                  </descriptors>
+                  <outputDirectory>${nested.directory}/rocksdb</outputDirectory>
+                  <finalName>classes</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <attach>false</attach>
+                </configuration>
+              </execution>
               <execution>
                 <id>nested</id>
                 <phase>package</phase>

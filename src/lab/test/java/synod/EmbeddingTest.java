@@ -189,6 +189,29 @@ class EmbeddingTest {
   }
 
   @Test
+  void anApplicationIsRedeployedAndLeavesNothingBehind(@TempDir Path data) throws Exception {
+    Path libraries = Files.createDirectory(data.resolve("lib"));
+    Path ofExample = DIRECTORY.resolve("embedded/target/lib");
+    try (var jars = Files.newDirectoryStream(ofExample, "{synod,slf4j}-*")) {
+      for (Path jar : jars) {
+        Files.createSymbolicLink(libraries.resolve(jar.getFileName()), jar);
+      }
+    }
+    String printed =
+        run(
+            Path.of(""),
+            java(),
+            SHORT_LIVED,
+            "-XX:SoftRefLRUPolicyMSPerMB=0",
+            "src/lab/test/resources/Redeployments.java",
+            data.toString(),
+            libraries.toString());
+    assertThat(printed.lines().filter(line -> !line.startsWith("SLF4J")))
+        .containsSubsequence(
+            "threads of the application: []", "threads of the application: []", "collected");
+  }
+
+  @Test
   void anApplicationRunsAReplicaBesideItsOwnActorSystem() throws Exception {
     Path project = DIRECTORY.resolve("embedded");
     assertThat(

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.client.thread.SystemScheduler;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
@@ -40,7 +41,8 @@ import synod.embedded.internal.NodeSpec;
  * application can still use the store while it shuts down. If the JVM exits without {@link #close},
  * no acknowledged write is lost, but the other members have to detect the failure.
  *
- * <p>Thread-safe.
+ * <p>After the last replica is closed, the application can be deployed again in the same JVM.
+ * Thread-safe.
  */
 public final class SynodReplica implements AutoCloseable {
   private final NodeHandle node;
@@ -123,6 +125,7 @@ public final class SynodReplica implements AutoCloseable {
   public void close() {
     node.stop();
     node.whenStopped().toCompletableFuture().join();
+    SystemScheduler.awaitThreads();
   }
 
   /** Collects the settings of a replica, which {@link #start} validates. Not thread-safe. */
@@ -229,7 +232,8 @@ public final class SynodReplica implements AutoCloseable {
      * members; see {@link SynodReplica#awaitReady}.
      *
      * @throws IllegalArgumentException if the settings are invalid; the message lists every problem
-     * @throws ReplicaStartException if an address or the data directory can't be used
+     * @throws ReplicaStartException if an address or the data directory can't be used, or the
+     *     application has another version of RocksDB
      */
     public SynodReplica start() {
       return new SynodReplica(

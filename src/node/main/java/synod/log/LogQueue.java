@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -12,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * exit is kept. Dropped lines are counted, and reported when writing resumes. Thread-safe.
  */
 public final class LogQueue {
-  /** The queue of this process. It is flushed when the JVM exits. */
-  public static final LogQueue SHARED = flushedAtExit(new LogQueue(1 << 20));
+  /** The queue of this process. */
+  public static final LogQueue SHARED = new LogQueue(1 << 20);
 
   /** Estimated heap size of a queued line, without its text and its exception. */
   private static final int LINE_BYTES = 200;
@@ -27,11 +28,17 @@ public final class LogQueue {
   private record Line(long bytes, Runnable write) {}
 
   private final long maxBytes;
-  private final Thread writer = new Thread(this::writeForever, "synod-log");
+  private final Thread flushAtExit = new Thread(this::flush, "synod-log-flush");
   private final Deque<Line> lines = new ArrayDeque<>();
 
   /** Invariant: at most {@link #maxBytes}, unless the queue holds a single line. */
   private long bytes;
+
+  /** Invariant: not null while there are lines. */
+  private volatile @Nullable Thread writer;
+
+  /** Whether the writer waits for further lines, and the queue is flushed when the JVM exits. */
+  private boolean isOpen;
 
   private boolean isWriting;
   private long dropped;
@@ -41,19 +48,56 @@ public final class LogQueue {
 
   LogQueue(long maxBytes) {
     this.maxBytes = maxBytes;
-    writer.setDaemon(true);
-    // An application's appenders expect its class loader, which has also loaded SLF4J.
-    writer.setContextClassLoader(LoggerFactory.class.getClassLoader());
-    writer.start();
+    open();
   }
 
-  private static LogQueue flushedAtExit(LogQueue queue) {
-    try {
-      Runtime.getRuntime().addShutdownHook(new Thread(queue::flush, "synod-log-flush"));
-    } catch (IllegalStateException expected) {
-      // The JVM is already exiting, so it is too late for a hook.
+  /** Undoes {@link #close}. A new queue is open. */
+  public synchronized void open() {
+    if (!isOpen) {
+      isOpen = true;
+      startWriter();
+      changeHooks(() -> Runtime.getRuntime().addShutdownHook(flushAtExit));
     }
-    return queue;
+  }
+
+  /**
+   * Flushes the queue, and removes its thread and its shutdown hook, which would keep an undeployed
+   * application in memory. Later lines are still written, by threads that end when they are idle.
+   */
+  public void close() {
+    Thread last;
+    synchronized (this) {
+      isOpen = false;
+      changeHooks(() -> Runtime.getRuntime().removeShutdownHook(flushAtExit));
+      notifyAll();
+      last = writer;
+    }
+    try {
+      if (last != null) {
+        last.join(FLUSH_TIMEOUT.toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void changeHooks(Runnable change) {
+    try {
+      change.run();
+    } catch (IllegalStateException expected) {
+      // The JVM is already exiting, so it is too late to change its hooks.
+    }
+  }
+
+  private synchronized void startWriter() {
+    if (writer == null) {
+      Thread thread = new Thread(this::writeLines, "synod-log");
+      thread.setDaemon(true);
+      // An application's appenders expect its class loader, which has also loaded SLF4J.
+      thread.setContextClassLoader(LoggerFactory.class.getClassLoader());
+      writer = thread;
+      thread.start();
+    }
   }
 
   /**
@@ -83,6 +127,7 @@ public final class LogQueue {
     }
     lines.add(line);
     bytes += line.bytes();
+    startWriter();
     notifyAll();
   }
 
@@ -103,10 +148,14 @@ public final class LogQueue {
     }
   }
 
-  private void writeForever() {
+  private void writeLines() {
     while (true) {
       try {
-        next().run();
+        Runnable write = next();
+        if (write == null) {
+          return;
+        }
+        write.run();
       } catch (InterruptedException ignored) {
         // The thread serves every node of the process, so it must outlive any interrupt.
       } catch (RuntimeException | Error e) {
@@ -120,10 +169,15 @@ public final class LogQueue {
     dropped++;
   }
 
-  private synchronized Runnable next() throws InterruptedException {
+  /** Returns null if the writer must end. */
+  private synchronized @Nullable Runnable next() throws InterruptedException {
     while (lines.isEmpty()) {
       isWriting = false;
       notifyAll();
+      if (!isOpen) {
+        writer = null;
+        return null;
+      }
       wait();
     }
     isWriting = true;

@@ -52,6 +52,18 @@ class LogQueueTest {
   }
 
   @Test
+  void aClosedQueueHasNoThreadButStillWrites() {
+    CompletableFuture<Thread> writer = new CompletableFuture<>();
+    queue.add(0, false, () -> writer.complete(Thread.currentThread()));
+    queue.close();
+    assertThat(writer.join().isAlive()).isFalse();
+
+    add("late");
+    queue.flush();
+    assertThat(written).containsExactly("late");
+  }
+
+  @Test
   void aFailedWriteLosesOnlyItsOwnLine() {
     queue.add(
         0,

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
 import synod.embedded.internal.ReplicaLauncher;
 import synod.endpoint.ClientEndpoint;
+import synod.log.LogQueue;
 import synod.node.Synod;
 import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigurationException;
@@ -23,6 +25,9 @@ import synod.storage.file.StorageRefusedException;
 public final class HostedLauncher implements ReplicaLauncher {
   private static final String ORIGIN = "SynodReplica.Builder";
 
+  /** The nodes that are starting or running. Guarded by this object's monitor. */
+  private int nodes;
+
   @Override
   public NodeHandle start(NodeSpec spec) {
     // The libraries load their resources through the context class loader, which new threads
@@ -30,19 +35,43 @@ public final class HostedLauncher implements ReplicaLauncher {
     Thread thread = Thread.currentThread();
     ClassLoader application = thread.getContextClassLoader();
     thread.setContextClassLoader(HostedLauncher.class.getClassLoader());
+    opened();
+    NodeHandle node = null;
     try {
       Config config = config(spec);
-      return new HostedNode(
-          Synod.start(
-              spec.name(),
-              config,
-              () -> spec.servesClients() ? List.of(new ClientEndpoint()) : List.of()));
+      node =
+          new HostedNode(
+              Synod.start(
+                  spec.name(),
+                  config,
+                  () -> spec.servesClients() ? List.of(new ClientEndpoint()) : List.of()),
+              this::closed);
+      return node;
     } catch (ConfigurationException | ConfigException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     } catch (StartException | StorageRefusedException e) {
       throw new ReplicaStartException(String.valueOf(e.getMessage()), e);
     } finally {
       thread.setContextClassLoader(application);
+      // The thread may belong to an application server, and outlive this class loader.
+      FastThreadLocal.removeAll();
+      if (node == null) {
+        closed();
+      }
+    }
+  }
+
+  private synchronized void opened() {
+    nodes++;
+    LogQueue.SHARED.open();
+  }
+
+  /** Blocks until the log is written, because the application may stop its logging next. */
+  private synchronized void closed() {
+    if (--nodes == 0) {
+      LogQueue.SHARED.close();
+    } else {
+      LogQueue.SHARED.flush();
     }
   }
 

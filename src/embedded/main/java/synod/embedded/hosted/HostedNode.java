@@ -12,7 +12,6 @@ import synod.client.access.InternalClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.embedded.internal.NodeHandle;
-import synod.log.LogQueue;
 import synod.membership.Members;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
@@ -30,13 +29,14 @@ final class HostedNode implements NodeHandle {
   private final CompletionStage<Void> stopped;
   private volatile boolean isStopRequested;
 
-  HostedNode(Synod node) {
+  /**
+   * @param cleanUp runs when the node has ended, on a thread of its own, because it may block
+   */
+  HostedNode(Synod node, Runnable cleanUp) {
     this.node = node;
-    // The application may stop its logging next. A flush may block, so it gets its own thread.
     stopped =
         node.whenEnded()
-            .thenRunAsync(
-                LogQueue.SHARED::flush, flush -> new Thread(flush, "synod-log-flush").start())
+            .thenRunAsync(cleanUp, task -> new Thread(task, "synod-clean-up").start())
             .toCompletableFuture()
             .minimalCompletionStage();
   }

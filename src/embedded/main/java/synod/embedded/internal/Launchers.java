@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import synod.client.SynodClient;
+import synod.model.KeyValue;
 
 /** Creates the private class loader once, and provides the launcher loaded by it. Thread-safe. */
 public final class Launchers {
@@ -18,15 +20,11 @@ public final class Launchers {
   /** The build writes the resource names of the nested jars to this file, separated by commas. */
   private static final String INDEX = "META-INF/synod/libraries.txt";
 
-  /** The directory with RocksDB's classes and its native libraries for the common platforms. */
-  private static final String ROCKSDB = "META-INF/synod/rocksdb/";
-
   /**
-   * The packages that the node shares with the application: the client, the model, the logging
-   * libraries, and RocksDB if the application has it.
+   * The directory with a jar of RocksDB's classes, and its native libraries for the common
+   * platforms.
    */
-  private static final List<String> SHARED =
-      List.of("synod.", "org.slf4j.", "ch.qos.logback.", "org.rocksdb.");
+  private static final String ROCKSDB = "META-INF/synod/rocksdb/";
 
   private static @Nullable ReplicaLauncher launcher;
 
@@ -35,6 +33,8 @@ public final class Launchers {
   public static synchronized ReplicaLauncher get() {
     if (launcher == null) {
       checkModules();
+      checkVersion("synod-client", SynodClient.class);
+      checkVersion("synod-model", KeyValue.class);
       // The logging library must find its configuration before the context class loader changes.
       LoggerFactory.getILoggerFactory();
       try {
@@ -52,6 +52,22 @@ public final class Launchers {
       }
     }
     return launcher;
+  }
+
+  /** The node uses the internals of these modules. Merged jars may have no versions. */
+  private static void checkVersion(String artifact, Class<?> member) {
+    String needed = Launchers.class.getPackage().getImplementationVersion();
+    String found = member.getPackage().getImplementationVersion();
+    if (needed != null && found != null && !found.equals(needed)) {
+      throw new IllegalStateException(
+          "the application has "
+              + artifact
+              + " "
+              + found
+              + ", but synod-embedded needs "
+              + needed
+              + ": import synod-bom to align them");
+    }
   }
 
   /**
@@ -74,11 +90,20 @@ public final class Launchers {
    * The application's RocksDB replaces the bundled copy. This supports further platforms, and keeps
    * two versions of the native library out of one process.
    */
-  private static Map<String, String> hosted(ClassLoader application) {
-    String adapters = HOSTED.replace('.', '/');
-    return application.getResource("org/rocksdb/RocksDB.class") == null
-        ? Map.of(adapters, "", "org/rocksdb/", ROCKSDB, "librocksdbjni", ROCKSDB)
-        : Map.of(adapters, "");
+  private static ClassLoader nested(ClassLoader application, List<String> jars) throws IOException {
+    boolean isBundled = application.getResource("org/rocksdb/RocksDB.class") == null;
+    return NestedJarLoader.open(
+        application,
+        jars,
+        Map.of(HOSTED.replace('.', '/'), "", "librocksdbjni", isBundled ? ROCKSDB : ""),
+        Map.of(
+            "synod.", application,
+            "org.slf4j.", application,
+            "ch.qos.logback.", application,
+            "org.rocksdb.",
+                isBundled
+                    ? SharedRocksDb.loader(application, ROCKSDB + "classes.jar")
+                    : application));
   }
 
   private static ClassLoader loader() {
@@ -89,7 +114,7 @@ public final class Launchers {
         return application;
       }
       List<String> jars = List.of(new String(index.readAllBytes(), UTF_8).strip().split(","));
-      return NestedJarLoader.open(application, jars, hosted(application), SHARED);
+      return nested(application, jars);
     } catch (IOException e) {
       throw new UncheckedIOException(
           "the libraries of synod-embedded can't be unpacked into java.io.tmpdir ("

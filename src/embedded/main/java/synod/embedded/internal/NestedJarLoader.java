@@ -1,5 +1,6 @@
 package synod.embedded.internal;
 
+import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -42,7 +43,7 @@ final class NestedJarLoader extends ClassLoader {
   private final ClassLoader application;
   private final List<Library> libraries;
   private final Map<String, String> hosted;
-  private final List<String> shared;
+  private final Map<String, ClassLoader> shared;
 
   /** The jar that last supplied a class of each package. Searching all jars every time is slow. */
   private final Map<String, JarFile> jarOfPackage = new ConcurrentHashMap<>();
@@ -51,7 +52,7 @@ final class NestedJarLoader extends ClassLoader {
       ClassLoader application,
       List<Library> libraries,
       Map<String, String> hosted,
-      List<String> shared) {
+      Map<String, ClassLoader> shared) {
     super("synod-embedded", getPlatformClassLoader());
     this.application = application;
     this.libraries = libraries;
@@ -64,16 +65,18 @@ final class NestedJarLoader extends ClassLoader {
    * @param hosted the path prefixes of the classes and resources that this loader treats as its own
    *     although they are in no nested jar, each with its directory among the application's
    *     resources
-   * @param shared the name prefixes of the classes that come from the application, unless a nested
+   * @param shared the name prefixes of the classes that come from other loaders, unless a nested
    *     jar has them
    */
   static NestedJarLoader open(
-      ClassLoader application, List<String> jars, Map<String, String> hosted, List<String> shared)
+      ClassLoader application,
+      List<String> jars,
+      Map<String, String> hosted,
+      Map<String, ClassLoader> shared)
       throws IOException {
     List<Library> libraries = new ArrayList<>();
-    byte[] buffer = new byte[COPY_BUFFER_BYTES];
     for (String name : jars) {
-      libraries.add(new Library(name, unpack(application, name, buffer)));
+      libraries.add(new Library(name, unpack(application, name)));
     }
     return new NestedJarLoader(application, libraries, hosted, shared);
   }
@@ -82,22 +85,25 @@ final class NestedJarLoader extends ClassLoader {
    * Opens a temporary copy of a nested jar. The copy is deleted as soon as it is open, so even a
    * killed process leaves no file behind.
    */
-  private static JarFile unpack(ClassLoader application, String name, byte[] buffer)
-      throws IOException {
+  private static JarFile unpack(ClassLoader application, String name) throws IOException {
+    File copy = copy(application, name).toFile();
+    return new JarFile(copy, false, ZipFile.OPEN_READ | ZipFile.OPEN_DELETE, Runtime.version());
+  }
+
+  /** Copies a nested jar to a temporary file, which the caller must delete. */
+  static Path copy(ClassLoader application, String name) throws IOException {
     Path copy = Files.createTempFile("synod-embedded", ".jar");
-    try {
-      // Append to the empty file, because ext4 writes a truncated file to disk when it is closed.
-      try (InputStream in = application.getResourceAsStream(name);
-          OutputStream out = new FileOutputStream(copy.toFile(), true)) {
-        if (in == null) {
-          throw new FileNotFoundException(name + " is missing from the application");
-        }
-        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-          out.write(buffer, 0, count);
-        }
+    // Append to the empty file, because ext4 writes a truncated file to disk when it is closed.
+    try (InputStream in = application.getResourceAsStream(name);
+        OutputStream out = new FileOutputStream(copy.toFile(), true)) {
+      if (in == null) {
+        throw new FileNotFoundException(name + " is missing from the application");
       }
-      int mode = ZipFile.OPEN_READ | ZipFile.OPEN_DELETE;
-      return new JarFile(copy.toFile(), false, mode, Runtime.version());
+      byte[] buffer = new byte[COPY_BUFFER_BYTES];
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        out.write(buffer, 0, count);
+      }
+      return copy;
     } catch (IOException e) {
       Files.deleteIfExists(copy);
       throw e;
@@ -167,8 +173,14 @@ final class NestedJarLoader extends ClassLoader {
   }
 
   private Class<?> loadForeign(String name) throws ClassNotFoundException {
-    if (shared.stream().anyMatch(name::startsWith)) {
-      return application.loadClass(name);
+    if (name.equals("jdk.jfr.FlightRecorder")) {
+      // Netty would register a listener there, which keeps an undeployed application in memory.
+      throw new ClassNotFoundException(name);
+    }
+    for (Map.Entry<String, ClassLoader> entry : shared.entrySet()) {
+      if (name.startsWith(entry.getKey())) {
+        return entry.getValue().loadClass(name);
+      }
     }
     Class<?> found = getParent().loadClass(name);
     // The platform class loader can also return application classes from the module path.

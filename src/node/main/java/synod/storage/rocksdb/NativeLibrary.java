@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.jar.JarEntry;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.rocksdb.RocksDB;
@@ -21,9 +20,17 @@ import synod.storage.file.StorageRefusedException;
  * Loads RocksDB's native library from a permanent copy, by default in the data directory. RocksDB
  * itself would unpack the library (15 MB) to a new temporary file at every start, and a killed
  * process would leave that file behind.
+ *
+ * <p>Invariant: Synod loads the library once per JVM. It is never unloaded, and on Linux all copies
+ * in a process share their cached JNI method IDs, so a copy for another class loader would call the
+ * classes of the first one.
  */
 public final class NativeLibrary {
-  private static boolean loaded;
+  /** The version that Synod is built with. Other patch releases of it are accepted. */
+  private static final String VERSION = "11.8.1";
+
+  /** The system property that shows a load to other class loaders. */
+  private static final String LOADED = "rocksdb.loaded-by-synod";
 
   private NativeLibrary() {}
 
@@ -47,22 +54,43 @@ public final class NativeLibrary {
    * directory and unpacks the library into it.
    *
    * @throws StorageRefusedException if the library can't be unpacked into the directory or loaded
-   *     from it
+   *     from it, or if the application has supplied another version of RocksDB
    */
-  public static synchronized void loadFrom(Path directory) {
-    if (loaded) {
-      return;
-    }
-    String resource = Environment.getJniLibraryFileName("rocksdb");
-    URL url = RocksDB.class.getClassLoader().getResource(resource);
-    try {
-      URLConnection connection = url == null ? null : url.openConnection();
-      if (connection instanceof JarURLConnection jar) {
-        RocksDB.loadLibrary(List.of(unpack(jar, directory).toString()));
-      } else {
-        loadWithoutJar(resource);
+  public static void loadFrom(Path directory) {
+    // Several deployments in one JVM may share RocksDB's classes, but not this class.
+    synchronized (RocksDB.class) {
+      if (RocksDB.rocksdbVersion() == null) {
+        if (System.getProperty(LOADED) != null) {
+          throw new StorageRefusedException(
+              "another deployment has loaded its own RocksDB, which a JVM can do only once: restart the JVM, and move rocksdbjni from the application to the server's shared libraries");
+        }
+        loadOnce(directory);
       }
-      loaded = true;
+      System.setProperty(LOADED, "true");
+      checkVersion(RocksDB.rocksdbVersion().toString());
+    }
+  }
+
+  static void checkVersion(String found) {
+    if (!found.startsWith(VERSION.substring(0, VERSION.lastIndexOf('.') + 1))) {
+      throw new StorageRefusedException(
+          "this JVM has RocksDB "
+              + found
+              + ", but Synod needs "
+              + VERSION
+              + ": use that version of org.rocksdb:rocksdbjni if the application has it, and restart the JVM");
+    }
+  }
+
+  private static void loadOnce(Path directory) {
+    String resource = Environment.getJniLibraryFileName("rocksdb");
+    URL url = NativeLibrary.class.getClassLoader().getResource(resource);
+    try {
+      if (url == null) {
+        loadFromSystem(resource);
+      } else {
+        RocksDB.loadLibrary(List.of(unpack(url.openConnection(), directory).toString()));
+      }
     } catch (IOException e) {
       throw new StorageRefusedException(
           "RocksDB's library can't be unpacked into " + directory + ": " + e, e);
@@ -78,7 +106,7 @@ public final class NativeLibrary {
   }
 
   /** Lets RocksDB search the system's directories and the rest of the class path. */
-  private static void loadWithoutJar(String resource) {
+  private static void loadFromSystem(String resource) {
     try {
       RocksDB.loadLibrary();
     } catch (RuntimeException e) {
@@ -94,17 +122,20 @@ public final class NativeLibrary {
    * Unpacks the library unless an intact copy of this version exists. Returns the library's
    * directory.
    */
-  static Path unpack(JarURLConnection jar, Path parent) throws IOException {
-    JarEntry entry = jar.getJarEntry();
-    Path directory = parent.resolve(Long.toHexString(entry.getCrc())).toAbsolutePath();
+  static Path unpack(URLConnection resource, Path parent) throws IOException {
+    long crc =
+        resource instanceof JarURLConnection jar
+            ? jar.getJarEntry().getCrc()
+            : checksum(resource.getURL().openStream());
+    Path directory = parent.resolve(Long.toHexString(crc)).toAbsolutePath();
     // loadLibrary(List) looks for this file name, which differs from the resource's name.
     Path library = directory.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
-    if (!isIntact(library, entry)) {
+    if (!isIntact(library, crc)) {
       Files.createDirectories(directory);
       // Several nodes may share the directory and start at the same time.
       Path temporary =
           directory.resolve(library.getFileName() + "." + ProcessHandle.current().pid() + ".tmp");
-      try (InputStream in = jar.getInputStream()) {
+      try (InputStream in = resource.getInputStream()) {
         Files.copy(in, temporary, StandardCopyOption.REPLACE_EXISTING);
       }
       try {
@@ -112,7 +143,7 @@ public final class NativeLibrary {
       } catch (IOException e) {
         // Windows cannot replace a copy that another node has just unpacked and loaded.
         Files.deleteIfExists(temporary);
-        if (!isIntact(library, entry)) {
+        if (!isIntact(library, crc)) {
           throw e;
         }
       }
@@ -121,12 +152,12 @@ public final class NativeLibrary {
   }
 
   /** After a power failure, a partly written file may have the right size but contain zeros. */
-  private static boolean isIntact(Path library, JarEntry entry) throws IOException {
-    return Files.exists(library) && checksum(library) == entry.getCrc();
+  private static boolean isIntact(Path library, long crc) throws IOException {
+    return Files.exists(library) && checksum(Files.newInputStream(library)) == crc;
   }
 
-  private static long checksum(Path file) throws IOException {
-    try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32())) {
+  private static long checksum(InputStream file) throws IOException {
+    try (CheckedInputStream in = new CheckedInputStream(file, new CRC32())) {
       byte[] buffer = new byte[1 << 16];
       while (in.read(buffer) >= 0) {
         // Reading the stream updates the checksum.

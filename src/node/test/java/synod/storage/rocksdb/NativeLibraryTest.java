@@ -1,6 +1,7 @@
 package synod.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -60,6 +61,13 @@ class NativeLibraryTest {
         .startsWith("RocksDB's library can't be run from " + directory + "; if that disk is")
         .contains("noexec", "synod.storage.library-directory")
         .hasLineCount(1);
+  }
+
+  @Test
+  void anotherVersionIsRefusedWithTheVersionThatIsNeeded() {
+    NativeLibrary.load(directory);
+    assertThatThrownBy(() -> NativeLibrary.checkVersion("9.7.3"))
+        .hasMessageContainingAll("has RocksDB 9.7.3", "needs " + RocksDB.rocksdbVersion());
   }
 
   private static String run(String... command) {
