@@ -24,12 +24,12 @@
     <module>src/paxos</module>
     <module>src/model</module>
     <module>src/store</module>
-    <module>src/testkit</module>
+    <module>src/test-support</module>
     <module>src/checker</module>
     <module>src/client</module>
     <module>src/node</module>
-    <module>src/akka</module>
-    <module>src/actorkit</module>
+    <module>src/client-akka</module>
+    <module>src/actor-testkit</module>
     <module>src/simulation</module>
     <module>src/etcd-messages</module>
     <module>src/server</module>
@@ -195,7 +195,7 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-akka</artifactId>
+        <artifactId>synod-client-akka</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -220,7 +220,7 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-actorkit</artifactId>
+        <artifactId>synod-actor-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -240,7 +240,7 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-testkit</artifactId>
+        <artifactId>synod-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

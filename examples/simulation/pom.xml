@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>synod</groupId>
-      <artifactId>synod-actorkit</artifactId>
+      <artifactId>synod-actor-testkit</artifactId>
       <version>0.11.0</version>
       <scope>test</scope>
     </dependency>

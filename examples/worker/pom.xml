@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>synod</groupId>
-      <artifactId>synod-akka</artifactId>
+      <artifactId>synod-client-akka</artifactId>
       <version>0.11.0</version>
     </dependency>
     <dependency>

@@ -175,7 +175,7 @@ run_simulation() {
   ensure_tool simulation
   # Scripts read the reports, so numbers must look the same in every locale.
   exec "${JAVA_COMMAND[@]}" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} \
-    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{simulation,testkit}/target/classes)$SYNOD_JAR" "$@"
+    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{simulation,test-support}/target/classes)$SYNOD_JAR" "$@"
 }
 
 # build_tests_if_needed FILE MODULE MAVEN_ARGUMENTS...: also writes the libraries of the module's tests to the file.

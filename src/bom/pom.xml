@@ -48,7 +48,7 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-akka</artifactId>
+        <artifactId>synod-client-akka</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -73,7 +73,7 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-actorkit</artifactId>
+        <artifactId>synod-actor-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

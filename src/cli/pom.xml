@@ -32,7 +32,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>synod-akka</artifactId>
+      <artifactId>synod-client-akka</artifactId>
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
@@ -167,7 +167,7 @@
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-testkit</artifactId>
+          <artifactId>synod-test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

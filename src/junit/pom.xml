@@ -55,7 +55,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>synod-akka</artifactId>
+      <artifactId>synod-client-akka</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

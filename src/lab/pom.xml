@@ -139,7 +139,7 @@
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-testkit</artifactId>
+          <artifactId>synod-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -149,7 +149,7 @@
         </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-actorkit</artifactId>
+          <artifactId>synod-actor-testkit</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

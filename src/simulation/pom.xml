@@ -40,7 +40,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>synod-testkit</artifactId>
+      <artifactId>synod-test-support</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

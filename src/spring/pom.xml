@@ -154,7 +154,7 @@
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-testkit</artifactId>
+          <artifactId>synod-test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -23,7 +23,8 @@ class PackageContentsTest {
   private static final Pattern SCRIPT = Pattern.compile("scripts/([\\w./-]*\\w)");
   private static final Pattern JAVA_COMMENT = Pattern.compile("(?m)^\\s*(/?\\*|//).*$");
   private static final List<String> MODULES =
-      List.of("akka", "checker", "cli", "client", "model", "node", "paxos", "server", "store");
+      List.of(
+          "checker", "cli", "client", "client-akka", "model", "node", "paxos", "server", "store");
 
   /** Returns the names of the files in the package's directory {@code scripts}. */
   static List<String> scripts() throws IOException {

@@ -11,7 +11,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>synod-akka</artifactId>
+  <artifactId>synod-client-akka</artifactId>
   <name>Synod: client for Akka</name>
   <description>The client as a typed actor, and Akka's coordination lease.</description>
 
@@ -60,7 +60,7 @@
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-testkit</artifactId>
+          <artifactId>synod-test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -11,7 +11,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>synod-actorkit</artifactId>
+  <artifactId>synod-actor-testkit</artifactId>
   <name>Synod: actor test kit</name>
   <description>Runs the Paxos role actors in Akka's ActorTestKit, with manual time and a controlled network.</description>
 

@@ -11,7 +11,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>synod-testkit</artifactId>
+  <artifactId>synod-test-support</artifactId>
   <name>Synod: test kit</name>
   <description>Fakes, helpers and JUnit settings that the tests of several modules share.</description>
 
