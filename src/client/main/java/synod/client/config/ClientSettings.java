@@ -284,9 +284,9 @@ public final class ClientSettings {
   }
 
   /**
-   * Returns the maximum number of operations in flight; further operations queue in the client. The
-   * default matches the default of {@code synod.limits.max-requests-in-flight}. A node refuses
-   * operations above its limit, and the client then tries the next node.
+   * Returns the maximum number of operations in flight; further operations queue in the client. A
+   * node refuses the operations of all clients above {@code synod.limits.max-requests-in-flight},
+   * and the client then tries the next node.
    */
   public int inFlightMax() {
     return inFlightMax;
