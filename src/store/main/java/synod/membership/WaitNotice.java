@@ -3,6 +3,7 @@ package synod.membership;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import synod.paxos.VotingRight;
 
@@ -79,8 +80,13 @@ public record WaitNotice(String reason, String remedy) {
     if (!(right instanceof VotingRight.Provisional provisional)) {
       return Optional.empty();
     }
+    List<String> missing = absent.stream().filter(provisional.companions()::contains).toList();
     String names =
-        String.join(", ", absent.stream().filter(provisional.companions()::contains).toList());
+        String.join(", ", missing.isEmpty() ? hindered(known, provisional.companions()) : missing);
+    String help =
+        missing.isEmpty()
+            ? "Make sure that " + names + " can vote and can reach all members"
+            : "Bring " + names + " back";
     if (names.isEmpty()) {
       return Optional.empty();
     } else if (known.stored().isRolledBack()) {
@@ -89,7 +95,7 @@ public record WaitNotice(String reason, String remedy) {
               "runs on an older copy of its disk, and waits for "
                   + names
                   + ", which may hold writes that the copy lacks",
-              "Bring " + names + " back. To go on without those writes, " + RECOVER));
+              help + ". To go on without those writes, " + RECOVER));
     }
     return Optional.of(
             new WaitNotice(
@@ -98,13 +104,29 @@ public record WaitNotice(String reason, String remedy) {
                     + (known.settings().waitsForever()
                         ? " without a deadline"
                         : " for up to " + known.settings().absentMemberWait().toSeconds() + " s"),
-                "Bring "
-                    + names
-                    + " back. To go on without "
-                    + names
+                help
+                    + ". To go on without "
+                    + (missing.isEmpty() ? "waiting" : names)
                     + ", restart "
                     + known.name()
                     + " with synod.absent-member-wait = auto (--absent-member-wait auto). That can lose writes only if a disk was rolled back"))
         .filter(any -> known.settings().waitNanos() > known.settings().silence());
+  }
+
+  /**
+   * Returns the companions that answer this node, but cannot vote or are cut off from another
+   * companion. They hold up an election just as absent ones do.
+   */
+  private static List<String> hindered(StepInputs known, Set<String> companions) {
+    List<Peer> peers =
+        known.verifiedPeers().stream()
+            .filter(peer -> companions.contains(peer.report.name()))
+            .toList();
+    List<String> cutOff =
+        peers.stream().flatMap(peer -> peer.report.observations().silent().stream()).toList();
+    return peers.stream()
+        .filter(peer -> !peer.progress().accepts() || cutOff.contains(peer.report.name()))
+        .map(peer -> peer.report.name())
+        .toList();
   }
 }

@@ -51,7 +51,27 @@ class EvidenceTest {
     assertThat(core.view().stored().chosenElsewhere()).isEqualTo(20);
   }
 
-  private void receive(Member node, MemberState.Kind state, Progress progress) {
+  @Test
+  void theWaitNamesAMemberThatAnswersButCannotVote() {
+    Lineage log = progress(AUTHOR, 10).lineage();
+    Progress full = new Progress(0, 10, 10, 10, 1, Ballot.NONE, false, false, false, true, log);
+
+    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10));
+    receive(N3, MemberState.Kind.VOTING, full);
+
+    assertThat(core.view().state().problem())
+        .contains("waits for n3 without a deadline. Make sure that n3 can vote");
+  }
+
+  @Test
+  void theWaitNamesMembersThatCannotReachEachOther() {
+    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10), "n3");
+    receive(N3, MemberState.Kind.VOTING, progress(AUTHOR, 10), "n2");
+
+    assertThat(core.view().state().problem()).contains("waits for n2, n3 without a deadline");
+  }
+
+  private void receive(Member node, MemberState.Kind state, Progress progress, String... silent) {
     PeerReport report =
         new PeerReport(
             node,
@@ -69,11 +89,12 @@ class EvidenceTest {
             0,
             List.of(new PeerReport.Echo(PROCESS, 0, true, null)),
             new byte[0],
-            PeerObservations.NONE);
+            new PeerObservations(0, false, List.of(), List.of(silent), null));
     List<MembershipEffect> effects = core.received(node.address(), report, local, 0);
     while (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
       effects = core.saved(local, 0);
     }
+    core.tick(local, 0); // The node leaves the state "checking" one step after the last comparison.
   }
 
   /** The progress of a node whose whole log has one author. */
@@ -91,6 +112,14 @@ class EvidenceTest {
         new PaxosSettings(
             second.dividedBy(10), second.dividedBy(2), second, second, 1, 1 << 10, 1 << 10);
     return new MembershipSettings(
-        N1, MEMBERS.nodes(), MEMBERS.quorums(), true, List.of(), true, false, Duration.ZERO, paxos);
+        N1,
+        MEMBERS.nodes(),
+        MEMBERS.quorums(),
+        true,
+        List.of(),
+        true,
+        false,
+        MembershipSettings.FOREVER,
+        paxos);
   }
 }
