@@ -173,6 +173,12 @@ final class HealthChecks {
     }
   }
 
+  /** During an outage, other findings already say that there is no leader, and who waits. */
+  private boolean isExplainedByOutage(String trouble) {
+    WaitNotice waiting = member.waiting();
+    return NotReady.isOutage(trouble) || (waiting != null && trouble.contains(waiting.reason()));
+  }
+
   /** Reports only the first cause, because each of these problems implies the following ones. */
   private void checkService(NodeCondition condition, boolean isAvailable) {
     MemberState.Kind state = requireNonNull(member.report()).state();
@@ -197,8 +203,7 @@ final class HealthChecks {
                   ? ""
                   : " It reports: " + sentence(condition.trouble())));
     } else if (!condition.trouble().isEmpty()
-        && (isAvailable || !NotReady.isOutage(condition.trouble()))) {
-      // During an outage, every member would repeat that it has no leader.
+        && (isAvailable || !isExplainedByOutage(condition.trouble()))) {
       add(
           "not_ready",
           "is not ready: " + condition.trouble(),

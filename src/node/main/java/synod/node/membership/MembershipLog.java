@@ -46,6 +46,13 @@ final class MembershipLog {
     MemberState state = view.state();
     Members members = view.members();
     showProblem(state);
+    if (view.stored().isRolledBack() && !before.stored().isRolledBack()) {
+      // The repair usually takes too little time for the state to be logged.
+      LOG.warn(
+          "{}: the data directory is an older copy, because another member has seen it further ahead."
+              + " The node keeps the data and catches up",
+          node.name());
+    }
     if (members == null) {
       return;
     } else if (!hasAnnouncedCluster) {

@@ -135,6 +135,7 @@ class ClusterHealthTest {
     assertThat(findings()).containsExactly("silent n5");
 
     node("n1").leads = false;
+    node("n2").trouble = "this node waits for n5. Bring n5 back";
     assertThat(findings()).containsExactly("leader null", "waiting n2", "silent n5");
     assertThat(health().findings().get(0).problem()).contains("wait for an absent member");
     assertThat(health().findings().get(1))
