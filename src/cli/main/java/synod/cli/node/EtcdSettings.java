@@ -304,14 +304,15 @@ final class EtcdSettings {
 
   private void addAbsentMemberWait(Map<String, String> settings) {
     String flag = "absent-member-wait";
-    flags
-        .text(flag)
-        .map(
-            text ->
-                Set.of("auto", "forever").contains(text)
-                    ? text
-                    : flags.duration(flag).orElseThrow().toMillis() + " ms")
-        .ifPresent(wait -> settings.put("synod." + flag, wait));
+    String text = flags.text(flag).orElse("");
+    if (Set.of("auto", "forever").contains(text)) {
+      settings.put("synod." + flag, text);
+    } else if (text.matches("[0-9].*")) {
+      settings.put("synod." + flag, flags.duration(flag).orElseThrow().toMillis() + " ms");
+    } else if (!text.isEmpty()) {
+      throw new CommandFailedException(
+          "--" + flag + ": " + text + " must be auto, forever or a duration such as 90s");
+    }
   }
 
   private void addBackups(Map<String, String> settings) {

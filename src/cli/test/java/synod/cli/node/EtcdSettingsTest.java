@@ -260,6 +260,7 @@ class EtcdSettingsTest {
         "--initial-cluster a=http://h:1 | lacks this member, --name default: it has a",
         "--listen-client-urls https://a:1 | client URLs with https need --cert-file",
         "--listen-peer-urls https://a:1 | peer URLs with https need --peer-",
+        "--absent-member-wait never | never must be auto, forever or a duration",
         "--heartbeat-interval fast | --heartbeat-interval: fast is not a number",
       })
   void badInputIsExplained(String arguments, String message) {
