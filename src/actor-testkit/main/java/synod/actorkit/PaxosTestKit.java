@@ -45,7 +45,8 @@ import synod.store.ReadView;
  *
  * <p>A method throws an {@link IllegalArgumentException} if it is given an unknown node, and an
  * {@link AssertionError} if two values are chosen for a slot, a role has failed by itself, or a
- * predicate has thrown an exception. Such an error carries the {@link Trace}.
+ * predicate has thrown an exception. Such an error carries the {@link Trace}. A predicate runs in
+ * the middle of an actor's turn, so it must not call the methods that change the cluster.
  */
 public final class PaxosTestKit implements AutoCloseable {
   /** The actors of a node. */
@@ -93,6 +94,7 @@ public final class PaxosTestKit implements AutoCloseable {
   private volatile @Nullable AssertionError failure;
 
   private volatile boolean isClosed;
+  private boolean isInPredicate;
   private int faults;
 
   /** Shows the trace below the stack trace of a failure. */
@@ -181,6 +183,7 @@ public final class PaxosTestKit implements AutoCloseable {
     if (duration.isNegative()) {
       throw new IllegalArgumentException("time cannot go back: " + duration);
     }
+    requireOutsidePredicate();
     clock.advance(duration.toNanos());
     AssertionError first = failure;
     if (first != null) {
@@ -349,17 +352,26 @@ public final class PaxosTestKit implements AutoCloseable {
 
   /**
    * Lets a stopped role recover from its disk, which may advance the clock by some milliseconds.
+   *
+   * @throws IllegalStateException if the role is running
    */
   public void restart(String node, Role role) {
     restart(node(node), "the " + internal(role).label() + " of " + node, List.of(internal(role)));
   }
 
-  /** Restarts all stopped roles of a node, for example after a {@link #crash}. */
+  /**
+   * Restarts all stopped roles of a node, for example after a {@link #crash}.
+   *
+   * @throws IllegalStateException if all its roles are running
+   */
   public void restart(String node) {
     restart(node(node), node, List.of(synod.paxos.Role.values()));
   }
 
   private void restart(TestNode target, String what, List<synod.paxos.Role> roles) {
+    if (roles.stream().allMatch(target::isUp)) {
+      throw new IllegalStateException(what + " is running; call stop or crash before restart");
+    }
     trace.action("restart " + what);
     roles.forEach(role -> target.roles.lifecycle(role).endDowntime());
     settle();
@@ -403,6 +415,7 @@ public final class PaxosTestKit implements AutoCloseable {
   }
 
   private Fault fault(String what, Predicate<PaxosMessage> matches, Fate fate) {
+    requireOutsidePredicate();
     String name = "fault " + ++faults + " (" + what + ")";
     trace.action("begin " + name);
     Runnable end = network.intercept(guarded(matches), fate);
@@ -418,6 +431,7 @@ public final class PaxosTestKit implements AutoCloseable {
    * receives those that are then dropped or held.
    */
   public TestProbe<PaxosMessage> observe(Predicate<PaxosMessage> matches) {
+    requireOutsidePredicate();
     TestProbe<PaxosMessage> probe = kit.createTestProbe();
     Predicate<PaxosMessage> wanted = guarded(matches);
     network.observe(
@@ -444,14 +458,24 @@ public final class PaxosTestKit implements AutoCloseable {
 
   private Predicate<PaxosMessage> guarded(Predicate<PaxosMessage> matches) {
     return message -> {
+      isInPredicate = true;
       try {
         return matches.test(message);
       } catch (RuntimeException | AssertionError e) {
         fail(
             new AssertionError("a predicate has failed for " + message + ": " + e.getMessage(), e));
         return false;
+      } finally {
+        isInPredicate = false;
       }
     };
+  }
+
+  private void requireOutsidePredicate() {
+    if (isInPredicate) {
+      throw new IllegalStateException(
+          "a predicate cannot change the cluster; hold the message, and act in the test instead");
+    }
   }
 
   private void onEvent(String node, NodeEvent event) {

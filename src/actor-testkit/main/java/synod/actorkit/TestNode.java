@@ -209,7 +209,7 @@ final class TestNode {
       return Optional.of("it is stopped; call restart first");
     } else if (context.facts().view().leading()) {
       return Optional.of(
-          "it believes that it leads; let it hear of a higher ballot, or restart it");
+          "it believes that it leads; let it hear of a higher ballot, or stop and restart it");
     } else if (context
         .load()
         .electionTimer()

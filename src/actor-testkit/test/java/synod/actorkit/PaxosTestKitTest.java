@@ -207,6 +207,38 @@ class PaxosTestKitTest {
   }
 
   @Test
+  void onlyAStoppedRoleCanBeRestarted() {
+    try (PaxosTestKit paxos = PaxosTestKit.start(1)) {
+      assertThatThrownBy(() -> paxos.restart("n1")).hasMessageStartingWith("n1 is running");
+      paxos.stop("n1", Role.LEARNER);
+      assertThatThrownBy(() -> paxos.restart("n1", Role.ACCEPTOR))
+          .hasMessageStartingWith("the acceptor of n1 is running");
+      paxos.restart("n1");
+      paxos.await(paxos.put("n1", "k", "v"));
+    }
+  }
+
+  @Test
+  void aPredicateCannotChangeTheCluster() {
+    List<Consumer<PaxosTestKit>> changes =
+        List.of(
+            paxos -> paxos.crash("n1"),
+            paxos -> paxos.drop(message -> false),
+            paxos -> paxos.observe(message -> false));
+    for (Consumer<PaxosTestKit> change : changes) {
+      try (PaxosTestKit paxos = PaxosTestKit.start(1)) {
+        paxos.observe(
+            message -> {
+              change.accept(paxos);
+              return false;
+            });
+        assertThatThrownBy(() -> paxos.put("n1", "k", "v"))
+            .hasMessageContaining("a predicate cannot change the cluster");
+      }
+    }
+  }
+
+  @Test
   void mistakesOfATestAreReported() {
     assertThatThrownBy(() -> PaxosTestKit.start(0)).hasMessageContaining("1 to 9 nodes");
     try (PaxosTestKit paxos = PaxosTestKit.start(1)) {
