@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.openqa.selenium.By;
 import synod.cli.local.LocalCluster;
@@ -255,8 +257,12 @@ public final class Screenshots {
     browser.await(PLOTTED, TIMEOUT);
   }
 
+  /** On a busy machine, an election may be in progress at any moment. */
   private String leader() {
-    return cluster.leader().orElseThrow().name();
+    AtomicReference<Optional<LocalNode>> found = new AtomicReference<>(Optional.empty());
+    browser.await(
+        "a leader", () -> found.updateAndGet(last -> cluster.leader()).isPresent(), TIMEOUT);
+    return found.get().orElseThrow().name();
   }
 
   private String follower() {
