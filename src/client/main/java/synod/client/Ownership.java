@@ -333,7 +333,9 @@ public final class Ownership implements AutoCloseable {
       Retries.revoke(client, lease);
     }
     left.complete(null);
-    if (failure != null) {
+    if (failure != null && isOfReplacedStore()) {
+      reportLoss(whyLeaseEnded());
+    } else if (failure != null) {
       released.completeExceptionally(failure);
     } else if (wasLost) {
       reportLoss(whyKeyIsGone());

@@ -37,6 +37,7 @@ import synod.client.exception.BadValueException;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.StoreReplacedException;
+import synod.client.exception.SynodException;
 import synod.model.KeyValue;
 import synod.model.LossReason;
 import synod.model.Reason;
@@ -200,6 +201,37 @@ class ClientViewsTest {
       return false;
     } catch (RefusedException e) {
       return true;
+    }
+  }
+
+  @Test
+  void writesForAReplacedClusterDoNotReachItsSuccessor(@TempDir Path data) throws Exception {
+    // Two new clusters give the same ID to their first sessions.
+    OneNode first = new OneNode(data.resolve("first"));
+    OneNode next = new OneNode(data.resolve("next"));
+    try (Cable cable = new Cable(first.uri("/").getPort());
+        SynodClient writer = connect(cable);
+        SynodClient reader = connect(cable);
+        SynodClient other = next.connectClient()) {
+      for (int i = 0; i < 5; i++) {
+        writer.put("key" + i, "old").block();
+      }
+      long read = reader.get("key0").block().modRevision();
+      other.put("key0", "new").block();
+
+      cable.moveTo(next.uri("/").getPort());
+
+      assertThatThrownBy(writer.put("key0", "late")::block).isInstanceOf(SynodException.class);
+      assertThatThrownBy(reader.compareAndSet("key0", read, "late")::block)
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContaining("replaced");
+      assertThat(other.get("key0").block().text()).hasValue("new");
+      for (SynodClient each : List.of(other, writer, reader)) {
+        assertThat(each.put("key0", "next").block().isApplied()).isTrue();
+      }
+    } finally {
+      first.close();
+      next.close();
     }
   }
 

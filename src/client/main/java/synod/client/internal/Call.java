@@ -100,6 +100,10 @@ final class Call {
         && write.command() instanceof Command.RenewLeases;
   }
 
+  boolean isWrite() {
+    return operation instanceof Operation.Write;
+  }
+
   boolean isRenewal() {
     return isRenewal(operation);
   }
@@ -222,8 +226,7 @@ final class Call {
 
   /** Returns the outcome to report when the client stops retrying this call. */
   Outcome givenUp(Reason reason, String detail) {
-    boolean mayBeApplied =
-        operation instanceof Operation.Write && (unknown || !unresolved.isEmpty());
+    boolean mayBeApplied = isWrite() && (unknown || !unresolved.isEmpty());
     return mayBeApplied
         ? new Outcome.Unknown("the write may or may not be applied: " + detail)
         : new Outcome.Refused(reason, detail);

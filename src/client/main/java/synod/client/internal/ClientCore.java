@@ -227,9 +227,18 @@ public final class ClientCore {
     targets.learn(members);
   }
 
-  /** Drops the session, because another cluster has answered. Its ID may be in use there. */
-  void forgetSession() {
+  /**
+   * Drops the session and aborts the unfinished writes, because another cluster has answered. Their
+   * sessions, leases and revisions may belong to other clients there.
+   */
+  void storeReplaced() {
     sessions.forget();
+    for (Call call : List.copyOf(calls)) {
+      if (call.isWrite()) {
+        finish(call, call.givenUp(Reason.UNAVAILABLE, "another cluster has replaced the store"));
+      }
+    }
+    outbox.purge();
   }
 
   /**

@@ -90,9 +90,15 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
           "The cluster {} has replaced {}, so leases are lost, watches end and caches reload",
           id,
           before);
-      core.forgetSession();
+      // Leases are lost first, so that no recipe repeats an aborted write with its old lease.
       replacementListeners.forEach(Runnable::run);
+      core.storeReplaced();
     }
+  }
+
+  /** Returns the ID of the cluster that answered last. */
+  Optional<String> cluster() {
+    return Optional.ofNullable(cluster);
   }
 
   Optional<String> token() {

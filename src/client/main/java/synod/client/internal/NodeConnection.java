@@ -54,6 +54,9 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
    */
   private static final String NODES = "Synod-Nodes";
 
+  /** Names the cluster that a batch is meant for, and the cluster that has answered. */
+  private static final String CLUSTER = "Synod-Cluster";
+
   private static final Duration NODES_INTERVAL = Duration.ofMinutes(1);
 
   private static final int OK = 200;
@@ -113,7 +116,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The error that caused the connection to close; null if the node closed the connection. */
   private @Nullable Throwable failure;
 
-  private record Sent(ClientCore core, Batch batch, byte[] requests) {}
+  private record Sent(ClientCore core, Batch batch, byte[] requests, Optional<String> cluster) {}
 
   /**
    * @param login empty unless the client logs in as a user
@@ -154,7 +157,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
    * @param useful time limit for each list of replies, after which the connection is closed
    */
   void send(ClientCore sender, Batch batch, byte[] encoded, Duration useful) {
-    sent = new Sent(sender, batch, encoded);
+    sent = new Sent(sender, batch, encoded, worker.cluster());
     timeoutNanos = useful.toNanos();
     deadline = System.nanoTime() + timeoutNanos;
     hasLoggedIn = false;
@@ -178,6 +181,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
         .set(HttpHeaderNames.HOST, host + ":" + node.port())
         .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
     authorization().ifPresent(by -> request.headers().set(HttpHeaderNames.AUTHORIZATION, by));
+    sent.cluster().ifPresent(id -> request.headers().set(CLUSTER, id));
     if (settings.findsNodes()
         && !isLoggingIn
         && System.nanoTime() - nodesAskedAt > NODES_INTERVAL.toNanos()) {
@@ -222,7 +226,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       leader = head.headers().get("Synod-Leader", "");
       replies = new RepliesReader();
       text = new StringBuilder();
-      String cluster = head.headers().get("Synod-Cluster");
+      String cluster = head.headers().get(CLUSTER);
       if (cluster != null) {
         worker.run(() -> worker.answeredBy(cluster));
       }

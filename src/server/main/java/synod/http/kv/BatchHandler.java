@@ -38,6 +38,7 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.NodeServices;
 import synod.node.request.NotPermittedException;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.server.RequestMemory;
 import synod.server.Requirement;
@@ -63,6 +64,9 @@ public final class BatchHandler {
 
   /** A client sends this header to get the list of nodes that it can use. */
   private static final String NODES = "Synod-Nodes";
+
+  /** Names the cluster that a batch is meant for, and the cluster that has answered. */
+  private static final String CLUSTER = "Synod-Cluster";
 
   private final SharedResources shared;
   private final NodeServices services;
@@ -215,7 +219,7 @@ public final class BatchHandler {
         new BatchTransactions(shared.reader(), request.exchange(), request::isDisconnected);
     Consumer<Request> begin =
         each -> {
-          Optional<Outcome> refusal = refusal(each.operation());
+          Optional<Outcome> refusal = refusal(request, each.operation());
           if (refusal.isPresent()) {
             replies.add(new Reply(each.id(), refusal.get()));
           } else if (isForLater(each.operation())) {
@@ -248,8 +252,7 @@ public final class BatchHandler {
                   HttpResponse.create()
                       .addHeader("Synod-Leader", services.status().view().leader().proposer());
               // The client ends its watches and leases when another cluster answers.
-              Optional.ofNullable(services.status().view().clusterId())
-                  .ifPresent(id -> response.addHeader("Synod-Cluster", id));
+              servedCluster().ifPresent(id -> response.addHeader(CLUSTER, id));
               request
                   .getHeader(NODES)
                   .map(asked -> nodes(request))
@@ -280,14 +283,35 @@ public final class BatchHandler {
   }
 
   /** Returns the refusal of an operation that a Java client must not send. */
-  private Optional<Outcome> refusal(Operation operation) {
+  private Optional<Outcome> refusal(HttpRequest request, Operation operation) {
     if (operation instanceof Operation.Write write
         && (write.command() instanceof Command.Internal
             || write.command() instanceof Command.Authorized)) {
       String why = "only the cluster's nodes may send this command";
       return Optional.of(new Outcome.Refused(Reason.INVALID, why));
     }
+    if (operation instanceof Operation.Write && isForAnotherCluster(request)) {
+      String why = "the node does not belong to the cluster that the client has used so far";
+      return Optional.of(new Outcome.Refused(Reason.UNAVAILABLE, why));
+    }
     return shared.requests().refusalOfTtl(operation);
+  }
+
+  /**
+   * A new cluster reuses the IDs of sessions and leases, so a write that was meant for its
+   * predecessor could act in the name of another client.
+   */
+  private boolean isForAnotherCluster(HttpRequest request) {
+    Optional<String> meant = request.getHeader(CLUSTER);
+    return meant.isPresent() && !meant.equals(servedCluster());
+  }
+
+  /** A fenced node serves nothing, so its foreign ID must not make clients give up their locks. */
+  private Optional<String> servedCluster() {
+    NodeFacts.View view = services.status().view();
+    return view.membership().kind().isIsolated()
+        ? Optional.empty()
+        : Optional.ofNullable(view.clusterId());
   }
 
   /** Executes a request, unless it reads a large value. */

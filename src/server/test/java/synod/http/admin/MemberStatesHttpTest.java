@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.endpoint.ClientEndpoint;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
+import synod.model.request.ClientCodec;
 import synod.node.Synod;
 import synod.node.config.FreePorts;
 import synod.storage.backup.BackupFile;
@@ -146,6 +148,17 @@ class MemberStatesHttpTest {
     await(
         () -> json("n1", "GET /v1/members").at("/members/2/state/name").asText().equals("fenced"));
     assertThat(json("n1", "GET /v1/members").at("/members/2/state/votes").asBoolean()).isFalse();
+    // A Java client that saw the foreign ID would give up its locks.
+    assertThat(clusterOfBatch("n1")).isPresent();
+    assertThat(clusterOfBatch("n3")).isEmpty();
+  }
+
+  private Optional<String> clusterOfBatch(String name) {
+    byte[] batch = ClientCodec.encodeRequests(List.of());
+    HttpResponse<String> response =
+        send(request(name, "POST /v1/batch").POST(BodyPublishers.ofByteArray(batch)));
+    assertThat(response.statusCode()).isEqualTo(200);
+    return response.headers().firstValue("Synod-Cluster");
   }
 
   @Test
