@@ -260,10 +260,10 @@ public final class PrefixCache implements AutoCloseable {
     synchronized (this) {
       watch = started;
     }
-    if (!loaded.equals(context.history())) {
+    if (hasEnded()) {
+      close();
+    } else if (!loaded.equals(context.history())) {
       started.end(new StoreReplacedException());
-    } else if (hasEnded()) {
-      started.close();
     }
     started.ended().whenComplete((end, problem) -> watchEnded(problem, loaded));
     ready.complete(this);
@@ -361,6 +361,7 @@ public final class PrefixCache implements AutoCloseable {
     if (last != null) {
       last.close();
     }
+    ready.completeExceptionally(refusal());
     ended.complete(null);
   }
 }

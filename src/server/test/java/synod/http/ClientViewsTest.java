@@ -163,6 +163,24 @@ class ClientViewsTest {
   }
 
   @Test
+  void aCacheIsRefusedIfItsClientClosesBeforeItHasLoaded() {
+    SynodClient own =
+        new ForwardingClient(node.connectClient()) {
+          @Override
+          public Pending<RangeResult> range(RangeQuery range, ReadOptions options) {
+            RangeResult read = super.range(range, options).block();
+            close();
+            return Pending.completed(read);
+          }
+        };
+    TypedKeys<Integer> keys =
+        own.typedKeys("loading/", ValueCodec.ofText(Object::toString, Integer::valueOf));
+
+    assertThatThrownBy(keys.cache(OnBadValue.SKIP)::block).isInstanceOf(RefusedException.class);
+    assertThatThrownBy(own.cache("closed/")::block).isInstanceOf(RefusedException.class);
+  }
+
+  @Test
   void viewsThatMayNotReloadRefuseReads() throws Exception {
     AtomicBoolean isDenied = new AtomicBoolean();
     try (Cable cable = new Cable(node.uri("/").getPort());
