@@ -120,11 +120,13 @@ class SharedHomeTest {
     assertThat(home).isEmptyDirectory();
   }
 
-  @Test
-  void aNodeThatRunsOnAnotherMachineIsNotTouched() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"status", "stop"})
+  void aNodeOfAnotherMachineIsNotTouched(String lastCommand) throws IOException {
     hosts("n1 lab1");
     succeed("install");
     succeed("start");
+    succeed(lastCommand);
 
     hosts("n1 lab2");
     for (String command : List.of("install", "start", "stop", "uninstall n1 --purge")) {
@@ -136,6 +138,7 @@ class SharedHomeTest {
 
     hosts("n1 lab1");
     succeed("stop");
+    Files.delete(home.resolve("synod-n1/n1.host"));
     hosts("n1 lab2");
     succeed("start");
     assertThat(running()).containsExactly("lab2");
