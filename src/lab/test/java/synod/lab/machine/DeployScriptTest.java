@@ -164,8 +164,10 @@ class DeployScriptTest {
    * startup.
    */
   private void skipArchive(String node) throws IOException {
-    // A file takes the place of the cache directory.
-    Files.writeString(Files.createDirectories(directory.resolve("m-" + node)).resolve("cache"), "");
+    Path home = Files.createDirectories(directory.resolve("m-" + node));
+    // A file takes the place of the cache directory. The lock marks the directory as Synod's.
+    Files.writeString(home.resolve("cache"), "");
+    Files.writeString(home.resolve(".lock"), "");
   }
 
   private Ended deploy(Path hostsFile, String... arguments) throws IOException {

@@ -210,14 +210,15 @@ class SharedHomeTest {
     assertThat(started.said()).contains("started, serves at ", "the disk is full");
   }
 
-  @Test
-  void aDirectoryWithOtherFilesIsNotTakenOver() throws IOException {
-    script("home/project/app/main.c", "");
+  @ParameterizedTest
+  @ValueSource(strings = {"app/main.c", "cache/results", "n1.log"})
+  void aDirectoryWithOtherFilesIsNotTakenOver(String file) throws IOException {
+    script("home/project/" + file, "");
     hosts("n1 lab1 dir=project");
 
     assertThat(deploy("install").said()).contains("of something else");
     assertThat(deploy("uninstall", "n1", "--purge").said()).contains("not installed");
-    assertThat(home.resolve("project/app/main.c")).exists();
+    assertThat(home.resolve("project/" + file)).exists();
   }
 
   /** The nodes that have data. */
