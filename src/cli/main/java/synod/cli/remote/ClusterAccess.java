@@ -175,7 +175,8 @@ public final class ClusterAccess implements AutoCloseable {
             Reason.INVALID,
             ("%s of the cluster in %s is not running here, and something else listens at %s, so"
                     + " the command was not sent. \"synod cluster status\" shows the cluster's"
-                    + " nodes. Select a running node with --node, or any address with --http")
+                    + " nodes. Select a running node with --node, another cluster's file with --cluster,"
+                    + " or any address with --http")
                 .formatted(node.name(), own.get().directory(), node.url()));
       }
     }
