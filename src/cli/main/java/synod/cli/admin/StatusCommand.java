@@ -229,7 +229,7 @@ public final class StatusCommand extends StoreCommand {
 
   private static String overQuota(JsonNode status) {
     String nodes = names(status.path("overQuota"));
-    return nodes.isEmpty() ? "" : ", refuses puts: the disk quota of " + nodes + " is used up";
+    return nodes.isEmpty() ? "" : ", refuses puts: the disk or the quota of " + nodes + " is full";
   }
 
   private static String names(JsonNode list) {

@@ -59,6 +59,8 @@ public final class LocalNode implements HttpNode {
   private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int TAIL_BYTES = 16 << 10;
+  private static final String LOW_ON_SPACE =
+      "its disk has less than synod.limits.low-space-bytes free; free space, or lower that setting";
   private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
   private static final int GONE = 410;
 
@@ -274,9 +276,13 @@ public final class LocalNode implements HttpNode {
     return PutCheck.run(config, access);
   }
 
-  /** Like {@link #whyNotServing}, but also checks that the answers come from this node. */
+  /**
+   * Like {@link #whyNotServing}, but also checks that the answers come from this node, and names a
+   * full disk, which a request sees only as a timeout.
+   */
   Optional<String> whyNotServingItself() {
     return whyNotServing()
+        .map(why -> isLowOnSpace() ? LOW_ON_SPACE : why)
         .or(
             () ->
                 status()
@@ -284,6 +290,10 @@ public final class LocalNode implements HttpNode {
                         .equals(Optional.of(files.clusterId(name()).orElse("")))
                     ? Optional.empty()
                     : Optional.of("has not confirmed that it is the node at " + url()));
+  }
+
+  private boolean isLowOnSpace() {
+    return status().filter(status -> status.path("lowSpace").asBoolean()).isPresent();
   }
 
   /** Describes a role that is still recovering its state from disk; empty if there is none. */

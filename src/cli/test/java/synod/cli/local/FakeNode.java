@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * A fake node process for tests of starting and stopping. It takes a node's arguments, listens on
  * the node's HTTP port and answers health probes. A file beside its data directory makes it
  * misbehave: {@code NODE.dies} (prints a line and exits), {@code NODE.idle} (never becomes ready),
- * {@code NODE.stubborn} (ignores SIGTERM), {@code NODE.full} (refuses puts).
+ * {@code NODE.stubborn} (ignores SIGTERM), {@code NODE.full} (has a full disk).
  */
 public final class FakeNode {
   private FakeNode() {}
@@ -43,9 +43,10 @@ public final class FakeNode {
         "/health/ready",
         exchange -> answer(exchange, idle ? 503 : 200, "{\"detail\": \"no leader is known\"}"));
     server.createContext("/v1/sessions/", FakeNode::write);
-    int put = Files.exists(data.resolve(name + ".full")) ? 507 : 412;
+    boolean full = Files.exists(data.resolve(name + ".full"));
+    int put = full ? 507 : 412;
     server.createContext("/v1/kv/", exchange -> answer(exchange, put, "{\"detail\": \"no room\"}"));
-    server.createContext("/v1/status", exchange -> answer(exchange, 200, status(name)));
+    server.createContext("/v1/status", exchange -> answer(exchange, 200, status(name, full)));
     server.createContext(
         "/v1/health",
         exchange -> answer(exchange, 200, "{\"acceptors\": 3, \"quorum\": 2, \"members\": []}"));
@@ -61,13 +62,13 @@ public final class FakeNode {
     answer(exchange, harmless ? 410 : 500, "{}");
   }
 
-  private static String status(String name) {
+  private static String status(String name, boolean full) {
     return """
     {"node": "%s", "ready": true, "leading": %s, "leader": {"round": 3, "proposer": "n2"}, "revision": 17,
-     "slots": {"accepted": 9, "chosen": 8, "applied": 7},
+     "slots": {"accepted": 9, "chosen": 8, "applied": 7}, "lowSpace": %s,
      "roles": {"acceptor": {"state": "down"}, "learner": {"state": "up"}}}
     """
-        .formatted(name, name.equals("n2"));
+        .formatted(name, name.equals("n2"), full);
   }
 
   private static void answer(HttpExchange exchange, int status, String body) throws IOException {

@@ -160,6 +160,15 @@ class LocalClusterTest {
   }
 
   @Test
+  void aStartThatFailsOnAFullDiskNamesTheDisk() throws IOException {
+    misbehave("n1.idle");
+    misbehave("n1.full");
+
+    assertThatThrownBy(() -> cluster.start(Duration.ofSeconds(5), said::add))
+        .hasMessageContaining("waiting for n1 (its disk has less than");
+  }
+
+  @Test
   void aProcessThatReusesThePidIsNeverSignalled() throws IOException {
     Process stranger = new ProcessBuilder("sleep", "600").start();
     try {
