@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>synod-test-support</artifactId>
-  <name>Synod: test kit</name>
+  <name>Synod: test support</name>
   <description>Fakes, helpers and JUnit settings that the tests of several modules share.</description>
 
   <properties>
