@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.server.MemoryBudget;
+import synod.server.OpenPool;
+import synod.server.SharedResources;
 
 /** Requests use bounded memory, even after their clients have disconnected. */
 class AbandonedRequestsHttpTest {
@@ -55,6 +57,10 @@ class AbandonedRequestsHttpTest {
 
   @Test
   void aRequestCountsUntilItsHandlerIsDone() throws IOException {
+    // Otherwise the requests would first borrow half of the memory for open things.
+    SharedResources resources = server.binding.resources();
+    OpenPool open = resources.pools().open();
+    resources.loop().execute(() -> open.count(open.limit(OpenPool.Purpose.BURST)));
     String invalid = "GET /v1/kv?limit=0";
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     server.gateway.answer =
