@@ -241,7 +241,7 @@ final class TestNode {
           declined.firstUnchosenSlot() - 1,
           declined.chosenUpTo());
     }
-    return "its own learner has not told it where the log ends, because "
+    return "its own learner has not reported the end of the log, because "
         + (isUp(Role.LEARNER)
             ? "a fault intercepts the messages from " + context.name() + " to itself"
             : "that learner is stopped");

@@ -216,8 +216,8 @@ public final class Learner {
   }
 
   /**
-   * The slot up to which a leader has told this learner that all slots are chosen. Unlike {@link
-   * #chosenUpTo}, it has no gaps and is not hearsay.
+   * The slot up to which a leader has reported to this learner that all are chosen. Unlike {@link
+   * #chosenUpTo}, it has no gaps and comes only from leaders.
    */
   public long announcedUpTo() {
     return announcedUpTo;
