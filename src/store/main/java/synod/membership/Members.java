@@ -100,7 +100,12 @@ public record Members(
 
   /** Returns the current member at this address. */
   public Optional<Member> at(Address address) {
-    return nodes.stream().filter(node -> node.address().equals(address)).findFirst();
+    for (Member node : nodes) {
+      if (node.address().equals(address)) {
+        return Optional.of(node);
+      }
+    }
+    return Optional.empty();
   }
 
   /** The sorted names of the members that have a role. */

@@ -5,13 +5,14 @@ import static java.util.Objects.requireNonNullElse;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -225,7 +226,8 @@ public final class Membership {
   private void step(LocalState local, long now) {
     StepInputs known = learn(local, now);
     MemberState state = state(known);
-    Map<String, Peer> answering = answering(known, report(known, state), now);
+    PeerReport own = report(known, state);
+    Map<String, Peer> answering = answering(known, own, now);
     view = view(known, state, answering);
     table.retain(view.contacts(), settings);
     polls.step(answering, process, now);
@@ -244,9 +246,11 @@ public final class Membership {
             + (isWaiting
                 ? settings.paxos().heartbeatInterval().toNanos()
                 : settings.reportInterval());
-    PeerReport report = report(known, state);
-    if (now - reportAt >= 0 || !report.essence().equals(published)) {
-      published = report.essence();
+    // This step may have begun a poll and forgotten peers.
+    PeerReport report = own.withPoll(polls.number(), table.echoes());
+    List<Object> essence = report.essence();
+    if (now - reportAt >= 0 || !essence.equals(published)) {
+      published = essence;
       effects.add(new MembershipEffect.Publish(report));
       reportAt = next;
     }
@@ -529,50 +533,56 @@ public final class Membership {
 
   private SortedMap<String, MembershipView.Route> routes(StepInputs known) {
     SortedMap<String, MembershipView.Route> routes = new TreeMap<>();
-    List<Member> members = members(known).toList();
-    for (Member node : Stream.concat(members.stream(), known.latest().former().stream()).toList()) {
-      Peer peer = known.verified(node).orElse(null);
-      boolean isMember = members.contains(node);
-      if (peer != null) {
-        routes.putIfAbsent(
-            node.name(),
-            new MembershipView.Route(
-                peer.address,
-                isMember,
-                peer.report.process(),
-                peer.receivedAt + settings.silence()));
-      } else if (isMember) {
-        routes.putIfAbsent(node.name(), new MembershipView.Route(node.address(), true, 0, 0));
-      }
+    for (Member node : members(known)) {
+      routes.computeIfAbsent(
+          node.name(),
+          name ->
+              known
+                  .verified(node)
+                  .map(peer -> route(peer, true))
+                  .orElseGet(() -> new MembershipView.Route(node.address(), true, 0, 0)));
+    }
+    for (Member node : known.latest().former()) {
+      known.verified(node).ifPresent(peer -> routes.putIfAbsent(node.name(), route(peer, false)));
     }
     routes.remove(known.name());
     return Collections.unmodifiableSortedMap(routes);
   }
 
+  private MembershipView.Route route(Peer peer, boolean isMember) {
+    return new MembershipView.Route(
+        peer.address, isMember, peer.report.process(), peer.receivedAt + settings.silence());
+  }
+
   /** The members of the latest epoch, and then those of the epoch that the roles are still in. */
-  private Stream<Member> members(StepInputs known) {
-    return Stream.of(known.stored().members(), reached)
-        .filter(Objects::nonNull)
-        .flatMap(each -> each.nodes().stream());
+  private List<Member> members(StepInputs known) {
+    List<Member> members = new ArrayList<>();
+    for (Members epoch : Arrays.asList(known.stored().members(), reached)) {
+      if (epoch != null) {
+        members.addAll(epoch.nodes());
+      }
+    }
+    return members;
   }
 
   /**
    * A node without a cluster also contacts the members that it hears of, since they decide on it.
    */
   private List<Address> contacts(StepInputs known) {
+    List<Member> nodes = members(known);
+    nodes.addAll(settings.listed());
+    nodes.removeIf(node -> node.name().equals(known.name()));
     NodeRecord.Claim claim = known.stored().claim();
-    Stream<Members> others =
-        Stream.concat(
-            Stream.ofNullable(claim).map(NodeRecord.Claim::members),
-            known.stored().isFormed() ? Stream.empty() : Formation.candidate(known).stream());
-    Stream<Member> peers =
-        Stream.concat(members(known), settings.listed().stream())
-            .filter(node -> !node.name().equals(known.name()));
-    return Stream.concat(peers, others.flatMap(each -> each.nodes().stream()))
-        .map(Member::address)
-        .filter(address -> !address.equals(known.address()))
-        .distinct()
-        .toList();
+    if (claim != null) {
+      nodes.addAll(claim.members().nodes());
+    }
+    if (!known.stored().isFormed()) {
+      Formation.candidate(known).ifPresent(candidate -> nodes.addAll(candidate.nodes()));
+    }
+    Set<Address> addresses = new LinkedHashSet<>();
+    nodes.forEach(node -> addresses.add(node.address()));
+    addresses.remove(known.address());
+    return List.copyOf(addresses);
   }
 
   private static MembershipView.@Nullable VoterAhead voterAhead(StepInputs known) {

@@ -84,6 +84,26 @@ public record PeerReport(
     return Optional.empty();
   }
 
+  PeerReport withPoll(long number, List<Echo> latest) {
+    return new PeerReport(
+        self,
+        process,
+        stage,
+        disk,
+        members,
+        origin,
+        founders,
+        state,
+        problem,
+        progress,
+        repairs,
+        endorsed,
+        number,
+        latest,
+        condition,
+        observations);
+  }
+
   /** Returns the text with which a report endorses a node: {@code NAME@HOST:PORT}. */
   static String endorsement(Member node) {
     return node.name() + "@" + node.address();

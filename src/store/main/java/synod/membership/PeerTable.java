@@ -1,5 +1,6 @@
 package synod.membership;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,9 +123,11 @@ final class PeerTable {
     return awake - peer.heardAt < settings.silence();
   }
 
-  /** The peers that have reported recently. */
+  /** Returns the peers that have reported recently, in a new list. */
   List<Peer> fresh(MembershipSettings settings) {
-    return peers.values().stream().filter(peer -> isFresh(peer, settings)).toList();
+    List<Peer> fresh = new ArrayList<>(peers.values());
+    fresh.removeIf(peer -> !isFresh(peer, settings));
+    return fresh;
   }
 
   List<PeerReport.Echo> echoes() {

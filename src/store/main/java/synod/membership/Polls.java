@@ -40,6 +40,9 @@ final class Polls {
 
   /** Ends the poll if all connected members have answered, or if it has timed out. */
   void step(Map<String, Peer> connected, long process, long now) {
+    if (!isOpen()) {
+      return;
+    }
     Map<String, Peer> answered = new TreeMap<>(connected);
     answered
         .values()
@@ -47,7 +50,7 @@ final class Polls {
             peer ->
                 peer.report.process() != process
                     && peer.report.echoOf(process).filter(echo -> echo.poll() >= number).isEmpty());
-    if (isOpen() && (answered.size() == connected.size() || now - deadline >= 0)) {
+    if (answered.size() == connected.size() || now - deadline >= 0) {
       List<Consumer<Map<String, Peer>>> ended = List.copyOf(waiting);
       waiting.clear();
       ended.forEach(then -> then.accept(answered));

@@ -1,5 +1,6 @@
 package synod.membership;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,9 @@ record StepInputs(
 
   /** The recently heard nodes that speak for this node's cluster. */
   List<Peer> ownPeers() {
-    return fresh().stream().filter(peer -> peer.isEvidenceFor(stored.clusterId())).toList();
+    List<Peer> own = fresh();
+    own.removeIf(peer -> !peer.isEvidenceFor(stored.clusterId()));
+    return own;
   }
 
   /**
@@ -65,20 +68,22 @@ record StepInputs(
     if (recorded.isPresent() && isAnswering(recorded.get())) {
       return recorded;
     }
-    Optional<Peer> moved =
-        settings.listed().stream()
-            .filter(node -> node.name().equals(member.name()))
-            .findFirst()
-            .flatMap(node -> verifiedAt(node.address(), node.name()));
-    return moved.filter(this::isAnswering).or(() -> recorded).or(() -> moved);
+    for (Member node : settings.listed()) {
+      if (node.name().equals(member.name())) {
+        Optional<Peer> moved = verifiedAt(node.address(), node.name());
+        return recorded.isEmpty() || moved.filter(this::isAnswering).isPresent() ? moved : recorded;
+      }
+    }
+    return recorded;
   }
 
   /** The recently heard processes that speak for the other members of the latest epoch. */
   List<Peer> verifiedPeers() {
-    return latest().nodes().stream()
-        .flatMap(node -> verified(node).stream())
-        .filter(peer -> table.isFresh(peer, settings))
-        .toList();
+    List<Peer> peers = new ArrayList<>();
+    for (Member node : latest().nodes()) {
+      verified(node).filter(peer -> table.isFresh(peer, settings)).ifPresent(peers::add);
+    }
+    return peers;
   }
 
   private Optional<Peer> verifiedAt(Address address, String name) {

@@ -19,12 +19,14 @@ public record WaitNotice(String reason, String remedy) {
 
   /** Returns what a node with this right waits for, unless the wait ends within seconds. */
   static Optional<WaitNotice> of(StepInputs known, VotingRight right, SlotGuard guard) {
-    List<String> absent =
-        known.latest().nodes().stream()
-            .filter(node -> !node.name().equals(known.name()) && !isPresent(known, node))
-            .map(Member::name)
-            .toList();
-    return forSlots(known, guard, absent).or(() -> forCompanions(known, right, absent));
+    return forSlots(known, guard).or(() -> forCompanions(known, right));
+  }
+
+  private static List<String> absent(StepInputs known) {
+    return known.latest().nodes().stream()
+        .filter(node -> !node.name().equals(known.name()) && !isPresent(known, node))
+        .map(Member::name)
+        .toList();
   }
 
   private static boolean isPresent(StepInputs known, Member node) {
@@ -35,9 +37,12 @@ public record WaitNotice(String reason, String remedy) {
         .isPresent();
   }
 
-  private static Optional<WaitNotice> forSlots(
-      StepInputs known, SlotGuard guard, List<String> absent) {
+  private static Optional<WaitNotice> forSlots(StepInputs known, SlotGuard guard) {
     long chosen = Math.max(guard.upTo(), known.stored().chosenElsewhere());
+    if (chosen <= known.progress().applied()) {
+      return Optional.empty();
+    }
+    List<String> absent = absent(known);
     List<Peer> peers = known.ownPeers().stream().filter(known::isAnswering).toList();
     long applied =
         peers.stream()
@@ -75,12 +80,12 @@ public record WaitNotice(String reason, String remedy) {
                 + RECOVER));
   }
 
-  private static Optional<WaitNotice> forCompanions(
-      StepInputs known, VotingRight right, List<String> absent) {
+  private static Optional<WaitNotice> forCompanions(StepInputs known, VotingRight right) {
     if (!(right instanceof VotingRight.Provisional provisional)) {
       return Optional.empty();
     }
-    List<String> missing = absent.stream().filter(provisional.companions()::contains).toList();
+    List<String> missing =
+        absent(known).stream().filter(provisional.companions()::contains).toList();
     String names =
         String.join(", ", missing.isEmpty() ? hindered(known, provisional.companions()) : missing);
     String help =

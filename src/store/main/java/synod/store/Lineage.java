@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
@@ -160,12 +158,25 @@ public final class Lineage {
     if (hasSameOrigin && runAt(from).hashBefore(from) != other.runAt(from).hashBefore(from)) {
       return OptionalLong.of(0);
     }
-    LongStream changes = Stream.concat(runs.stream(), other.runs.stream()).mapToLong(Run::first);
-    return changes
-        .filter(slot -> slot >= from && slot <= to)
-        .filter(slot -> runAt(slot).author() != other.runAt(slot).author())
-        .map(slot -> hasSameOrigin ? slot : 0)
-        .min();
+    // Between two changes of an author in either log, all slots compare in the same way.
+    long fork =
+        Math.min(firstChangeAgainst(other, from, to), other.firstChangeAgainst(this, from, to));
+    return fork > to ? OptionalLong.empty() : OptionalLong.of(hasSameOrigin ? fork : 0);
+  }
+
+  /**
+   * Returns the first slot of a range in which a run begins and the other log has another author,
+   * or the slot after the range.
+   */
+  private long firstChangeAgainst(Lineage other, long from, long to) {
+    for (Run run : runs) {
+      if (run.first() >= from
+          && run.first() <= to
+          && run.author() != other.runAt(run.first()).author()) {
+        return run.first();
+      }
+    }
+    return to + 1;
   }
 
   /**
