@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import synod.membership.MemberState;
 import synod.membership.Members;
+import synod.membership.PeerReport;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.sim.node.Computer;
@@ -101,7 +102,9 @@ public final class Limits {
     for (Computer node : sim.present()) {
       if (node != without
           && isIntact(node, members)
-          && (without == null || !node.disk().mayHaveForgotten(0) || hasBeenConfirmed(node))
+          && (!node.disk().mayHaveForgotten(0)
+              || hasBeenConfirmed(node)
+              || (without == null && isNamed(node, members)))
           && (!node.isWitness() || without == null || canRelyOn(node, members, without))) {
         left.add(node.name());
       }
@@ -128,6 +131,12 @@ public final class Limits {
       confirmedAt.put(node, node.disk().mounts());
     }
     return confirmedAt.getOrDefault(node, -1) == node.disk().mounts();
+  }
+
+  private static boolean isNamed(Computer node, Members members) {
+    PeerReport own = node.isUp() ? node.view().reports().get(node.name()) : null;
+    return own != null
+        && new Members.Vote(own.disk(), own.process()).equals(members.votes().get(node.name()));
   }
 
   /**
