@@ -162,15 +162,19 @@ final class Transfer<T> {
   }
 
   /**
-   * Tries to read the whole response without blocking. If that is impossible, returns false and
-   * leaves the transfer as it was before its first step.
+   * Tries to take the first step without blocking, which reads a small response and plans a large
+   * one. If that is impossible, returns false and leaves the transfer as it was before.
    */
-  boolean completeInMemory() {
+  boolean stepInMemory() {
     step(view().inMemory());
     if (failure == null ? isComplete : !(failure instanceof NotInMemoryException)) {
       return true;
     }
+    // These slices cannot read from the disk. The next step repeats their plan with the same data.
     slices = null;
+    if (failure == null && !hasSlice && needed != Slices.UNPLANNED) {
+      return true;
+    }
     needed = Slices.UNPLANNED;
     slice = null;
     hasSlice = false;
@@ -183,6 +187,7 @@ final class Transfer<T> {
     try {
       if (slices == null) {
         slices = open.apply(from);
+        needed = Slices.UNPLANNED;
       }
       if (needed == Slices.UNPLANNED) {
         needed = slices.plan();

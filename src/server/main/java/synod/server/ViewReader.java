@@ -254,7 +254,7 @@ public final class ViewReader {
 
   private void start(Transfer<?> transfer, @Nullable ReadView view, boolean mayBeInMemory) {
     transfer.use(view);
-    if (view == null || (mayBeInMemory && transfer.completeInMemory())) {
+    if (view == null || (mayBeInMemory && transfer.stepInMemory())) {
       stepped(transfer);
     } else {
       if (!transfer.isShort) {

@@ -95,6 +95,15 @@ class ViewReaderTest {
   }
 
   @Test
+  void aLargeValueIsPlannedOnTheLoopAndReadInOneTask() {
+    String value = "large".repeat(20_000);
+    replica.client().put("k", value);
+
+    assertThat(onLoop(() -> get("k", value.length()))).succeedsWithin(SOON).isEqualTo(value);
+    assertThat(tasks).hasValue(1);
+  }
+
+  @Test
   void aReadStopsWaitingForAViewWhenItsClientHasGone() {
     onLoop(() -> Stream.generate(() -> trickle("a")).limit(PLACES).toList());
     AtomicInteger asked = new AtomicInteger();
@@ -106,10 +115,19 @@ class ViewReaderTest {
   }
 
   private CompletableFuture<String> get(String key) {
+    return get(key, 0);
+  }
+
+  private CompletableFuture<String> get(String key, long plannedBytes) {
     Query query = new Query.Get(Replica.bytes(key));
     Collector<Query.Answer> answer = new Collector<>("a", () -> false);
     return reader
-        .send(0, Principal.NODE, query, view -> Slices.single(0, () -> view.read(query)), answer)
+        .send(
+            0,
+            Principal.NODE,
+            query,
+            view -> Slices.single(plannedBytes, () -> view.read(query)),
+            answer)
         .thenApply(done -> ((Query.KeyAnswer) answer.last()).found().text())
         .toCompletableFuture();
   }
