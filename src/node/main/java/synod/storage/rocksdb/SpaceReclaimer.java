@@ -69,6 +69,7 @@ final class SpaceReclaimer implements AutoCloseable {
           1,
           TimeUnit.SECONDS,
           new ArrayBlockingQueue<>(1),
+          task -> new Thread(task, "synod-reclaimer"),
           new ThreadPoolExecutor.DiscardOldestPolicy());
 
   /** The number of consecutive small flushes, capped at {@link #SMALL_FLUSHES}. */
