@@ -27,6 +27,7 @@ import synod.testkit.Certificates.Ended;
  * processes and host name. Small scripts take the place of ssh, systemd and the node.
  */
 @Tag("slow")
+@Tag("packaging")
 @Timeout(120)
 class SharedHomeTest {
   private static final String NODE =
@@ -219,6 +220,19 @@ class SharedHomeTest {
     assertThat(deploy("install").said()).contains("of something else");
     assertThat(deploy("uninstall", "n1", "--purge").said()).contains("not installed");
     assertThat(home.resolve("project/" + file)).exists();
+  }
+
+  @Test
+  void aSecondClusterCannotReplaceTheSettingsOfTheFirst() throws IOException {
+    hosts("n1 lab1 dir=together");
+    succeed("install");
+
+    hosts("m1 lab2 dir=together");
+    assertThat(deploy("install").said()).contains("holds another cluster, with n1");
+    assertThat(home.resolve("together/etc/cluster.conf")).content().doesNotContain("m1");
+
+    hosts("n1 lab1 dir=together", "n2 lab2 dir=together");
+    succeed("install");
   }
 
   /** The nodes that have data. */
