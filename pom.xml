@@ -142,6 +142,8 @@
     <test.excluded>slow,long,nightly</test.excluded>
     <test.long.groups>long &amp; !nightly</test.long.groups>
     <test.long.skipped>true</test.long.skipped>
+    <!-- A tag expression that both runs must match too. .ci/run sets it to run one part of the tests. -->
+    <test.part>any() | none()</test.part>
   </properties>
 
   <dependencyManagement>
@@ -748,6 +750,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
             <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
+          <groups>${test.part}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
         </configuration>
         <executions>
@@ -758,7 +761,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
             </goals>
             <configuration>
               <skipTests>${test.long.skipped}</skipTests>
-              <groups>${test.long.groups}</groups>
+              <groups>(${test.long.groups}) &amp; (${test.part})</groups>
               <excludedGroups combine.self="override"/>
               <!-- A class may have tests of both kinds. -->
               <reportNameSuffix>long</reportNameSuffix>

@@ -22,13 +22,14 @@ concurrency:
 
 jobs:
   test:
-    name: JDK ${{ matrix.jdk }}
+    name: ${{ matrix.part }}, JDK ${{ matrix.jdk }}
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ (github.event_name == 'schedule' || inputs.nightly) && 360 || 90 }}
+    timeout-minutes: ${{ matrix.part == '--nightly' && 360 || 60 }}
     strategy:
       fail-fast: false
       matrix:
         jdk: [17, 25]
+        part: ${{ fromJSON((github.event_name == 'schedule' || inputs.nightly) && '["--nightly"]' || '["core", "packaging", "browser", "projects", "etcd"]') }}
     # .ci/run installs Debian packages. The tests create network namespaces and mount disks (--privileged), and wait for
     # orphaned processes to end (--init).
     container:
@@ -50,17 +51,17 @@ jobs:
           key: maven-${{ hashFiles('pom.xml', 'src/*/pom.xml') }}
           restore-keys: maven-
       - name: Install micromamba, with which the nightly checks install Kubernetes
-        if: github.event_name == 'schedule' || inputs.nightly
+        if: matrix.part == '--nightly'
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
       - name: Run the checks
-        run: bash .ci/run ${{ (github.event_name == 'schedule' || inputs.nightly) && '--nightly' || '' }}
+        run: bash .ci/run ${{ matrix.part }}
       - name: Upload the failure logs
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: failure-logs-jdk-${{ matrix.jdk }}
+          name: failure-logs-${{ matrix.part }}-jdk-${{ matrix.jdk }}
           path: |
             target/failure-logs
             target/etcd-suites/logs

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Installs the package from {@code scripts/dev/deb} with dpkg, in separate namespaces. Needs root.
  */
 @Tag("slow")
+@Tag("packaging")
 @Timeout(240)
 class DebianPackageTest {
   private static final String UNSHARE = "unshare --mount --net --pid --kill-child ";

@@ -31,6 +31,7 @@ import synod.testkit.RemoteGateway;
  * and use the artifacts that a release would contain.
  */
 @Tag("slow")
+@Tag("projects")
 @Timeout(300)
 class EmbeddingTest {
   /**

@@ -31,6 +31,7 @@ import synod.testkit.ForeignBuild;
  * installed.
  */
 @Tag("nightly")
+@Tag("projects")
 @Timeout(900)
 class ForeignProjectsTest {
   private static final String STORED = "the order is stored";

@@ -148,6 +148,17 @@ public final class Browser implements AutoCloseable {
         timeout);
   }
 
+  /**
+   * Waits for the row of a key or folder, and clicks it. This is one script, because the page
+   * replaces the rows whenever it reads the keys again.
+   */
+  public void clickKey(String label, Duration timeout) {
+    await(
+        "(row => row && (row.click(), true))(document.querySelector(\"[aria-label='%s']\"))"
+            .formatted(label),
+        timeout);
+  }
+
   /** Waits until a condition holds. */
   public void await(String name, BooleanSupplier condition, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();

@@ -37,6 +37,7 @@ import synod.testkit.PackagedNodes;
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.Random.class)
 @Tag("slow")
+@Tag("browser")
 class LivePageTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -167,11 +168,11 @@ class LivePageTest {
     open("n1");
     show("Keys");
     browser.await("keys", "shop.", TIMEOUT);
-    browser.driver().findElement(By.cssSelector("[aria-label='shop/']")).click();
+    browser.clickKey("shop/", TIMEOUT);
     // The keys "open" and "owner" are both listed, although more than a page of keys lies between
     // them.
     browser.await("keys", "open.*orders.owner *ann", TIMEOUT);
-    browser.driver().findElement(By.cssSelector("[aria-label='shop/open']")).click();
+    browser.clickKey("shop/open", TIMEOUT);
     browser.await(
         "entry-value", "^{\\n  \"open\": true,\\n  \"id\": 9007199254740993\\n}$", TIMEOUT);
     browser.await("past", "revision \\d+ no$", TIMEOUT);
@@ -206,8 +207,7 @@ class LivePageTest {
     browser.await("leases", "5eed\\s*worker\\s*60 min\\s*60 min", TIMEOUT);
     show("Keys");
     // Editing a key keeps it attached to its lease.
-    browser.await("document.querySelector(\"[aria-label='worker']\")", TIMEOUT);
-    browser.driver().executeScript("document.querySelector(\"[aria-label='worker']\").click()");
+    browser.clickKey("worker", TIMEOUT);
     browser.id("entry-edit").click();
     browser.id("put-value").sendKeys(" too");
     browser.id("put-save").click();

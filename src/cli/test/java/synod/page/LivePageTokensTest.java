@@ -27,6 +27,7 @@ import synod.testkit.PackagedNodes;
 
 /** Tests the live page of a node that requires tokens, with each kind of permission. */
 @Tag("slow")
+@Tag("browser")
 @Timeout(120)
 class LivePageTokensTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

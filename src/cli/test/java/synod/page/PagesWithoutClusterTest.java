@@ -26,6 +26,7 @@ import synod.testkit.PackagedNodes;
 
 /** Tests the sandbox and playback pages in a real browser. */
 @Tag("slow")
+@Tag("browser")
 @Timeout(120)
 class PagesWithoutClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

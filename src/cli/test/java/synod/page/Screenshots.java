@@ -152,10 +152,8 @@ public final class Screenshots {
     view("Cluster");
     take("two-down", "summary", "summary", 1280, "dark");
     view("Keys");
-    browser.await("keys", "capital", TIMEOUT);
-    browser.driver().findElement(By.cssSelector("[aria-label='capital/']")).click();
-    browser.await("keys", "norway", TIMEOUT);
-    browser.driver().findElement(By.cssSelector("[aria-label='capital/norway']")).click();
+    browser.clickKey("capital/", TIMEOUT);
+    browser.clickKey("capital/norway", TIMEOUT);
     browser.await("past-note", "No earlier", TIMEOUT);
     take("keys", 1000, "light");
     view("Cluster");

@@ -24,6 +24,7 @@ import synod.testkit.ForeignBuild;
 
 /** Builds applications that know only the starter's coordinates, and runs their fat jars. */
 @Timeout(600)
+@Tag("projects")
 class SpringExampleTest {
   private static final Path EXAMPLE = Path.of("examples/spring");
   private static final Path BUILDS = Path.of("src/spring/target/foreign");

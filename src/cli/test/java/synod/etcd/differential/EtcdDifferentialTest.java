@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the responses field by field. docs/verification.md describes the system properties.
  */
 @Tag("slow")
+@Tag("etcd")
 class EtcdDifferentialTest {
   private static final long SEED = Long.getLong("differential.seed", 1);
   private static final int STEPS = Integer.getInteger("differential.steps", 1_500);

@@ -37,6 +37,7 @@ import synod.testkit.PackagedNodes;
  * The machines share one file system, so each node has its own directory.
  */
 @Tag("slow")
+@Tag("packaging")
 @Timeout(400)
 class DeployScriptTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
