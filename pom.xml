@@ -42,6 +42,9 @@
   </modules>
 
   <properties>
+    <!-- The group ID under which scripts/dev/release builds the libraries; see RELEASING.md. Maven wants a constant in <groupId> itself. -->
+    <release.groupId>synod</release.groupId>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- One fixed time for every entry of the jar: the same sources give the same bytes. -->
