@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is not ready"
           description: "Send clients to other nodes, and read the reason in /health/ready. This alert alone does not require a restart."
-          runbook_url: docs/monitoring.md#synodnotready
+          runbook_url: docs/alerts.md#synodnotready
 
       - alert: SynodNotLive
         expr: synod_live == 0
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a role that failed permanently, is fenced or has diverged"
           description: "Read the reason in /health/live, and fix the cause before you restart the node."
-          runbook_url: docs/monitoring.md#synodnotlive
+          runbook_url: docs/alerts.md#synodnotlive
 
       - alert: SynodRoleFails
         expr: increase(synod_role_failures_total[10m]) > 0
@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: "the {{ $labels.role }} of {{ $labels.instance }} failed"
           description: "Read the error in the node's log. The role restarts automatically unless SynodNotLive fires too."
-          runbook_url: docs/monitoring.md#synodrolefails
+          runbook_url: docs/alerts.md#synodrolefails
 
       - alert: SynodReplicasDiffer
         expr: synod_replicas_differing > 0
@@ -33,7 +33,7 @@ groups:
         annotations:
           summary: "the replica of {{ $labels.instance }} differs from other replicas"
           description: "Back up a healthy node, and then rebuild the faulty replica. Rebuild only one replica at a time."
-          runbook_url: docs/monitoring.md#synodreplicasdiffer
+          runbook_url: docs/alerts.md#synodreplicasdiffer
 
       - alert: SynodSnapshotsFail
         expr: increase(synod_snapshots_failed_total[1h]) > 0
@@ -41,7 +41,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} can't take snapshots of its state"
           description: "Read the reason in the node's log. The usual cause is a full disk."
-          runbook_url: docs/monitoring.md#synodsnapshotsfail
+          runbook_url: docs/alerts.md#synodsnapshotsfail
 
       - alert: SynodDataLost
         expr: synod_data_lost == 1
@@ -50,7 +50,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has lost its data and doesn't vote"
           description: "The node repairs itself while the other members have a quorum, unless synod.auto-join is off. Its /health/ready says what prevents the repair and what to do."
-          runbook_url: docs/monitoring.md#synoddatalost
+          runbook_url: docs/alerts.md#synoddatalost
 
       - alert: SynodWritesLost
         expr: max by (job) (synod_lost_writes) > 0
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: "the cluster has lost acknowledged writes, which only one member still holds"
           description: "Run synod health, which names the member. Save its data with synod backup --stale before you acknowledge the loss."
-          runbook_url: docs/monitoring.md#synodwriteslost
+          runbook_url: docs/alerts.md#synodwriteslost
 
       - alert: SynodDiskMissing
         expr: max by (job) (synod_members_without_disk) > 0
@@ -67,7 +67,7 @@ groups:
         annotations:
           summary: "an acceptor is running without its original disk, which reduces fault tolerance"
           description: "The automatic repair has not finished, or synod.auto-join is off. Run synod health, which names the node and says what to do."
-          runbook_url: docs/monitoring.md#synoddiskmissing
+          runbook_url: docs/alerts.md#synoddiskmissing
 
       - alert: SynodAcceptorSilent
         expr: synod_acceptor_silent_seconds > 10
@@ -76,7 +76,7 @@ groups:
         annotations:
           summary: "the leader cannot reach the acceptor {{ $labels.acceptor }}"
           description: "Check the acceptor's process, machine and network. Do not stop any other node until the acceptor is back."
-          runbook_url: docs/monitoring.md#synodacceptorsilent
+          runbook_url: docs/alerts.md#synodacceptorsilent
 
       - alert: SynodReplicaBehind
         # etcd exposes the same metrics, so the joins select the Synod nodes of one job.
@@ -86,7 +86,7 @@ groups:
         annotations:
           summary: "the replica of {{ $labels.instance }} is {{ $value | humanize }} slots behind"
           description: "Check the node's disk, CPU and network, and send clients to other nodes."
-          runbook_url: docs/monitoring.md#synodreplicabehind
+          runbook_url: docs/alerts.md#synodreplicabehind
 
       - alert: SynodRefusesClients
         expr: sum without (reason) (rate(synod_client_refusals_total[2m])) > 0
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps refusing clients at its limit {{ $labels.limit }}"
           description: "Run synod health, which says how to raise this limit. Refused requests have no effect and are safe to retry."
-          runbook_url: docs/monitoring.md#synodrefusesclients
+          runbook_url: docs/alerts.md#synodrefusesclients
 
       - alert: SynodQuotaExceeded
         expr: synod_quota_exceeded == 1
@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has used up its disk quota: the cluster refuses puts"
           description: "Delete keys, or raise synod.storage.quota with a rolling restart. Reads and deletes still work."
-          runbook_url: docs/monitoring.md#synodquotaexceeded
+          runbook_url: docs/alerts.md#synodquotaexceeded
 
       - alert: SynodBackupFails
         expr: synod_backup_failing == 1
@@ -111,7 +111,7 @@ groups:
         annotations:
           summary: "the latest scheduled backup of {{ $labels.instance }} failed"
           description: "Read the reason in the node's log. The usual cause is a full or missing backup volume. Earlier backups are intact."
-          runbook_url: docs/monitoring.md#synodbackupfails
+          runbook_url: docs/alerts.md#synodbackupfails
 
       - alert: SynodBackupOverdue
         # The interval is NaN without scheduled backups, so the comparison is false.
@@ -121,7 +121,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has made no backup for two intervals"
           description: "Check that the node is ready and that its backup volume responds."
-          runbook_url: docs/monitoring.md#synodbackupoverdue
+          runbook_url: docs/alerts.md#synodbackupoverdue
 
       - alert: SynodCertificateExpires
         expr: synod_certificate_valid_seconds < 30 * 24 * 3600
@@ -129,7 +129,7 @@ groups:
         annotations:
           summary: "the certificate of {{ $labels.instance }} expires within 30 days"
           description: "Run scripts/certs --renew, and copy the certificate and key to the node. No restart is needed."
-          runbook_url: docs/monitoring.md#synodcertificateexpires
+          runbook_url: docs/alerts.md#synodcertificateexpires
 
       - alert: SynodSpaceLow
         expr: synod_space_low == 1
@@ -137,4 +137,4 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} is nearly full: its acceptor refuses new values"
           description: "Free space on the disk. Never delete individual files from a data directory."
-          runbook_url: docs/monitoring.md#synodspacelow
+          runbook_url: docs/alerts.md#synodspacelow

@@ -40,6 +40,7 @@
         <include>CHANGELOG.md</include>
         <include>SECURITY.md</include>
         <!-- The guides for operators. The others are about the source tree and the Java libraries. -->
+        <include>docs/alerts.md</include>
         <include>docs/alerts.yml</include>
         <include>docs/grafana-dashboard.json</include>
         <include>docs/capacity.md</include>

@@ -16,42 +16,47 @@ nav:
   - README.md
   - Recorded run: play/index.html
   - Sandbox: play/sandbox.html
-  - Tutorials:
+  - Learn Paxos:
       - docs/tutorial.md
+      - docs/paxos.md
+      - docs/simulations.md
+      - docs/course/README.md
+  - Write an application:
       - docs/spring.md
       - docs/java.md
-      - docs/course/README.md
-  - How-to guides:
-      - docs/deployment.md
-      - docs/migration.md
-      - docs/security.md
-      - docs/operations.md
-      - docs/monitoring.md
-      - docs/recovery.md
-      - docs/capacity.md
-      - docs/limits.md
-      - docs/versions.md
       - docs/embedding.md
       - docs/testing.md
       - docs/akka.md
-  - Reference:
+  - Operate a cluster:
+      - docs/deployment.md
+      - docs/migration.md
+      - docs/security.md
+      - docs/capacity.md
+      - docs/monitoring.md
+      - docs/operations.md
+      - docs/recovery.md
+      - docs/versions.md
+  - References:
       - docs/guarantees.md
-      - docs/etcd.md
-      - docs/http.md
+      - docs/limits.md
+      - docs/performance.md
       - docs/commands.md
-      - Settings: source/application.conf.md
-      - docs/metrics.md
-      - docs/page.md
+      - docs/http.md
       - docs/api.md
       - javadoc/README.md
-      - docs/dependencies.md
-      - CHANGELOG.md
-  - Explanation:
+      - docs/etcd.md
+      - docs/page.md
+      - Settings: source/application.conf.md
+      - docs/etcd-flags.md
+      - docs/alerts.md
+      - docs/metrics.md
       - docs/faq.md
-      - docs/paxos.md
+      - CHANGELOG.md
+      - docs/dependencies.md
+  - Design:
       - docs/architecture.md
+      - docs/membership.md
       - docs/verification.md
       - docs/bug-catalog.md
-      - docs/performance.md
       - docs/decisions/README.md
   - Contributing: CONTRIBUTING.md

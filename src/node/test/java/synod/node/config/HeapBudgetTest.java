@@ -71,7 +71,7 @@ class HeapBudgetTest {
   @Test
   void theDocumentedTableListsEveryBudgetWithItsSizes() throws IOException {
     String table =
-        Files.readString(Path.of("docs/capacity.md")).split("\n\\| Budget \\|")[1].split("\n\n")[0];
+        Files.readString(Path.of("docs/limits.md")).split("\n\\| Budget \\|")[1].split("\n\n")[0];
     List<String> documented =
         table.lines().skip(2).map(row -> row.replaceFirst("^(\\|[^|]*\\|)[^|]*\\|", "$1")).toList();
 

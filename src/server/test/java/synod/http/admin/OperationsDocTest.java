@@ -30,10 +30,10 @@ import synod.node.peer.channel.PeerTraffic;
 /**
  * Checks that docs/metrics.md documents exactly the metrics that a node exposes. The alert rules
  * and the dashboard may use only these metrics, and every rule must have a section in
- * docs/monitoring.md.
+ * docs/alerts.md.
  */
 class OperationsDocTest {
-  private static final Path MONITORING = Path.of("docs/monitoring.md");
+  private static final Path RUNBOOK = Path.of("docs/alerts.md");
   private static final Path ALERTS = Path.of("docs/alerts.yml");
   private static final Pattern METRIC = Pattern.compile("\\b(?:synod|etcd|grpc_server)_[a-z0-9_]+");
   private static final Pattern ALERT = Pattern.compile("alert: (\\w+)");
@@ -79,7 +79,7 @@ class OperationsDocTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"monitoring.md", "alerts.yml", "grafana-dashboard.json"})
+  @ValueSource(strings = {"monitoring.md", "alerts.md", "alerts.yml", "grafana-dashboard.json"})
   void rulesAndDashboardUseOnlyExposedMetrics(String file) throws IOException {
     assertThat(found(METRIC, Files.readString(Path.of("docs", file))))
         .isNotEmpty()
@@ -98,7 +98,7 @@ class OperationsDocTest {
 
   @Test
   void everyRuleHasItsSectionAndNoOther() throws IOException {
-    assertThat(found(SECTION, Files.readString(MONITORING)))
+    assertThat(found(SECTION, Files.readString(RUNBOOK)))
         .isEqualTo(found(ALERT, Files.readString(ALERTS)));
   }
 
@@ -110,7 +110,7 @@ class OperationsDocTest {
             rule -> {
               String anchor = rule.substring(0, rule.indexOf('\n')).toLowerCase(Locale.ROOT);
               assertThat(rule)
-                  .contains("description: ", "runbook_url: docs/monitoring.md#" + anchor + "\n");
+                  .contains("description: ", "runbook_url: docs/alerts.md#" + anchor + "\n");
             });
   }
 
