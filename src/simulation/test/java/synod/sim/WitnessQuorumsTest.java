@@ -3,6 +3,7 @@ package synod.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.SimNode;
@@ -22,5 +23,23 @@ class WitnessQuorumsTest {
 
     assertThat(a.membership().view().members().quorums().phase1()).isEqualTo(4);
     script.write(a, "key");
+  }
+
+  @Test
+  void oneOfTwoWaitingWitnessesGetsTheVoteForWhichThereIsRoom() {
+    List<String> spares = List.of("b", "w2", "w3");
+    Script script =
+        new Script(1, Mutant.NONE, false, List.of("a", "w1"), spares, List.of("w1", "w2", "w3"));
+    SimNode a = script.sim.node("a");
+    script.write(a, "key");
+    List<SimNode> waiting = List.of(script.sim.node("w2"), script.sim.node("w3"));
+    script.change(a, nodes -> Stream.concat(nodes, waiting.stream().map(SimNode::member)));
+    waiting.forEach(SimNode::start);
+    script.pass(Script.A_WHILE);
+
+    script.add(a, script.sim.node("b"));
+    script.pass(Script.A_WHILE);
+
+    assertThat(a.membership().view().members().votes()).containsOnlyKeys("a", "b", "w1", "w2");
   }
 }

@@ -240,6 +240,12 @@ final class Coordinator {
 
   private static boolean promote(StepInputs known, NextEpochBuilder builder, Member.Kind kind) {
     Members members = known.latest();
+    // Witnesses must not outnumber the voters, so there may be room for only some of them.
+    long witnesses =
+        members.nodes().stream()
+            .filter(node -> node.isWitness() && members.hasVote(node.name()))
+            .count();
+    long room = members.votes().size() - 2 * witnesses;
     List<Peer> ready =
         members.nodes().stream()
             .filter(
@@ -249,6 +255,7 @@ final class Coordinator {
                         && builder.whyUnfit(node.name()).isEmpty())
             .map(node -> builder.peer(node.name()).orElseThrow())
             .filter(peer -> peer.heardAt - requireNonNull(peer.keepsUpSince) >= PROBATION)
+            .limit(kind == Member.Kind.WITNESS ? Math.max(1, room) : Long.MAX_VALUE)
             .toList();
     ready.forEach(builder::giveVote);
     return !ready.isEmpty();
