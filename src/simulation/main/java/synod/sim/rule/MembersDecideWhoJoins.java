@@ -37,7 +37,7 @@ public final class MembersDecideWhoJoins implements Watcher {
   public void saved(Computer node, NodeRecord stored) {
     if (stored.isFormed()
         && joined.putIfAbsent(stored.disk(), node) == null
-        && !isMemberSince(0, node)) {
+        && epochs.since(0).stream().noneMatch(node::isIn)) {
       throw new SimulationFailure("only members join", "%s joins %s", node, stored.members());
     }
   }
@@ -58,10 +58,6 @@ public final class MembersDecideWhoJoins implements Watcher {
     }
   }
 
-  private boolean isMemberSince(long epoch, Computer node) {
-    return epochs.since(epoch).stream().anyMatch(node::isIn);
-  }
-
   @Override
   public void decided(Computer leader, Members next) {
     Members present = epochs.members(next.epoch() - 1);
@@ -76,7 +72,9 @@ public final class MembersDecideWhoJoins implements Watcher {
         // Configurations also list the members of later epochs, which this leader has missed.
         boolean isListed =
             leader.sim().operator().lists(node)
-                || isMemberSince(next.epoch(), leader.sim().node(node.host()));
+                || epochs.since(next.epoch()).stream()
+                    .flatMap(later -> later.at(node.address()).stream())
+                    .anyMatch(member -> member.name().equals(node.name()));
         require(isListed, "the members decide who joins", next);
         require(
             epochs.since(0).stream()
