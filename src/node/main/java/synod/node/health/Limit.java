@@ -16,6 +16,10 @@ public enum Limit {
   /** The memory for the connections of clients that have not shown valid credentials yet. */
   STRANGERS("Block the source of a flood with a firewall, or give the node a larger heap."),
 
+  /** The number of new connections that wait until the node has time for their handshakes. */
+  BACKLOG(
+      "Give the node more CPU time, spread the clients over more members, or use an ECDSA key."),
+
   /** The number of connections for which the process has file descriptors. */
   CONNECTIONS("Raise the node's limit on open files (ulimit -Hn, or LimitNOFILE with systemd)."),
 

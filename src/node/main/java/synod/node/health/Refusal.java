@@ -12,6 +12,7 @@ public enum Refusal {
   UNREAD_RESPONSE(Limit.RESPONSES, "stalled", "aborted a response that its client did not read"),
   STRANGER_EVICTED(Limit.STRANGERS, "connection", "closed the connection of a stranger"),
   STRANGER_REQUEST(Limit.STRANGERS, "request", "refused or aborted the request of a stranger"),
+  LATE_CONNECTION(Limit.BACKLOG, "timeout", "closed a new connection that had waited too long"),
   NO_DESCRIPTOR(Limit.CONNECTIONS, "connection", "refused a new client"),
   OVERLOAD(Limit.GATEWAY, "overloaded", "refused a request");
 

@@ -82,6 +82,10 @@ final class Connections {
     return maxConnections - maxConnections / 16;
   }
 
+  int freeDescriptors() {
+    return maxConnections - all.size();
+  }
+
   // Connections
 
   void accepted(Connection connection) {

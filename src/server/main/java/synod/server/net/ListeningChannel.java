@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import synod.log.Log;
 import synod.server.EventLoop;
 
@@ -16,40 +15,57 @@ import synod.server.EventLoop;
 final class ListeningChannel extends NioServerSocketChannel {
   private static final Log LOG = Log.of(ListeningChannel.class);
 
-  /** Maximum number of connections that wait to be accepted. */
-  static final int BACKLOG = 4096;
-
-  private static final Duration PAUSE = Duration.ofMillis(2);
-
   private final EventLoop loop;
-  private final BooleanSupplier mayAccept;
+  private final Backlog backlog;
 
-  ListeningChannel(EventLoop loop, BooleanSupplier mayAccept) {
+  /** Whether connections bypass the backlog, so that probes never wait for a fleet. */
+  private final boolean isMonitoring;
+
+  ListeningChannel(EventLoop loop, Backlog backlog, boolean isMonitoring) {
     this.loop = loop;
-    this.mayAccept = mayAccept;
+    this.backlog = backlog;
+    this.isMonitoring = isMonitoring;
+  }
+
+  /** Passes no message to Netty, because the backlog decides when a connection starts. */
+  @Override
+  protected int doReadMessages(List<Object> unused) throws IOException {
+    for (int i = 0; i < Backlog.MAX_QUEUED; i++) {
+      if (!isMonitoring && !backlog.hasRoom()) {
+        config().setAutoRead(false);
+        loop.after(Backlog.PAUSE, () -> config().setAutoRead(isRegistered()));
+        break;
+      }
+      SocketChannel socket = javaChannel().accept();
+      if (socket == null) {
+        break;
+      } else if (isMonitoring) {
+        start(socket);
+      } else {
+        backlog.add(this, socket);
+      }
+    }
+    return 0;
+  }
+
+  /** Begins to serve a connection. */
+  void start(SocketChannel socket) {
+    pipeline().fireChannelRead(new ClientChannel(this, socket));
   }
 
   @Override
-  protected int doReadMessages(List<Object> accepted) throws IOException {
-    if (!mayAccept.getAsBoolean()) {
-      config().setAutoRead(false);
-      loop.after(PAUSE, () -> config().setAutoRead(isRegistered()));
-      return 0;
-    }
-    SocketChannel socket = javaChannel().accept();
-    if (socket == null) {
-      return 0;
-    }
-    accepted.add(new ClientChannel(this, socket));
-    return 1;
+  protected void doClose() throws Exception {
+    backlog.remove(this).forEach(Backlog::close);
+    super.doClose();
   }
 
-  /** Accepts the connections in the backlog, which the kernel would reset, and closes the port. */
+  /** Starts all waiting connections, including those that the kernel would reset, and closes. */
   CompletableFuture<Void> stop() {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     Runnable finish =
         () -> {
-          acceptRestAndClose().forEach(pipeline()::fireChannelRead);
+          acceptRestAndClose().forEach(this::start);
+          backlog.remove(this).forEach(this::start);
           close();
           stopped.complete(null);
         };
@@ -58,18 +74,18 @@ final class ListeningChannel extends NioServerSocketChannel {
     return stopped;
   }
 
-  private List<ClientChannel> acceptRestAndClose() {
+  private List<SocketChannel> acceptRestAndClose() {
     List<SocketChannel> rest = new ArrayList<>();
     try (ServerSocketChannel port = javaChannel()) {
       for (SocketChannel next = port.accept(); next != null; next = port.accept()) {
         rest.add(next);
-        if (rest.size() > BACKLOG) {
+        if (rest.size() > Backlog.MAX_WAITING) {
           break;
         }
       }
     } catch (IOException e) {
       LOG.debug("could not accept the last connections: {}", e.toString());
     }
-    return rest.stream().map(socket -> new ClientChannel(this, socket)).toList();
+    return rest;
   }
 }

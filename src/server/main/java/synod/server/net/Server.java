@@ -9,7 +9,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -33,14 +32,12 @@ public final class Server {
   /** File descriptors reserved for the state, the log, snapshots, peer connections and the JVM. */
   private static final int RESERVED_DESCRIPTORS = 1024;
 
-  /** Accepting pauses while more connections than this wait for their handshake or first turn. */
-  static final int MAX_QUEUED = 64;
-
   /** Maximum size of one read, which bounds the input that waits for a time slice. */
   private static final int MAX_READ_BYTES = 64 << 10;
 
   private final EventLoop loop;
   private final Connections connections;
+  private final Backlog backlog;
 
   /** The listening sockets. Confined to the event loop. */
   private final List<ListeningChannel> acceptors = new ArrayList<>();
@@ -63,6 +60,12 @@ public final class Server {
   public Server(EventLoop loop, Pools pools, int maxConnections, long maxStreams) {
     this.loop = loop;
     connections = new Connections(loop, pools, maxConnections, maxStreams);
+    backlog =
+        new Backlog(
+            loop,
+            pools.limits(),
+            () -> connections.turns.newcomers() + handshakes.queued(),
+            connections::freeDescriptors);
   }
 
   /** The number of connections that leave enough file descriptors to the rest of this process. */
@@ -77,14 +80,6 @@ public final class Server {
   static int maxConnections(long descriptors) {
     long available = descriptors - Math.min(RESERVED_DESCRIPTORS, descriptors / 2);
     return (int) Math.min(Integer.MAX_VALUE, available);
-  }
-
-  /**
-   * Accepting is faster than a handshake. The rest of a burst therefore stays in the kernel's
-   * backlog, where it takes no memory and does not delay the handshakes that have begun.
-   */
-  private boolean mayAccept() {
-    return connections.turns.newcomers() + handshakes.queued() <= MAX_QUEUED;
   }
 
   private static Thread daemon(Runnable task, String name) {
@@ -107,15 +102,12 @@ public final class Server {
     ServerTls tls =
         settings.map(each -> new ServerTls(each, !isMonitoring, handshakes)).orElse(null);
     ChannelFactory<ServerChannel> acceptor =
-        () -> new ListeningChannel(loop, () -> isMonitoring || mayAccept());
+        () -> new ListeningChannel(loop, backlog, isMonitoring);
     ChannelFuture binding =
         new ServerBootstrap()
             .group(loop.thread())
             .channelFactory(acceptor)
-            .option(ChannelOption.SO_BACKLOG, ListeningChannel.BACKLOG)
-            .option(
-                ChannelOption.RECVBUF_ALLOCATOR,
-                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(MAX_QUEUED))
+            .option(ChannelOption.SO_BACKLOG, Backlog.MAX_WAITING)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(

@@ -28,7 +28,10 @@ import synod.node.security.CertificateCache;
 import synod.node.security.ClientTls;
 import synod.node.security.Tls;
 
-/** Applies {@link ClientTls} to connections. The cryptography of handshakes runs off the loop. */
+/**
+ * Applies {@link ClientTls} to connections. The JDK does all cryptography of a handshake on the
+ * thread of {@link Handshakes}. BoringSSL checks certificates there, but signs on the event loop.
+ */
 final class ServerTls {
   private static final Log LOG = Log.of(ServerTls.class);
 

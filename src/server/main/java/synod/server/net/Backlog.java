@@ -1,0 +1,121 @@
+package synod.server.net;
+
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.IntSupplier;
+import synod.log.Log;
+import synod.node.health.Limit;
+import synod.node.health.LimitUse;
+import synod.node.health.Refusal;
+import synod.server.EventLoop;
+
+/**
+ * Holds new connections, as bare sockets, until the node has time for their handshakes. Confined to
+ * the event loop.
+ *
+ * <p>The newest connection starts first. A burst takes the same time in any order. But under a
+ * lasting overload, a queue in the order of arrival, such as the kernel's, grows until it holds
+ * each client for its whole timeout. The node would then finish no handshake in time.
+ */
+final class Backlog {
+  private static final Log LOG = Log.of(Backlog.class);
+
+  /** Maximum number of connections that wait here, and again in the kernel. */
+  static final int MAX_WAITING = 4096;
+
+  /** Maximum number of started connections that wait for their handshake or their first turn. */
+  static final int MAX_QUEUED = 64;
+
+  /** In a full backlog, a connection that has waited for this long gives its place to a new one. */
+  static final Duration REPLACEABLE_AFTER = Duration.ofSeconds(5);
+
+  /** How often a backlog that cannot advance checks again. */
+  static final Duration PAUSE = Duration.ofMillis(2);
+
+  private record Waiting(ListeningChannel port, SocketChannel socket, long since) {}
+
+  private final EventLoop loop;
+  private final LimitUse limits;
+  private final IntSupplier queued;
+  private final IntSupplier freeDescriptors;
+
+  /** Oldest first. */
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+
+  /** The size of {@link #waiting}, for other threads. */
+  private volatile int count;
+
+  /** Whether {@link #startNewest} is scheduled. */
+  private boolean isStarting;
+
+  /**
+   * @param queued the number of started connections that still wait for the node
+   * @param freeDescriptors the number of file descriptors that started connections leave
+   */
+  Backlog(EventLoop loop, LimitUse limits, IntSupplier queued, IntSupplier freeDescriptors) {
+    this.loop = loop;
+    this.limits = limits;
+    this.queued = queued;
+    this.freeDescriptors = freeDescriptors;
+    limits.track(Limit.BACKLOG, () -> count, capacity());
+  }
+
+  private int capacity() {
+    return Math.max(MAX_QUEUED, Math.min(MAX_WAITING, freeDescriptors.getAsInt()));
+  }
+
+  /** Whether {@link #add} may be called. */
+  boolean hasRoom() {
+    return waiting.size() < capacity()
+        || loop.hasPassed(REPLACEABLE_AFTER, waiting.getFirst().since());
+  }
+
+  void add(ListeningChannel port, SocketChannel socket) {
+    if (waiting.size() >= capacity()) {
+      limits.refused(Refusal.LATE_CONNECTION);
+      close(waiting.removeFirst().socket());
+    }
+    waiting.addLast(new Waiting(port, socket, loop.now()));
+    count = waiting.size();
+    if (!isStarting) {
+      isStarting = true;
+      loop.next(this::startNewest);
+    }
+  }
+
+  private void startNewest() {
+    try {
+      for (int room = MAX_QUEUED - queued.getAsInt(); room > 0 && !waiting.isEmpty(); room--) {
+        Waiting newest = waiting.removeLast();
+        newest.port().start(newest.socket());
+      }
+    } finally {
+      count = waiting.size();
+      isStarting = !waiting.isEmpty();
+      if (isStarting) {
+        loop.after(PAUSE, this::startNewest);
+      }
+    }
+  }
+
+  /** Removes and returns the connections of one port. */
+  List<SocketChannel> remove(ListeningChannel port) {
+    List<SocketChannel> sockets =
+        waiting.stream().filter(each -> each.port() == port).map(Waiting::socket).toList();
+    waiting.removeIf(each -> each.port() == port);
+    count = waiting.size();
+    return sockets;
+  }
+
+  static void close(SocketChannel socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOG.debug("could not close a connection: {}", e.toString());
+    }
+  }
+}
