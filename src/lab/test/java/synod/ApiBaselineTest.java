@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -73,6 +74,12 @@ class ApiBaselineTest {
     Stream.concat(Stream.ofNullable(type.getExtendsClause()), type.getImplementsClause().stream())
         .forEach(supertype -> declarations.add(name + " is a " + supertype));
     boolean isInterface = type.getKind() == Tree.Kind.INTERFACE;
+    if ((isInterface || type.getKind() == Tree.Kind.CLASS)
+        && Collections.disjoint(
+            type.getModifiers().getFlags(), Set.of(Modifier.FINAL, Modifier.SEALED))) {
+      // A further abstract method would break the subtypes that users have written.
+      declarations.add(name + " can be extended by implementing " + abstractMethods(type));
+    }
     for (Tree member : type.getMembers()) {
       if (member instanceof ClassTree inner && isVisible(inner.getModifiers(), isInterface)) {
         add(name + "." + inner.getSimpleName(), inner);
@@ -84,6 +91,15 @@ class ApiBaselineTest {
         declarations.add(name + ": " + field.getType() + " " + field.getName());
       }
     }
+  }
+
+  private static List<String> abstractMethods(ClassTree type) {
+    return type.getMembers().stream()
+        .flatMap(member -> member instanceof MethodTree method ? Stream.of(method) : Stream.empty())
+        .filter(method -> method.getBody() == null)
+        .map(ApiBaselineTest::signature)
+        .sorted()
+        .toList();
   }
 
   private static String signature(MethodTree method) {
