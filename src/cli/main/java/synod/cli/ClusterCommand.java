@@ -229,7 +229,8 @@ final class ClusterCommand {
         node -> {
           ProcessState state = node.state();
           if (!expected.contains(state)) {
-            throw new CommandFailedException(node.name() + " is " + state.label());
+            throw new CommandFailedException(
+                node.name() + " is " + state.label() + ", so nothing was done to it");
           }
           send.accept(node);
           say(verb + " " + node.name());
