@@ -30,6 +30,7 @@ import synod.storage.backup.BackupFile;
       "Restore every node of the new cluster from the same file; the cluster forms once all of them are running.",
       "A witness needs no backup: it starts with an empty data directory.",
       "Specify NAME if you use \"synod node\", or --data-dir if you use \"synod etcd\".",
+      "\"synod etcd\" then needs --initial-cluster, even for a single member.",
       "If a restore is interrupted, the node refuses to start until you repeat the restore."
     })
 public final class RestoreCommand implements Runnable {
