@@ -265,7 +265,7 @@ public record ClusterHealth(
         all.stream().filter(other -> !other.equals(member) && other.isReliable()).toList();
     long voters = others.stream().filter(Polled::votes).count();
     if (voters < quorum) {
-      return "a quorum needs " + quorum + " ready acceptors, and " + voters + " would remain";
+      return "the ready acceptors would fall to " + voters + ", and a quorum needs " + quorum;
     }
     return others.stream().anyMatch(other -> other.node().has(Role.PROPOSER))
         ? null
