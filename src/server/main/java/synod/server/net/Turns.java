@@ -19,24 +19,29 @@ import synod.server.FairQueue;
  * response. The connection asks before each step. If time is short, it is queued and later gets a
  * <em>time slice</em>. Until then, its further input stays in the kernel's buffers.
  *
- * <p>The queues are fair among addresses. Each address has separate lanes for its new and its
- * {@linkplain Connection#isBusy busy} connections, so that hundreds of them do not delay a single
- * request, even from the same address.
+ * <p>The queues are fair among addresses. Each address has a separate lane for its {@linkplain
+ * Connection#isBusy busy} connections, so that hundreds of them do not delay a single request, even
+ * from the same address. New connections have a queue of their own, so that those of a fleet and
+ * those that are already served cannot crowd each other out.
  *
- * <p>Invariant: between two polls of the network, the connections that are ready, the queued
+ * <p>Invariant: between two polls of the network, the connections that are ready, each queue of
  * readers and each round of writes take at most {@link #SHARE_NANOS} each, plus one step.
  */
 final class Turns {
   private static final long SHARE_NANOS = Duration.ofMillis(2).toNanos();
 
-  /** The time that is divided among the queued connections. */
+  /**
+   * The time that is divided among the queued connections to limit the busy ones. The others have
+   * little input and may finish it, because each further slice would cost a write of its own.
+   */
   private static final long CYCLE_NANOS = Duration.ofMillis(20).toNanos();
 
-  private record Lane(String address, boolean isNew, boolean isBusy) {}
+  private record Lane(String address, boolean isBusy) {}
 
   private final EventLoop loop;
   private final Runnable afterWriting;
 
+  private final FairQueue<Lane, Connection> newReaders = new FairQueue<>();
   private final FairQueue<Lane, Connection> readers = new FairQueue<>();
   private final FairQueue<Lane, Connection> writers = new FairQueue<>();
 
@@ -79,7 +84,7 @@ final class Turns {
       loop.markBusy();
       loop.after(Duration.ZERO, this::endReading);
     }
-    return readers.isEmpty() && now - readingSince < SHARE_NANOS;
+    return !hasQueuedReaders() && now - readingSince < SHARE_NANOS;
   }
 
   /** Like {@link #hasTime}, but counts a step. */
@@ -91,14 +96,15 @@ final class Turns {
 
   /** Ends the running time slice, if there is one and other connections are waiting. */
   void endSlice() {
-    if (served != null && !readers.isEmpty()) {
+    if (served != null && hasQueuedReaders()) {
       hasStepped = true;
       sliceEnd = System.nanoTime();
     }
   }
 
   void readLater(Connection connection) {
-    readers.add(new Lane(connection.address, connection.isNew(), connection.isBusy()), connection);
+    Lane lane = new Lane(connection.address, connection.isBusy());
+    (connection.isNew() ? newReaders : readers).add(lane, connection);
     if (connection.isUnread()) {
       newcomers.add(connection);
     }
@@ -114,20 +120,26 @@ final class Turns {
   }
 
   void closed(Connection connection) {
+    newReaders.remove(connection);
     readers.remove(connection);
     newcomers.remove(connection);
+  }
+
+  private boolean hasQueuedReaders() {
+    return !newReaders.isEmpty() || !readers.isEmpty();
   }
 
   private void endReading() {
     try {
       serve(
-          readers,
+          newReaders,
           connection -> {
             newcomers.remove(connection);
             connection.readNow();
           });
+      serve(readers, Connection::readNow);
     } finally {
-      isReading = !readers.isEmpty();
+      isReading = hasQueuedReaders();
       if (isReading) {
         loop.after(Duration.ZERO, this::endReading);
       }
@@ -141,7 +153,7 @@ final class Turns {
    * @param isBusy whether the connection has more to do than fits into a time slice
    */
   void writeSoon(Connection connection, boolean isBusy) {
-    writers.add(new Lane(connection.address, false, isBusy), connection);
+    writers.add(new Lane(connection.address, isBusy), connection);
     if (!isWriting) {
       isWriting = true;
       loop.next(this::write);
@@ -165,9 +177,10 @@ final class Turns {
     long end = now + SHARE_NANOS;
     try {
       for (; now - end < 0 && !queue.isEmpty(); now = System.nanoTime()) {
-        sliceEnd = now + Math.min(end - now, CYCLE_NANOS / queue.size());
-        hasStepped = false;
+        long equalSlice = CYCLE_NANOS / queue.size();
         served = requireNonNull(queue.poll());
+        sliceEnd = served.isBusy() ? now + Math.min(end - now, equalSlice) : end;
+        hasStepped = false;
         service.accept(served);
       }
     } finally {

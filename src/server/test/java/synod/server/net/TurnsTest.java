@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Connections take turns in small steps, and their limits hold. */
@@ -46,8 +47,12 @@ class TurnsTest {
   }
 
   private void handleSlowly(Exchange exchange) {
+    handle(exchange, SLOW);
+  }
+
+  private void handle(Exchange exchange, Duration time) {
     handled.add(exchange);
-    for (long since = System.nanoTime(); System.nanoTime() - since < SLOW.toNanos(); ) {
+    for (long since = System.nanoTime(); System.nanoTime() - since < time.toNanos(); ) {
       Thread.onSpinWait();
     }
   }
@@ -79,6 +84,43 @@ class TurnsTest {
     network.connect("127.0.0.1").send(REQUEST);
 
     assertThat(handled.stream().map(Exchange::path).toList().indexOf("/single")).isBetween(0, 3);
+  }
+
+  /** An equal part of the cycle would end after one request, on a machine of any speed. */
+  @Test
+  void theConnectionsOfAFleetFinishTheirSmallInputsOneAfterTheOther() {
+    network.serve(exchange -> handle(exchange, Duration.ofNanos(50_000)));
+    List<FakeNetwork.Client> fleet = connectFleet(1_000);
+
+    fleet.forEach(client -> client.arrive(gets(2)));
+    network.advance(Duration.ZERO);
+
+    assertThat(handled).hasSize(2 * fleet.size());
+    assertThat(IntStream.range(1, handled.size()))
+        .filteredOn(i -> handled.get(i).connection == handled.get(i - 1).connection)
+        .hasSizeGreaterThan(fleet.size() / 4);
+    fleet.forEach(FakeNetwork.Client::close);
+  }
+
+  @Test
+  void aNewConnectionDoesNotWaitForAllThoseThatAreAlreadyServed() {
+    network.serve(this::handleSlowly);
+    Connection newcomer = network.connect("127.0.0.1").connection();
+    List<FakeNetwork.Client> fleet = connectFleet(20);
+    fleet.forEach(client -> client.arrive(gets(1)));
+    CompletableFuture<Integer> handledBefore = new CompletableFuture<>();
+
+    assertThat(newcomer.mayStep(() -> handledBefore.complete(handled.size()))).isFalse();
+    network.advance(Duration.ZERO);
+
+    assertThat(handledBefore.getNow(-1)).isBetween(0, 3);
+    fleet.forEach(FakeNetwork.Client::close);
+  }
+
+  private List<FakeNetwork.Client> connectFleet(int size) {
+    return IntStream.range(0, size)
+        .mapToObj(i -> network.connect("127.1." + i / 250 + "." + i % 250).send(PREFACE))
+        .toList();
   }
 
   @Test
