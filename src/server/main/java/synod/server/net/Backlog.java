@@ -17,9 +17,10 @@ import synod.server.EventLoop;
  * Holds new connections, as bare sockets, until the node has time for their handshakes. Confined to
  * the event loop.
  *
- * <p>The newest connection starts first. A burst takes the same time in any order. But under a
- * lasting overload, a queue in the order of arrival, such as the kernel's, grows until it holds
- * each client for its whole timeout. The node would then finish no handshake in time.
+ * <p>A burst is served in the order of arrival, which keeps the longest wait short. But under a
+ * lasting overload, such a queue grows until it holds each client for its whole timeout, and the
+ * node would finish no handshake in time. The newest connection therefore starts first once the
+ * backlog has outlasted a {@link #BURST}.
  */
 final class Backlog {
   private static final Log LOG = Log.of(Backlog.class);
@@ -32,6 +33,9 @@ final class Backlog {
 
   /** In a full backlog, a connection that has waited for this long gives its place to a new one. */
   static final Duration REPLACEABLE_AFTER = Duration.ofSeconds(5);
+
+  /** A backlog that has not been empty for this long indicates a lasting overload. */
+  static final Duration BURST = Duration.ofSeconds(10);
 
   /** How often a backlog that cannot advance checks again. */
   static final Duration PAUSE = Duration.ofMillis(2);
@@ -49,8 +53,11 @@ final class Backlog {
   /** The size of {@link #waiting}, for other threads. */
   private volatile int count;
 
-  /** Whether {@link #startNewest} is scheduled. */
+  /** Whether {@link #startSome} is scheduled. */
   private boolean isStarting;
+
+  /** The event loop's time at which the backlog was last empty. */
+  private long emptyAt;
 
   /**
    * @param queued the number of started connections that still wait for the node
@@ -83,21 +90,23 @@ final class Backlog {
     count = waiting.size();
     if (!isStarting) {
       isStarting = true;
-      loop.next(this::startNewest);
+      emptyAt = loop.now();
+      loop.next(this::startSome);
     }
   }
 
-  private void startNewest() {
+  private void startSome() {
+    boolean isOverloaded = loop.hasPassed(BURST, emptyAt);
     try {
       for (int room = MAX_QUEUED - queued.getAsInt(); room > 0 && !waiting.isEmpty(); room--) {
-        Waiting newest = waiting.removeLast();
-        newest.port().start(newest.socket());
+        Waiting next = isOverloaded ? waiting.removeLast() : waiting.removeFirst();
+        next.port().start(next.socket());
       }
     } finally {
       count = waiting.size();
       isStarting = !waiting.isEmpty();
       if (isStarting) {
-        loop.after(PAUSE, this::startNewest);
+        loop.after(PAUSE, this::startSome);
       }
     }
   }

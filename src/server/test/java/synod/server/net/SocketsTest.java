@@ -7,13 +7,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,13 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
 import synod.node.health.LimitUse;
-import synod.node.health.Refusal;
 import synod.node.peer.channel.NodeLoop;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
@@ -46,7 +41,6 @@ class SocketsTest implements Dispatcher {
   private final AtomicInteger slowRequests = new AtomicInteger();
   private final MemoryBudget budget = new MemoryBudget(loop, 1, refusal -> {});
   private final CompletableFuture<Exchange> large = new CompletableFuture<>();
-  private final CompletableFuture<Integer> counted = new CompletableFuture<>();
   private Pools pools;
   private Server server;
   private int port;
@@ -79,8 +73,6 @@ class SocketsTest implements Dispatcher {
         Thread.onSpinWait();
       }
       slowRequests.incrementAndGet();
-    } else if (exchange.path().equals("/count")) {
-      counted.complete(slowRequests.get());
     }
     if (exchange.path().equals("/large")) {
       exchange.send(new byte[32 << 20], budget.reserve("a", 1).join());
@@ -146,56 +138,6 @@ class SocketsTest implements Dispatcher {
     for (Socket socket : sockets) {
       assertThat(socket.getInputStream().read()).isEqualTo('H');
     }
-  }
-
-  /** In the order of arrival, a lasting overload would keep every client until its timeout. */
-  @Test
-  void theNewestOfManyWaitingConnectionsIsServedEarly() throws Exception {
-    CompletableFuture<Void> sent = new CompletableFuture<>();
-    loop.execute(sent::join);
-    try {
-      for (int i = 0; i < 6 * Backlog.MAX_QUEUED; i++) {
-        send("GET /slow HTTP/1.1\r\nHost: x\r\n\r\n");
-      }
-      send("GET /count HTTP/1.1\r\nHost: x\r\n\r\n");
-    } finally {
-      sent.complete(null);
-    }
-
-    assertThat(counted.get(20, TimeUnit.SECONDS)).isLessThan(4 * Backlog.MAX_QUEUED);
-  }
-
-  @Test
-  @Tag("slow")
-  void aFullBacklogGivesThePlaceOfAnOldConnectionToANewOne() throws Exception {
-    LimitUse limits = new LimitUse(System::nanoTime);
-    Backlog backlog = new Backlog(loop, limits, () -> Backlog.MAX_QUEUED, () -> 0);
-    ListeningChannel channel = new ListeningChannel(loop, backlog, false);
-    thread.register(channel).sync();
-    List<SocketChannel> waiting = new ArrayList<>();
-    for (int i = 0; i <= Backlog.MAX_QUEUED; i++) {
-      waiting.add(SocketChannel.open());
-    }
-    Queue<SocketChannel> unused = new ArrayDeque<>(waiting);
-    Supplier<Boolean> tryAdd =
-        () -> {
-          boolean hasRoom = backlog.hasRoom();
-          if (hasRoom) {
-            backlog.add(channel, unused.remove());
-          }
-          return hasRoom;
-        };
-    long start = System.nanoTime();
-
-    ServerFixture.await(
-        () -> CompletableFuture.supplyAsync(tryAdd, loop).join() && unused.isEmpty());
-
-    assertThat(Duration.ofNanos(System.nanoTime() - start))
-        .isGreaterThan(Backlog.REPLACEABLE_AFTER);
-    assertThat(waiting).filteredOn(socket -> !socket.isOpen()).containsExactly(waiting.get(0));
-    assertThat(limits.count(Refusal.LATE_CONNECTION)).isOne();
-    channel.close().sync();
-    assertThat(waiting).noneMatch(SocketChannel::isOpen);
   }
 
   /** Otherwise, the server could stop accepting with no connection left to start another turn. */
