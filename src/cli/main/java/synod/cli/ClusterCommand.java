@@ -1,5 +1,7 @@
 package synod.cli;
 
+import static synod.cli.local.LocalCluster.START_TIMEOUT;
+
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +46,6 @@ import synod.storage.backup.BackupFile;
     synopsisSubcommandLabel = "COMMAND",
     description = "Run a cluster of real processes on this machine.")
 final class ClusterCommand {
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   @Spec private CommandSpec spec;
@@ -80,7 +81,7 @@ final class ClusterCommand {
             if (cluster.nodes().stream().allMatch(LocalNode::isAlive)) {
               say("all %d nodes are running already", cluster.nodes().size());
             }
-            cluster.start(START_TIMEOUT, this::say);
+            cluster.start(cluster.startTimeout(), this::say);
           });
     }
     Optional<LocalNode> gateway =

@@ -137,7 +137,7 @@ public final class DemoCommand implements AddedCommand {
     heading("The first election, and the Akka cluster");
     screen.status("  starting " + nodes + " Java processes");
     startNodes(cluster);
-    cluster.awaitServing(cluster.nodes(), Stage.TIMEOUT, progress -> {});
+    cluster.awaitServing(cluster.nodes(), cluster.startTimeout(), progress -> {});
     Stage stage = new Stage(cluster, quorums, directory, screen);
     DemoRun run =
         new DemoRun(options, cluster.nodes(), new Http(DemoRun.HTTP_TIMEOUT), mode, screen);

@@ -46,6 +46,9 @@ public final class LocalCluster {
   /** The default cluster directory. */
   public static final String DIRECTORY = ".synod-cluster";
 
+  /** How long a node may take to start if it has a core to itself. */
+  public static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
   private static final Duration POLL = Duration.ofMillis(100);
   private static final int TAIL_LINES = 20;
   static final String LOOPBACK = "127.0.0.1";
@@ -214,6 +217,15 @@ public final class LocalCluster {
             () ->
                 new CommandFailedException(
                     "no node is named " + name + ": the nodes are " + names(nodes)));
+  }
+
+  /**
+   * Returns how long all nodes may take to start at once. A start is limited by CPU time, so this
+   * is {@link #START_TIMEOUT} for each node that shares a core.
+   */
+  public Duration startTimeout() {
+    int cores = Runtime.getRuntime().availableProcessors();
+    return START_TIMEOUT.multipliedBy(Math.max(cores, nodes.size())).dividedBy(cores);
   }
 
   /**

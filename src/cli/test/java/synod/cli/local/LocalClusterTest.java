@@ -160,6 +160,16 @@ class LocalClusterTest {
   }
 
   @Test
+  void nodesThatShareACoreHaveLongerToStart() {
+    LocalCluster one = LocalCluster.create(directory.resolve("one"), Ports.free(1), "", FAKE);
+    LocalCluster seven = LocalCluster.create(directory.resolve("seven"), Ports.free(7), "", FAKE);
+    int cores = Math.min(7, Runtime.getRuntime().availableProcessors());
+
+    assertThat(one.startTimeout()).isEqualTo(Duration.ofMinutes(1));
+    assertThat(seven.startTimeout()).isEqualTo(Duration.ofMinutes(7).dividedBy(cores));
+  }
+
+  @Test
   void aStartThatFailsOnAFullDiskNamesTheDisk() throws IOException {
     misbehave("n1.idle");
     misbehave("n1.full");
