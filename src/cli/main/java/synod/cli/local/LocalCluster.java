@@ -12,14 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -343,15 +344,23 @@ public final class LocalCluster {
       Consumer<String> progress,
       Function<LocalNode, Optional<String>> whyNot) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    // Poll one node at a time, because requests slow down nodes that are still starting.
-    Deque<LocalNode> pending = new ArrayDeque<>(awaited);
+    List<LocalNode> pending = new ArrayList<>(awaited);
     String said = "";
     while (!pending.isEmpty()) {
       awaited.forEach(LocalCluster::requireAlive);
-      LocalNode node = pending.getFirst();
-      Optional<String> reason = whyNot.apply(node);
+      // Requests slow down nodes that are still starting, so the others are asked only after the
+      // first has succeeded. They are asked together, because a node's first answers take long.
+      LocalNode node = pending.get(0);
+      List<LocalNode> asked =
+          pending.size() == awaited.size() ? List.of(node) : List.copyOf(pending);
+      List<Optional<String>> reasons = askTogether(asked, whyNot);
+      pending.removeAll(
+          IntStream.range(0, asked.size())
+              .filter(i -> reasons.get(i).isEmpty())
+              .mapToObj(asked::get)
+              .toList());
+      Optional<String> reason = reasons.get(0);
       if (reason.isEmpty()) {
-        pending.removeFirst();
         continue;
       }
       String waiting = "waiting for " + node.name() + " (" + reason.get() + ")";
@@ -371,6 +380,19 @@ public final class LocalCluster {
         said = brief;
       }
       Waiting.pause(POLL);
+    }
+  }
+
+  private static <T> List<T> askTogether(List<LocalNode> asked, Function<LocalNode, T> question) {
+    ExecutorService threads = Executors.newFixedThreadPool(asked.size());
+    try {
+      List<CompletableFuture<T>> answers =
+          asked.stream()
+              .map(node -> CompletableFuture.supplyAsync(() -> question.apply(node), threads))
+              .toList();
+      return answers.stream().map(Waiting::result).toList();
+    } finally {
+      threads.shutdownNow();
     }
   }
 

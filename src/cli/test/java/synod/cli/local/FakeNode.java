@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * A fake node process for tests of starting and stopping. It takes a node's arguments, listens on
  * the node's HTTP port and answers health probes. A file beside its data directory makes it
  * misbehave: {@code NODE.dies} (prints a line and exits), {@code NODE.idle} (never becomes ready),
- * {@code NODE.stubborn} (ignores SIGTERM), {@code NODE.full} (has a full disk).
+ * {@code NODE.stubborn} (ignores SIGTERM), {@code NODE.full} (has a full disk), {@code NODE.last}
+ * (is ready only after n3 has been asked).
  */
 public final class FakeNode {
   private FakeNode() {}
@@ -37,11 +38,16 @@ public final class FakeNode {
       Runtime.getRuntime().addShutdownHook(new Thread(FakeNode::waitForEver));
     }
     boolean idle = Files.exists(data.resolve(name + ".idle"));
+    boolean last = Files.exists(data.resolve(name + ".last"));
     HttpServer server =
         HttpServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(port.group(1))), 0);
     server.createContext(
         "/health/ready",
-        exchange -> answer(exchange, idle ? 503 : 200, "{\"detail\": \"no leader is known\"}"));
+        exchange -> {
+          Files.writeString(data.resolve(name + ".asked"), "");
+          boolean waits = idle || (last && !Files.exists(data.resolve("n3.asked")));
+          answer(exchange, waits ? 503 : 200, "{\"detail\": \"no leader is known\"}");
+        });
     server.createContext("/v1/sessions/", FakeNode::write);
     boolean full = Files.exists(data.resolve(name + ".full"));
     int put = full ? 507 : 412;

@@ -160,6 +160,16 @@ class LocalClusterTest {
   }
 
   @Test
+  void aSlowNodeDoesNotDelayTheFirstRequestToTheNext() throws IOException {
+    cluster = LocalCluster.create(directory.resolve("three"), Ports.free(3), "", FAKE);
+    misbehave("n2.last");
+
+    cluster.start(TIMEOUT, said::add);
+
+    assertThat(cluster.nodes()).allMatch(node -> node.whyNotServing().isEmpty());
+  }
+
+  @Test
   void nodesThatShareACoreHaveLongerToStart() {
     LocalCluster one = LocalCluster.create(directory.resolve("one"), Ports.free(1), "", FAKE);
     LocalCluster seven = LocalCluster.create(directory.resolve("seven"), Ports.free(7), "", FAKE);
