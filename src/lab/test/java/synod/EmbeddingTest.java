@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +22,7 @@ import synod.client.SynodClient;
 import synod.embedded.SynodReplica;
 import synod.model.KeyValue;
 import synod.node.config.Ports;
+import synod.testkit.Background;
 import synod.testkit.ForeignBuild;
 import synod.testkit.RemoteGateway;
 
@@ -123,7 +123,7 @@ class EmbeddingTest {
       try {
         // Read on another thread, because the timeout can't interrupt a read from a pipe.
         Future<Boolean> reports =
-            CompletableFuture.supplyAsync(
+            Background.supply(
                 () ->
                     worker
                         .inputReader()

@@ -54,7 +54,8 @@ final class ActorWorker implements Worker {
                 ActorSystem.create(
                     ClientActor.create(settings),
                     "synod-console",
-                    QUIET.withFallback(ConfigFactory.defaultReference())));
+                    QUIET.withFallback(ConfigFactory.defaultReference())),
+            task -> new Thread(task).start());
     stopped = started.thenCompose(ActorSystem::getWhenTerminated);
   }
 

@@ -42,6 +42,7 @@ import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.testkit.Background;
 import synod.testkit.RemoteGateway;
 
 /** Tests the console against fake nodes, with both piped and terminal input. */
@@ -210,8 +211,7 @@ class ConsoleTest {
     Streams streams = new Streams(new PipedInputStream(typed), out, Streams.Format.RAW);
     CommandLine console = Main.commandLineFor(streams, "console").setErr(new PrintWriter(err));
     CompletableFuture<Integer> exitCode =
-        CompletableFuture.supplyAsync(
-            () -> console.execute("console", "--cluster", file.toString()));
+        Background.supply(() -> console.execute("console", "--cluster", file.toString()));
     // On a busy machine, a slow response may make the console fail over to the other node.
     int firsts;
     int seconds;
@@ -296,8 +296,7 @@ class ConsoleTest {
     try (Terminal terminal = new DumbTerminal(new ByteArrayInputStream(typed), out);
         ClusterAccess access = http(node)) {
       Console console = new Console(terminal, true, directory.resolve("history"));
-      CompletableFuture<Integer> exitCode =
-          CompletableFuture.supplyAsync(() -> console.run(access));
+      CompletableFuture<Integer> exitCode = Background.supply(() -> console.run(access));
       assertThat(asked.await(20, TimeUnit.SECONDS)).isTrue();
       terminal.raise(Terminal.Signal.INT);
       assertThat(exitCode.get(20, TimeUnit.SECONDS)).isZero();

@@ -21,6 +21,7 @@ import synod.cli.local.NodeLauncher;
 import synod.cli.sandbox.PageServer;
 import synod.cli.sandbox.SandboxPage;
 import synod.node.config.Ports;
+import synod.testkit.Background;
 
 /**
  * Takes the screenshots in docs/images. Starts real five-process clusters and follows the steps of
@@ -99,7 +100,7 @@ public final class Screenshots {
     String leader = leader();
     CompletableFuture<Void> done = new CompletableFuture<>();
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
+        Background.run(
             () -> {
               while (!done.isDone()) {
                 HTTP.sendAsync(put(leader, "/v1/kv/counter", "1"), BodyHandlers.ofString()).join();

@@ -35,6 +35,7 @@ import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
+import synod.testkit.Background;
 
 /** Tests that the members of a real cluster can be replaced while the cluster stays available. */
 @Tag("slow")
@@ -53,7 +54,7 @@ class MembersClusterTest {
       // The other nodes keep serving during the change.
       AtomicBoolean isChanged = new AtomicBoolean();
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
+          Background.run(
               () -> {
                 while (!isChanged.get()) {
                   put(cluster, "n2", "meanwhile");

@@ -21,6 +21,7 @@ import synod.node.TestMembers;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.rocksdb.StateStorage;
+import synod.testkit.Background;
 import synod.testkit.Programs;
 
 class DataDirectoryTest {
@@ -83,7 +84,7 @@ class DataDirectoryTest {
           }
         };
 
-    CompletableFuture<Void> other = CompletableFuture.runAsync(node);
+    CompletableFuture<Void> other = Background.run(node);
     node.run();
     other.join();
 

@@ -90,6 +90,7 @@ import synod.node.config.Ports;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 import synod.storage.backup.BackupFile;
+import synod.testkit.Background;
 
 /** A node serves etcd clients over both gRPC, which most clients use, and JSON. */
 @Tag("slow")
@@ -268,13 +269,12 @@ class EtcdServerTest {
   private static void besideWriter(Runnable write, int times, Runnable check) {
     AtomicBoolean isDone = new AtomicBoolean();
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
+        Background.run(
             () -> {
               while (!isDone.get()) {
                 write.run();
               }
-            },
-            task -> new Thread(task).start());
+            });
     try {
       for (int i = 0; i < times; i++) {
         check.run();
@@ -817,8 +817,7 @@ class EtcdServerTest {
   void theNextWaiterGetsTheLockWhenItIsReleased() throws Exception {
     String lock = "{\"name\":\"bG9jaw==\"}";
     String first = ask("lock/lock", lock).path("key").asText();
-    CompletableFuture<JsonNode> second =
-        CompletableFuture.supplyAsync(() -> ask("lock/lock", lock));
+    CompletableFuture<JsonNode> second = Background.supply(() -> ask("lock/lock", lock));
     await(() -> range(all("lock/", "lock0")).getCount() == 2);
     assertThat(second).isNotDone();
 

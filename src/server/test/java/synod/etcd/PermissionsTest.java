@@ -60,6 +60,7 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
+import synod.testkit.Background;
 
 /**
  * Tests which callers may make which calls while authentication is enabled. The expected results
@@ -381,7 +382,7 @@ class PermissionsTest {
     MemoryBudget.Reservation all = answers.reserve("a", answers.size()).get();
     CompletableFuture<JsonNode> role;
     try {
-      role = CompletableFuture.supplyAsync(() -> ask("auth/role/get", "{'role':'large'}", token));
+      role = Background.supply(() -> ask("auth/role/get", "{'role':'large'}", token));
       EtcdServerTest.await(
           () ->
               CompletableFuture.supplyAsync(() -> answers.tryReserve(0), resources.loop()).join()

@@ -33,6 +33,7 @@ import synod.client.Ownership;
 import synod.client.SynodClient;
 import synod.embedded.SynodReplica;
 import synod.spring.autoconfigure.SynodAutoConfiguration;
+import synod.testkit.Background;
 
 /** Boot uses SimpleAsyncTaskScheduler for virtual threads. It behaves the same without them. */
 @Timeout(120)
@@ -205,7 +206,7 @@ class LeaderOnlyTest {
         .run(
             context -> {
               job.started.get();
-              CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+              CompletableFuture<Void> closed = Background.run(context::close);
               job.interrupted.await();
               assertHandoverWaits(TTL.plusSeconds(1));
               closed.get();
@@ -222,7 +223,7 @@ class LeaderOnlyTest {
         .run(
             context -> {
               job.started.get();
-              CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+              CompletableFuture<Void> closed = Background.run(context::close);
               assertHandoverWaits(Duration.ofMillis(500));
               closed.get();
               assertThat(job.interrupted.getCount()).isOne();
@@ -255,7 +256,7 @@ class LeaderOnlyTest {
             context -> {
               SlowServer server = context.getBean(SlowServer.class);
               job.started.get();
-              CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+              CompletableFuture<Void> closed = Background.run(context::close);
               assertHandoverWaits(Duration.ofMillis(500));
               assertThat(server.mayStop.complete(null))
                   .as("the server was still stopping")

@@ -31,6 +31,7 @@ import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.kv.FakeNode.Reply;
 import synod.storage.backup.BackupFile;
+import synod.testkit.Background;
 import synod.testkit.Certificates;
 
 /** Tests the files that {@code synod backup} writes, using a fake node. */
@@ -103,7 +104,7 @@ class BackupCommandTest {
     Path ca = Certificates.make(directory.resolve("certs"), "n1=127.0.0.1").ca();
     try (ServerSocket port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
       CompletableFuture<Void> secondConnection =
-          CompletableFuture.runAsync(() -> stallOneConnectionAndCloseTheNext(port));
+          Background.run(() -> stallOneConnectionAndCloseTheNext(port));
 
       assertThat(runAt("127.0.0.1:" + port.getLocalPort(), "--ca", ca.toString())).isEqualTo(1);
 

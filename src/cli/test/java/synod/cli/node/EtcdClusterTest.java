@@ -44,6 +44,7 @@ import synod.node.config.Ports;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.Identity;
+import synod.testkit.Background;
 
 /** Tests nodes started with etcd's flags, including a node that joins a running cluster. */
 class EtcdClusterTest {
@@ -288,10 +289,7 @@ class EtcdClusterTest {
             .formatted(a.akka(), b.akka(), c.akka());
     List<CompletableFuture<Synod>> members =
         Stream.of(settings("a", a, all), settings("b", b, all), settings("c", c, all))
-            .map(
-                each ->
-                    CompletableFuture.supplyAsync(
-                        () -> start(each), task -> new Thread(task).start()))
+            .map(each -> Background.supply(() -> start(each)))
             .toList();
     try {
       members.forEach(CompletableFuture::join);

@@ -46,6 +46,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.testkit.Background;
 
 /**
  * Sends the same requests to Synod and to etcd 3.5, which run as separate processes, and compares
@@ -200,8 +201,7 @@ class EtcdDifferentialTest {
             written.add(servers.synod.call(PUT, put));
           }
         };
-    CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(writes, task -> new Thread(task).start());
+    CompletableFuture<Void> writer = Background.run(writes);
     List<ObjectNode> lists = new ArrayList<>();
     for (int i = 0; i < times; i++) {
       lists.add(servers.synod.call(RANGE, RANGE.request(list)));

@@ -247,7 +247,8 @@ final class MemberFaults {
               Poll.pause(absence);
               lab.start(victim);
               return now;
-            });
+            },
+            task -> new Thread(task).start());
     change.run();
     long done = System.nanoTime();
     killed += killedAt.join() - done < 0 ? 1 : 0;

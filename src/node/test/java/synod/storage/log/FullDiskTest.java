@@ -33,6 +33,7 @@ import synod.storage.file.TransientStorageFailure;
 import synod.storage.rocksdb.StateNode;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.StoredPosition;
+import synod.testkit.Background;
 
 /**
  * Tests snapshots and an acceptor's log on a small RAM disk that fills up. Creating the disk
@@ -191,7 +192,7 @@ class FullDiskTest {
       assertThatThrownBy(() -> Files.write(filler, new byte[96 * MEBIBYTE]))
           .isInstanceOf(IOException.class);
 
-      CompletableFuture<?> started = CompletableFuture.supplyAsync(() -> cluster.start("n1"));
+      CompletableFuture<?> started = Background.supply(() -> cluster.start("n1"));
       assertThatThrownBy(() -> started.get(1500, TimeUnit.MILLISECONDS))
           .isInstanceOf(TimeoutException.class);
       Files.delete(filler);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.http.ServerFixture;
 import synod.node.state.ReplicaView;
+import synod.testkit.Background;
 
 /** Maintenance calls at a node whose compacted history takes long to delete. */
 @Timeout(60)
@@ -40,7 +41,7 @@ class LongMaintenanceTest {
   private CompletableFuture<ServerFixture.Answer> start(String path, String body) {
     int before = node.gateway.requests;
     CompletableFuture<ServerFixture.Answer> answer =
-        CompletableFuture.supplyAsync(() -> node.json("POST", "/v3/" + path, body));
+        Background.supply(() -> node.json("POST", "/v3/" + path, body));
     ServerFixture.await(() -> node.gateway.requests > before);
     return answer;
   }

@@ -50,6 +50,7 @@ import synod.node.NodeControls;
 import synod.server.FullMemory;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
+import synod.testkit.Background;
 
 /** Tests the Java client against a node's HTTP server. */
 class BatchHttpTest {
@@ -160,9 +161,7 @@ class BatchHttpTest {
       reads.add(new Request(id, never, null, 500));
     }
 
-    assertThat(
-            get(CompletableFuture.supplyAsync(() -> post(ClientCodec.encodeRequests(reads))))
-                .status())
+    assertThat(get(Background.supply(() -> post(ClientCodec.encodeRequests(reads)))).status())
         .isEqualTo(200);
   }
 
@@ -208,7 +207,7 @@ class BatchHttpTest {
     byte[] key = {1};
     Command put = new Command.Put(key, new byte[100_000], Command.Condition.NONE, false);
     CompletableFuture<List<Outcome>> large =
-        CompletableFuture.supplyAsync(() -> outcomes(List.of(write(put, null))));
+        Background.supply(() -> outcomes(List.of(write(put, null))));
     try {
       ServerFixture.await(() -> heldBytes() > 100_000 || large.isDone());
       for (int i = 0; i < 5; i++) {
@@ -251,7 +250,7 @@ class BatchHttpTest {
     Request tiny = new Request(1, new Operation.Write(new Command.Compact(1)), null, 20_000);
     byte[] batch = ClientCodec.encodeRequests(Collections.nCopies(ClientCodec.MAX_REQUESTS, tiny));
 
-    CompletableFuture.runAsync(() -> post(batch));
+    Background.run(() -> post(batch));
 
     ServerFixture.await(() -> server.gateway.requests == ClientCodec.MAX_REQUESTS);
     assertThat(heldBytes()).isGreaterThan(ClientCodec.MAX_REQUESTS * 500);

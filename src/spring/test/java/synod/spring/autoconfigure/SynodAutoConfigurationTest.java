@@ -53,6 +53,7 @@ import synod.embedded.SynodReplica;
 import synod.node.config.Ports;
 import synod.spring.SynodLeadership;
 import synod.spring.leader.Candidate;
+import synod.testkit.Background;
 import synod.testkit.Certificates;
 
 /** Starts application contexts of Boot 3. SpringExampleTest covers Boot 4 and packaged jars. */
@@ -109,7 +110,7 @@ class SynodAutoConfigurationTest {
     // used.
     Function<String, CompletableFuture<Void>> start =
         property ->
-            CompletableFuture.runAsync(
+            Background.run(
                 () -> {
                   try (var context = new AnnotationConfigApplicationContext()) {
                     context.setClassLoader(new FilteredClassLoader(BOOT_4_HEALTH));
@@ -117,8 +118,7 @@ class SynodAutoConfigurationTest {
                     context.register(SynodAutoConfiguration.class);
                     context.refresh();
                   }
-                },
-                task -> new Thread(task).start());
+                });
 
     assertThatThrownBy(start.apply("synod.replica.name=n2")::join)
         .hasMessageContaining("No Synod cluster is configured");
