@@ -5,14 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordedEvent;
-import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,21 +150,13 @@ class AcceptorStorageTest {
   @Test
   void everyWriteIsSyncedOnceAndBeforeItReturns() throws IOException {
     write(new Promised(LOW));
-    Path events = temporary.resolve("events.jfr");
-    try (Recording recording = new Recording()) {
-      recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);
-      recording.enable("jdk.FileWrite").withThreshold(Duration.ZERO);
-      recording.start();
-      write(new Accepted(entry(1, LOW, 100)));
-      write(new Round(1), new Round(2));
-      recording.stop();
-      recording.dump(events);
-    }
-    assertThat(
-            RecordingFile.readAllEvents(events).stream()
-                .filter(event -> event.getString("path").contains(".log"))
-                .sorted(Comparator.comparing(RecordedEvent::getStartTime))
-                .map(event -> event.getEventType().getName()))
+    Runnable writes =
+        () -> {
+          write(new Accepted(entry(1, LOW, 100)));
+          write(new Round(1), new Round(2));
+        };
+    assertThat(LogEvents.record(temporary, writes))
+        .extracting(event -> event.getEventType().getName())
         .containsExactly("jdk.FileWrite", "jdk.FileForce", "jdk.FileWrite", "jdk.FileForce");
   }
 

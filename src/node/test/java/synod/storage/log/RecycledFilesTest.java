@@ -10,8 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +19,7 @@ import synod.paxos.Entry;
 import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.StorageRefusedException;
+import synod.testkit.Background;
 
 /**
  * Tests a log that reuses its trimmed files. All frames have the same size, so old and new frames
@@ -108,7 +107,7 @@ class RecycledFilesTest {
     open(1_000, 100);
     AtomicBoolean isDone = new AtomicBoolean();
     CompletableFuture<Void> reader =
-        CompletableFuture.runAsync(
+        Background.run(
             () -> {
               while (!isDone.get()) {
                 log.entries(1, 10_000).forEach(e -> assertThat(e).isEqualTo(entry(e.slot())));
@@ -125,18 +124,15 @@ class RecycledFilesTest {
   @Test
   void largeWritesReachTheDiskOnceAndFewSpareFilesAreKept() throws IOException {
     open(1 << 20, 4 * SegmentWriter.SMALL_FRAME_BYTES);
-    Path events = temporary.resolve("events.jfr");
-    try (Recording recording = new Recording()) {
-      recording.enable("jdk.FileWrite").withoutThreshold();
-      recording.start();
-      while (slot < 100) {
-        accept();
-      }
-      recording.dump(events);
-    }
+    Runnable writes =
+        () -> {
+          while (slot < 100) {
+            accept();
+          }
+        };
     long written =
-        RecordingFile.readAllEvents(events).stream()
-            .filter(event -> String.valueOf(event.getString("path")).contains(".log"))
+        LogEvents.record(temporary, writes).stream()
+            .filter(event -> event.hasField("bytesWritten"))
             .mapToLong(event -> event.getLong("bytesWritten"))
             .sum();
     assertThat(written).isBetween(100L * valueBytes, 102L * valueBytes); // 1.6 % are stamps
