@@ -2,6 +2,7 @@ package synod;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -26,6 +27,7 @@ import java.util.Formatter;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /** Checks the dependencies between packages that Maven's modules cannot express. */
@@ -127,6 +129,18 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .belongToAnyOf(Formatter.class, Scanner.class);
 
+  /**
+   * The client and an embedded node share the common pool with the application, which may occupy
+   * all of its threads.
+   */
+  @ArchTest
+  static final ArchRule asynchronousStagesNameTheirExecutor =
+      noClasses()
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "a stage runs in the common pool", ArchitectureTest::usesDefaultExecutor));
+
   @ArchTest
   static final ArchRule storageUsesNoActor =
       usesOnly(
@@ -221,6 +235,13 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule theServerUsesNoApi =
       doesNotUse("synod.server..", "synod.etcd..", "synod.http..", "synod.endpoint..");
+
+  private static boolean usesDefaultExecutor(JavaAccess<?> access) {
+    return access.getTargetOwner().getName().matches("java.util.concurrent.Complet.*")
+        && access.getTarget() instanceof AccessTarget.CodeUnitAccessTarget called
+        && called.getName().matches(".*Async|delayedExecutor")
+        && called.getRawParameterTypes().stream().noneMatch(equivalentTo(Executor.class));
+  }
 
   private static boolean readsDisplay(JavaAccess<?> access) {
     return access.getTargetOwner().getPackageName().equals("synod.node.health")

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import synod.client.GetResult;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
+import synod.client.thread.SystemScheduler;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
 import synod.model.internal.Command;
@@ -199,7 +200,7 @@ public final class SynodLease extends Lease {
   private synchronized CompletionStage<Boolean> enqueue(Step step) {
     CompletableFuture<Boolean> outcome = new CompletableFuture<>();
     last =
-        last.thenComposeAsync(before -> step.begin(outcome))
+        last.thenComposeAsync(before -> step.begin(outcome), SystemScheduler.CALLBACKS)
             .handle(
                 (result, failure) ->
                     failure == null

@@ -326,7 +326,10 @@ public final class Node {
                 "the connections to other nodes did not close in time, and are abandoned; no data is lost");
           }
         },
-        CompletableFuture.delayedExecutor(TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        CompletableFuture.delayedExecutor(
+            TERMINATION_TIMEOUT.toMillis(),
+            TimeUnit.MILLISECONDS,
+            task -> new Thread(task, "synod-stop").start()));
     return ended.thenCompose(done -> rolesEnded);
   }
 
