@@ -108,6 +108,7 @@ public final class DiskStorage implements NodeStorage {
               config.paxos().bufferBytes(),
               acceptor,
               writer::write);
+      writeLogBefore(state);
       space = DiskSpace.of(config.dataDirectory(), config.limits().lowSpaceBytes());
     } catch (RuntimeException e) {
       FailedStart.close(e, state, opened, directory);
@@ -235,6 +236,7 @@ public final class DiskStorage implements NodeStorage {
   private StateStorage openStateAgain() {
     try {
       state = directory.openState();
+      writeLogBefore(state);
       return state;
     } catch (StorageRefusedException e) {
       if (e.isDamage()) {
@@ -242,6 +244,15 @@ public final class DiskStorage implements NodeStorage {
       }
       throw TransientStorageFailure.or(Causes.message(e), e);
     }
+  }
+
+  /**
+   * If a crash leaves slots in the state that the log does not record as chosen, a peer that lacks
+   * one of them must fetch the whole state. That is safe, so a flush does not wait for the log: on
+   * a full disk, the log may itself be waiting for a snapshot to free space.
+   */
+  private void writeLogBefore(StateStorage opened) {
+    opened.beforeFlush(learnerLog::flush);
   }
 
   /**

@@ -20,9 +20,11 @@ import synod.node.LongLog;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
+import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Snapshot;
 import synod.storage.file.TransientStorageFailure;
+import synod.storage.log.AcceptorStorage;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore.Change;
@@ -81,6 +83,41 @@ class DiskStorageTest {
     DiskStorage again = opened("a");
     assertThat(new KvStateMachine(again.state()).applied()).isEqualTo(4);
     again.close();
+  }
+
+  @Test
+  void slotsThatAreFlushedToTheStateAreAlsoWrittenToTheLog() throws Exception {
+    DiskStorage storage = opened("a");
+    try {
+      learn(storage, 1);
+      assertThat(durablyChosen(storage)).as("the record waits for another write").isZero();
+      storage.state().write();
+      assertThat(durablyChosen(storage)).isEqualTo(1);
+
+      learn(storage, 2);
+      taken(storage);
+      assertThat(durablyChosen(storage)).isEqualTo(2);
+
+      failForWantOfAFile(storage);
+      learn(storage, 3);
+      storage.state().flush();
+      assertThat(durablyChosen(storage)).as("after the state was reopened").isEqualTo(3);
+    } finally {
+      storage.close();
+    }
+  }
+
+  private static void learn(DiskStorage storage, long slot) {
+    KvStateMachine machine = new KvStateMachine(storage.state());
+    storage.learnerLog().append(List.of(new Entry(slot, Ballot.NONE, Entry.NO_OP)));
+    machine.apply(slot, noOps(1));
+  }
+
+  private static long durablyChosen(DiskStorage storage) throws Exception {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    storage.barrier(() -> written.complete(null));
+    written.get(10, TimeUnit.SECONDS);
+    return ((AcceptorStorage) storage.acceptorLog()).chosen().upTo();
   }
 
   @Test

@@ -56,6 +56,8 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   private final LongSupplier nanoTime;
 
+  private Runnable beforeFlush = () -> {};
+
   private long unflushedBytes;
 
   /** When the oldest unflushed change was made, if there is one. */
@@ -108,6 +110,11 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
    */
   public static StateStorage openReadOnly(Path directory, @Nullable DirectoryLock lock) {
     return new StateStorage(Database.openReadOnly(directory), lock, System::nanoTime);
+  }
+
+  /** Sets an action that runs before each flush starts. The action must not block. */
+  public synchronized void beforeFlush(Runnable action) {
+    beforeFlush = action;
   }
 
   /**
@@ -215,6 +222,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   private synchronized void startFlush(boolean merges) {
     requireCommitted();
+    beforeFlush.run();
     queue.drain();
     database.startFlush(merges);
     unflushedBytes = 0;
