@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.client.SimulatedWaiter.Mode;
 import synod.client.internal.RecipeKind;
@@ -26,6 +27,7 @@ import synod.sim.rule.RecipeRules;
  * {@link Simulation}. {@code -Dsynod.sim.recipes.seed} sets the first seed, and {@code
  * -Dsynod.sim.recipes.schedules} sets the number of schedules.
  */
+@Tag("slow")
 class RecipeSimulationTest {
   /** A single ordinary client is enough to modify the keys that the applications cache. */
   private static final Reduction ONE_CLIENT = new Reduction(false, Set.of(), Integer.MAX_VALUE, 1);

@@ -15,6 +15,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
@@ -24,6 +25,7 @@ import synod.storage.Directories;
  * Tests that the acceptor's storage behaves like an in-memory map across clean restarts and
  * crashes.
  */
+@Tag("slow")
 class AcceptorStorageModelTest {
   private sealed interface Step {}
 
