@@ -108,7 +108,7 @@ public final class DiskStorage implements NodeStorage {
               config.paxos().bufferBytes(),
               acceptor,
               writer::write);
-      writeLogBefore(state);
+      queueLogWritesBefore(state);
       space = DiskSpace.of(config.dataDirectory(), config.limits().lowSpaceBytes());
     } catch (RuntimeException e) {
       FailedStart.close(e, state, opened, directory);
@@ -236,7 +236,7 @@ public final class DiskStorage implements NodeStorage {
   private StateStorage openStateAgain() {
     try {
       state = directory.openState();
-      writeLogBefore(state);
+      queueLogWritesBefore(state);
       return state;
     } catch (StorageRefusedException e) {
       if (e.isDamage()) {
@@ -251,7 +251,7 @@ public final class DiskStorage implements NodeStorage {
    * one of them must fetch the whole state. That is safe, so a flush does not wait for the log: on
    * a full disk, the log may itself be waiting for a snapshot to free space.
    */
-  private void writeLogBefore(StateStorage opened) {
+  private void queueLogWritesBefore(StateStorage opened) {
     opened.beforeFlush(learnerLog::flush);
   }
 

@@ -131,7 +131,10 @@ final class RoleIncarnation {
 
   private Behavior<RoleProtocol> start() {
     if (number > 1) {
-      LOG.info("{} {} was restarted by its supervisor", env.node().name(), role.label());
+      LOG.info(
+          "{} {} was restarted by its supervisor, and is down until it has recovered",
+          env.node().name(),
+          role.label());
     }
     long downtime = lifecycle.downtimeLeft();
     Behavior<RoleProtocol> first = downtime > 0 ? down(Duration.ofNanos(downtime)) : recover();

@@ -417,7 +417,7 @@ public class RoleActorTest {
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)
         .containsSubsequence(
-            "n1 acceptor was restarted by its supervisor",
+            "n1 acceptor was restarted by its supervisor, and is down until it has recovered",
             "n1 acceptor has recovered its promise of ballot "
                 + HIGH
                 + " and its votes up to slot 3");
