@@ -721,6 +721,10 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                 <include>src/**/resources/**/*.conf</include>
                 <include>src/**/resources/**/*.properties</include>
               </includes>
+              <!-- Tests build other projects in the modules' target directories. -->
+              <excludes>
+                <exclude>src/*/target/**</exclude>
+              </excludes>
               <trimTrailingWhitespace/>
               <endWithNewline/>
             </format>
