@@ -265,6 +265,7 @@ class EtcdDifferentialTest {
         List.of(GRANT, REVOKE, KEEP_ALIVE, LEASES, COMPACT, USER_LIST, AUTH_STATUS, AUTH_DISABLE)) {
       servers.call(rpc, "");
     }
+    servers.send(KEEP_ALIVE, KEEP_ALIVE.request(""), true);
     servers.call(PUT, "key: 'a' value: '%s'", "v".repeat(9_000));
     logIn("app");
     for (int step = 0; step < STEPS / 8; step++) {

@@ -93,6 +93,11 @@ final class Tolerances {
 
   /** Removes the documented differences between etcd and Synod from a pair of responses. */
   static void adjust(Rpc rpc, ObjectNode expected, ObjectNode actual) {
+    // Known difference "json-stream-errors".
+    if (rpc.method.isServerStreaming() && expected.get("error") instanceof ObjectNode nested) {
+      expected.set("code", nested.get(nested.has("code") ? "code" : "grpc_code"));
+      expected.set("message", nested.get("message"));
+    }
     // Known difference "json-errors".
     expected.remove("error");
     actual.remove("error");
