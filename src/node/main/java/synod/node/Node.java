@@ -312,9 +312,8 @@ public final class Node {
 
   /**
    * Completes when the roles, their blocking work and the actor system have stopped. Once the roles
-   * have stopped, the actor system has {@link #TERMINATION_TIMEOUT} to terminate. The timeout is
-   * needed because Akka waits indefinitely for its connections to close, and TLS connections
-   * sometimes never do.
+   * have stopped, the actor system has {@link #TERMINATION_TIMEOUT} to terminate. Akka has no
+   * timeout for the end of its remoting, and must never prevent a stop.
    */
   private CompletionStage<Done> ended(CompletionStage<Done> rolesEnded) {
     CompletableFuture<Done> ended = new CompletableFuture<>();

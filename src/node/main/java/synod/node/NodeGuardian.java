@@ -31,6 +31,7 @@ import synod.node.peer.AkkaRoutes;
 import synod.node.peer.Peers;
 import synod.node.peer.RelayActor;
 import synod.node.peer.channel.NodeLoops;
+import synod.node.peer.guard.AkkaSockets;
 import synod.node.request.Requests;
 import synod.node.role.AcceptorActor;
 import synod.node.role.ChaosActor;
@@ -252,6 +253,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** Called after all child actors have ended. Their blocking work may still be running. */
   private Behavior<Command> onPostStop() {
+    if (peers.akka() != null) {
+      AkkaSockets.abortRemaining(getContext().getSystem());
+    }
     CompletableFuture.allOf(
             roleOf.values().stream()
                 .map(role -> roles.lifecycle(role).lastBlocking().toCompletableFuture())

@@ -6,6 +6,7 @@ import static synod.node.TestCluster.await;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
+import akka.remote.artery.ArteryTransport;
 import java.io.DataInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,6 +19,7 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
 import synod.node.health.AkkaStatus;
 import synod.node.health.NodeStatus;
@@ -179,6 +181,24 @@ class AkkaTransportTest {
 
       cluster.start("n1");
       awaitRoutes(cluster, NODES);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aStoppedNodeReleasesItsPortAlthoughAkkaLeavesAConnectionOpen() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA)) {
+      int port = FreePorts.find(1).get(0);
+      cluster.fixAkkaPort("n2", port);
+      awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
+      ActorSystem<?> system = cluster.node("n2").services().system();
+
+      // This forces the outcome of a race in Akka's shutdown: the streams complete without failing.
+      ((ArteryTransport) cluster.remoting("n2").transport()).killSwitch().shutdown();
+      cluster.stop("n2");
+
+      assertThat(Addresses.whyTaken("127.0.0.1", port)).isEmpty();
+      assertThat(system.whenTerminated().isCompleted()).isTrue();
     }
   }
 

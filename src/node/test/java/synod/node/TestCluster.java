@@ -424,8 +424,12 @@ public final class TestCluster implements AutoCloseable {
   public void quarantine(String by, String victim) {
     awaitRoute(by, victim);
     ExtendedActorSystem other = classicSystem(victim);
-    ((RemoteActorRefProvider) classicSystem(by).provider())
+    remoting(by)
         .quarantine(other.provider().getDefaultAddress(), Option.apply(other.uid()), "a test");
+  }
+
+  RemoteActorRefProvider remoting(String name) {
+    return (RemoteActorRefProvider) classicSystem(name).provider();
   }
 
   private ExtendedActorSystem classicSystem(String name) {

@@ -26,7 +26,7 @@ import synod.membership.Members;
 import synod.membership.PeerReport;
 import synod.node.message.NodeCondition;
 import synod.node.peer.channel.PeerTraffic;
-import synod.node.peer.guard.AkkaListener;
+import synod.node.peer.guard.AkkaSockets;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Supervision;
@@ -138,7 +138,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
       return this;
     }
     if (AkkaPeer.all(node).stream().anyMatch(peer -> routes.routeTo(peer.name()) == null)) {
-      AkkaListener.resume(getContext().getSystem());
+      AkkaSockets.resumeAccepting(getContext().getSystem());
     }
     nominee = Founders.nominee(node.name(), nominee, node.config().seedNodes(), conditions());
     if (stage == Stage.JOINING) {

@@ -1,5 +1,5 @@
 /**
- * Protects a node from strangers who connect to Akka's port.
+ * Protects a node from strangers who connect to Akka's port, and from sockets that stall.
  *
  * <p>Internal API: may change in any release.
  */
