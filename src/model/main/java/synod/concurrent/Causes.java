@@ -24,6 +24,14 @@ public final class Causes {
     return Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getName());
   }
 
+  /**
+   * Returns the {@link #message} in printable ASCII, so that a stranger whose bytes it quotes
+   * cannot forge a line of the log.
+   */
+  public static String printable(Throwable failure) {
+    return message(failure).replaceAll("[^ -~]", "?");
+  }
+
   /** Returns the last exception in the chain of causes. */
   public static Throwable root(Throwable failure) {
     return failure.getCause() == null ? failure : root(failure.getCause());

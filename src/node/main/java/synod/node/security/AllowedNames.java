@@ -65,7 +65,11 @@ public record AllowedNames(List<String> commonNames, List<String> hosts) {
       throws CertificateException {
     if (Collections.disjoint(namesOf(peer), namesOf(own))) {
       throw new CertificateException(
-          "none of the peer's names " + namesOf(peer) + " is among this node's, " + namesOf(own));
+          "none of the peer's names "
+              + namesOf(peer)
+              + " is among this node's, "
+              + namesOf(own)
+              + "; add one DNS name to all node certificates, or set synod.security.tls.peers = ca");
     }
   }
 

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
-import synod.log.Log;
 import synod.node.security.TlsSettings.AddressCheck;
 
 /**
@@ -20,9 +19,6 @@ import synod.node.security.TlsSettings.AddressCheck;
  * ReloadingSslEngines#createServerSSLEngine}. Thread-safe.
  */
 final class PeerAddresses extends X509ExtendedTrustManager {
-  /** A refused peer reconnects many times per second, so the limit is low. */
-  private final Log log = Log.limited(PeerAddresses.class, 1);
-
   private final X509ExtendedTrustManager cas;
   private final AddressCheck check;
 
@@ -96,9 +92,9 @@ final class PeerAddresses extends X509ExtendedTrustManager {
     }
   }
 
-  private CertificateException refusal(X509Certificate certificate, String host, String advice)
-      throws CertificateException {
-    String message =
+  private static CertificateException refusal(
+      X509Certificate certificate, String host, String advice) throws CertificateException {
+    return new CertificateException(
         "the certificate of the peer "
             + certificate.getSubjectX500Principal()
             + " is valid for "
@@ -106,9 +102,7 @@ final class PeerAddresses extends X509ExtendedTrustManager {
             + ", but not for "
             + host
             + ", "
-            + advice;
-    log.warn("refused a connection: {}", message);
-    return new CertificateException(message);
+            + advice);
   }
 
   @Override

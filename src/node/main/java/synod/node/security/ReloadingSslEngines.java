@@ -8,6 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import scala.Option;
+import synod.concurrent.Causes;
 import synod.log.Log;
 
 /**
@@ -43,11 +44,10 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
     return latest().acceptingEngine(null, -1, this::refused);
   }
 
-  /** The reason may quote a stranger's bytes, which must not be able to forge a line. */
   private void refused(Throwable reason) {
     refusals.warn(
         "a connection to the akka-port is closed, because TLS failed: {}. Only the other nodes should reach this port",
-        String.valueOf(reason.getMessage()).replaceAll("[^ -~]", "?"));
+        Causes.printable(reason));
   }
 
   @Override

@@ -2,10 +2,14 @@ package synod.node.peer.channel;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import synod.concurrent.Causes;
 
 /**
  * Hides a TLS connection from later handlers until the handshake is complete and the other side has
@@ -13,10 +17,15 @@ import javax.net.ssl.SSLException;
  */
 final class PeerCheck extends ChannelInboundHandlerAdapter {
   private final Encryption encryption;
+  private final Consumer<String> report;
   private boolean isVerified;
 
-  PeerCheck(Encryption encryption) {
+  /**
+   * @param report receives the reason if the handshake or the proof fails
+   */
+  PeerCheck(Encryption encryption, Consumer<String> report) {
     this.encryption = encryption;
+    this.report = report;
   }
 
   @Override
@@ -45,5 +54,18 @@ final class PeerCheck extends ChannelInboundHandlerAdapter {
     } else {
       context.fireUserEventTriggered(event);
     }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
+    Throwable cause = thrown instanceof DecoderException ? thrown.getCause() : thrown;
+    if (!isVerified && cause instanceof SSLException) {
+      // Netty quotes all bytes that are not TLS, which may include a misdirected client's token.
+      report.accept(
+          cause instanceof NotSslRecordException
+              ? "the other side does not use TLS"
+              : Causes.printable(cause));
+    }
+    context.fireExceptionCaught(thrown);
   }
 }

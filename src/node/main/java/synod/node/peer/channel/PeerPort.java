@@ -21,8 +21,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import javax.net.ssl.SSLEngine;
+import synod.log.Log;
+import synod.membership.Hosts;
 
 /**
  * The port on which a node accepts the channels of other nodes ({@link InboundConnection}).
@@ -36,6 +36,9 @@ public final class PeerPort {
 
   private static final int CONNECT_MILLIS = 2_000;
   private static final int MAX_UNIDENTIFIED = 64;
+
+  /** A refused peer reconnects many times per second, so the limit is low. */
+  private final Log tlsFailures = Log.limited(PeerPort.class, 1);
 
   private final NodeLoop loop;
   private final Optional<Encryption> encryption;
@@ -81,10 +84,7 @@ public final class PeerPort {
                   @Override
                   protected void initChannel(Channel connection) {
                     InetSocketAddress peer = (InetSocketAddress) connection.remoteAddress();
-                    secure(
-                        connection,
-                        tls ->
-                            tls.engine(peer.getAddress().getHostAddress(), peer.getPort(), false));
+                    secure(connection, peer.getAddress().getHostAddress(), peer.getPort(), false);
                     channels.accept(connection);
                     awaitIdentification(connection);
                   }
@@ -135,9 +135,7 @@ public final class PeerPort {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel connection) {
-                secure(
-                    connection,
-                    tls -> tls.engine(address.getHostString(), address.getPort(), true));
+                secure(connection, address.getHostString(), address.getPort(), true);
                 connection.pipeline().addLast(handlers);
               }
             })
@@ -168,11 +166,20 @@ public final class PeerPort {
     return loop;
   }
 
-  private void secure(Channel connection, Function<Encryption, SSLEngine> engine) {
+  private void secure(Channel connection, String host, int port, boolean isClient) {
+    // Each format has its own limit, so strangers cannot displace the line about a member.
+    String format =
+        isClient
+            ? "TLS with the peer at {} failed: {}. See docs/security.md"
+            : "a connection from {} to the peer-port is closed, because TLS failed: {}";
+    Consumer<String> report =
+        reason -> tlsFailures.warn(format, Hosts.withPort(host, port), reason);
     encryption.ifPresent(
         tls ->
             connection
                 .pipeline()
-                .addLast(new PeerTlsHandler(engine.apply(tls), handshakes), new PeerCheck(tls)));
+                .addLast(
+                    new PeerTlsHandler(tls.engine(host, port, isClient), handshakes),
+                    new PeerCheck(tls, report)));
   }
 }

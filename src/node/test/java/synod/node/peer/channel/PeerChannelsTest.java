@@ -2,6 +2,9 @@ package synod.node.peer.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -13,10 +16,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import synod.bytes.ByteWriter;
 import synod.node.security.Tls;
 import synod.paxos.Ballot;
@@ -223,6 +230,45 @@ class PeerChannelsTest {
     await(() -> b.reaches(a));
     assertThat(foreign.reaches(a)).isFalse();
     assertThat(plain.reaches(a)).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "other, subjectAltName=IP:127.0.0.1, PKIX path",
+    "lab,   subjectAltName=IP:10.0.0.9,  add that host to the certificate",
+    "lab,   subjectAltName=IP:127.0.0.1, synod.security.tls.peers = ca"
+  })
+  void theLogSaysWhyAPeersCertificateIsRefused(
+      String issuer, String extensions, String reason, @TempDir Path directory) throws IOException {
+    Certificates lab = Certificates.make(directory.resolve("lab"), "a=" + HOST);
+    Certificates issued = Certificates.make(directory.resolve(issuer), "c=" + HOST);
+    issued.issue("b", "ed25519", extensions);
+    TestPeer b = peer("b", Optional.of(tls(issued, "b")));
+    TestPeer a = peer("a", Optional.of(tls(lab, "a")));
+
+    awaitWarning(a, b, line -> line.contains(HOST + ":" + b.port) && line.contains(reason));
+  }
+
+  @Test
+  void theLogDoesNotQuoteAPeerWithoutTls(@TempDir Path directory) throws IOException {
+    TestPeer b = peer("b", Optional.of(tls(Certificates.make(directory, "b=" + HOST), "b")));
+
+    awaitWarning(peer("a"), b, line -> line.endsWith("failed: the other side does not use TLS"));
+  }
+
+  /** Lets a connect to b, and waits until either of them logs the expected line. */
+  private static void awaitWarning(TestPeer a, TestPeer b, Predicate<String> expected) {
+    ListAppender<ILoggingEvent> written = new ListAppender<>();
+    written.list = new CopyOnWriteArrayList<>();
+    written.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(PeerPort.class);
+    logger.addAppender(written);
+    try {
+      a.connectTo("b", b.port);
+      await(() -> written.list.stream().map(ILoggingEvent::getFormattedMessage).anyMatch(expected));
+    } finally {
+      logger.detachAppender(written);
+    }
   }
 
   private static Tls tls(Certificates files, String node) throws IOException {
