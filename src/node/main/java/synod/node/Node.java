@@ -152,17 +152,26 @@ public final class Node {
           config.self().name(),
           HeapBudget.advice(heap, size -> true));
     }
-    DiskStorage storage = DiskRepair.open(config);
+    record Opened(NodeContext node, DiskStorage storage) {}
+    Opened opened =
+        DiskRepair.open(
+            config,
+            disk -> {
+              NodeContext context =
+                  new NodeContext(
+                      config,
+                      disk,
+                      System::nanoTime,
+                      System::currentTimeMillis,
+                      new SecureRandom(),
+                      formatVersion);
+              showStorage(context);
+              return new Opened(context, disk);
+            });
+    NodeContext node = opened.node();
+    DiskStorage storage = opened.storage();
     NodeLoops loops = NodeLoops.of(config.self().name());
     try {
-      NodeContext node =
-          new NodeContext(
-              config,
-              storage,
-              System::nanoTime,
-              System::currentTimeMillis,
-              new SecureRandom(),
-              formatVersion);
       node.events().listen(EventLogger::write);
       node.events().listen(listener);
       return new Node(node, storage, loops, akka);
@@ -232,7 +241,6 @@ public final class Node {
           }
         });
     node.load().log(storage::writesQueued);
-    showStorage(node);
   }
 
   private void observeGateway() {

@@ -209,10 +209,7 @@ public final class DataDirectory implements AutoCloseable {
     try (StateStorage state = StateStorage.openReadOnly(database, null)) {
       return StoredPosition.read(state).applied();
     } catch (StorageFailure | CodecException e) {
-      String message = "database " + database + " can't be read: " + e.getMessage();
-      throw StorageFailure.isDamage(e)
-          ? StorageRefusedException.damage(message, e)
-          : new StorageRefusedException(message, e);
+      throw StorageRefusedException.unreadable("database " + database, e);
     }
   }
 

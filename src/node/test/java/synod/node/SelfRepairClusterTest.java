@@ -11,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.membership.ChangeResult;
 import synod.membership.MemberState;
 import synod.model.internal.Query;
@@ -287,6 +289,41 @@ class SelfRepairClusterTest {
                 .join();
         assertThat(((Query.KeyAnswer) ((Outcome.Answered) outcome).answer()).found().value())
             .isEqualTo(TestCluster.bytes(value));
+      }
+    }
+  }
+
+  /** The table with the epoch is not read until the directory has been opened. */
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"n2", "n3"})
+  void aVoterAndAWitnessStartWithAFlippedBitInAnyTableOrSegment(String victim) throws Exception {
+    Path live = Files.createDirectory(directory.resolve("live"));
+    Path intact = directory.resolve("intact");
+    TestCluster cluster = TestCluster.withWitness(live, "");
+    try (cluster) {
+      cluster.startAll().stop(victim);
+      startUntilReady(cluster, victim);
+      TestCluster.await(() -> cluster.members(victim).epoch() > 0, "the restart begins an epoch");
+      put(cluster, "n2", "a");
+    }
+    TestCluster.copy(live, intact);
+    Path data = cluster.dataDirectory(victim);
+    List<Path> files = new ArrayList<>(Directories.files(data.resolve("state"), ".*sst"));
+    files.addAll(Directories.files(data.resolve("acceptor"), ".*log"));
+    assertThat(files).hasSizeGreaterThan(1);
+
+    for (Path file : files) {
+      TestCluster.delete(live);
+      TestCluster.copy(intact, live);
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[0] ^= 1;
+      Files.write(file, bytes);
+      THREE.stream().filter(name -> !name.equals(victim)).forEach(cluster::start);
+      try (cluster;
+          Synod damaged = cluster.startSynod(victim)) {
+        assertThat(damaged.awaitReady(TestCluster.TIMEOUT)).as("ready despite %s", file).isTrue();
+        assertThat(cluster.get("n1", "a")).isEqualTo("a");
       }
     }
   }

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import synod.bytes.CodecException;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.Address;
@@ -24,7 +26,9 @@ import synod.node.peer.channel.PeerPort;
 import synod.node.peer.channel.ReportChannels;
 import synod.storage.DamagedData;
 import synod.storage.DiskStorage;
+import synod.storage.file.FailedStart;
 import synod.storage.file.Identity;
+import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 
 /**
@@ -44,19 +48,37 @@ public final class DiskRepair {
   private DiskRepair() {}
 
   /**
-   * Opens the data directory, and repairs it if it is damaged. Blocks.
+   * Opens and reads the data directory, and repairs it if either step finds damage. Blocks.
    *
+   * @param load reads all that the node needs before it can handle damage by itself. If it fails,
+   *     the storage is closed
    * @throws StorageRefusedException if the directory cannot be used or repaired
    */
-  public static DiskStorage open(NodeConfig config) {
+  public static <T> T open(NodeConfig config, Function<DiskStorage, T> load) {
     try {
-      return DiskStorage.openWhenThereIsRoom(config);
+      return load(config, load);
     } catch (StorageRefusedException e) {
       if (!e.isDamage()) {
         throw e;
       }
       moveAside(config, new MembershipEffect.Discard(next(config, e), Causes.message(e)));
-      return DiskStorage.openWhenThereIsRoom(config);
+      return load(config, load);
+    }
+  }
+
+  private static <T> T load(NodeConfig config, Function<DiskStorage, T> load) {
+    DiskStorage storage = null;
+    try {
+      storage = DiskStorage.openWhenThereIsRoom(config);
+      return load.apply(storage);
+    } catch (RuntimeException | Error e) {
+      if (storage != null) {
+        FailedStart.close(e, storage::close);
+      }
+      if (e instanceof StorageFailure || e instanceof CodecException) {
+        throw StorageRefusedException.unreadable("data directory " + config.dataDirectory(), e);
+      }
+      throw e;
     }
   }
 

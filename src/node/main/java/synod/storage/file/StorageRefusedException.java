@@ -30,6 +30,12 @@ public final class StorageRefusedException extends RuntimeException {
     return new StorageRefusedException(message, cause, true);
   }
 
+  /** Reports a failed read, which is damage if its cause is. */
+  public static StorageRefusedException unreadable(String what, Throwable cause) {
+    return new StorageRefusedException(
+        what + " can't be read: " + cause.getMessage(), cause, StorageFailure.isDamage(cause));
+  }
+
   /** Whether stored data is corrupt or missing, so that only a copy from elsewhere can help. */
   public boolean isDamage() {
     return isDamage;
