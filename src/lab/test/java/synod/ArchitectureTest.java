@@ -160,6 +160,7 @@ class ArchitectureTest {
       usesOnly(
           "synod.node.peer.channel..",
           "javax.net.ssl..",
+          "synod.io..",
           "synod.membership..",
           "synod.concurrent..",
           "synod.paxos..",

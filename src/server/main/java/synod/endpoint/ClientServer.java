@@ -57,7 +57,7 @@ public final class ClientServer {
             services, loop, new AuditLog(loop::after), new ClientTraffic(view::answered));
     etcd = new EtcdApi(resources, options);
     http = new HttpApi(resources, metrics, view, etcd.watches());
-    server = new Server(loop, resources.pools(), Server.maxConnections(), options.maxStreams());
+    server = new Server(loop, resources.pools(), Server.maxConnections(), options.http2());
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(services.system());
     CompletableFuture<Done> drained = new CompletableFuture<>();
     shutdown.addTask(

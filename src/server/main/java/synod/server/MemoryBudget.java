@@ -54,13 +54,23 @@ public final class MemoryBudget {
   /** The size of the collector's regions, as set in {@code scripts/node.jvmopts}. */
   private static final int REGION_BYTES = 4 << 20;
 
+  /** Memory outside a budget, which a reservation borrows instead of waiting. */
+  interface Spare {
+    /** The number of bytes that may be borrowed now. */
+    long available();
+
+    /** Increases or decreases the number of borrowed bytes. */
+    void count(long bytes);
+  }
+
   private final EventLoop loop;
+  private final @Nullable Spare spare;
   private final long size;
   private final Consumer<Refusal> refusals;
 
   /**
-   * The sum of all reservations. Invariant: no reservation is granted beyond the limit, unless it
-   * is the only one.
+   * The sum of the reservations that are not borrowed. Invariant: no reservation is granted beyond
+   * the limit, unless it is the only one.
    */
   private volatile long inUse;
 
@@ -72,6 +82,9 @@ public final class MemoryBudget {
    * The first request in the queue at the last tick, and the number of ticks since it got there.
    */
   private @Nullable Waiting first;
+
+  /** The length of the queue at the last tick, for other threads. */
+  private volatile int waitingCount;
 
   private int ticksAsFirst;
 
@@ -94,6 +107,11 @@ public final class MemoryBudget {
    * @param refusals receives evictions and timeouts
    */
   public MemoryBudget(EventLoop loop, long size, Consumer<Refusal> refusals) {
+    this(loop, size, refusals, null);
+  }
+
+  MemoryBudget(EventLoop loop, long size, Consumer<Refusal> refusals, @Nullable Spare spare) {
+    this.spare = spare;
     this.refusals = refusals;
     this.loop = loop;
     this.size = size;
@@ -124,6 +142,11 @@ public final class MemoryBudget {
     return inUse;
   }
 
+  /** The number of requests that wait for memory, at most 200 ms ago. Thread-safe. */
+  public int waiting() {
+    return waitingCount;
+  }
+
   /** Reports that a response was aborted because its client did not read it. */
   void reportEviction() {
     refusals.accept(Refusal.UNREAD_RESPONSE);
@@ -143,6 +166,10 @@ public final class MemoryBudget {
   /** Reserved memory; its owner must release it. */
   public final class Reservation {
     private final String client;
+
+    /** Where the memory is borrowed; null if it belongs to the budget. */
+    private final @Nullable Spare source;
+
     private long bytes;
     private boolean isEvictedLast;
 
@@ -153,15 +180,20 @@ public final class MemoryBudget {
 
     private Predicate<Duration> isStalledFor = time -> false;
 
-    private Reservation(String client) {
+    private Reservation(String client, @Nullable Spare source) {
+      this.source = source;
       this.client = client;
     }
 
     private void setBytes(long needed) {
-      long total = inUse + needed - bytes;
-      inUse = total;
-      if (heldBy.merge(client, needed - bytes, Long::sum) == 0) {
-        heldBy.remove(client);
+      if (source != null) {
+        source.count(needed - bytes);
+      } else {
+        long total = inUse + needed - bytes;
+        inUse = total;
+        if (heldBy.merge(client, needed - bytes, Long::sum) == 0) {
+          heldBy.remove(client);
+        }
       }
       bytes = needed;
     }
@@ -238,7 +270,7 @@ public final class MemoryBudget {
     loop.execute(
         () -> {
           Waiting entry = new Waiting(client, bytes, System.nanoTime(), reservation);
-          if (waiting.isEmpty() && fits(entry)) {
+          if (waiting.isEmpty() && isDue(entry)) {
             grant(entry);
             return;
           }
@@ -288,11 +320,11 @@ public final class MemoryBudget {
     if (!waiting.isEmpty() || inUse + bytes > size) {
       return null;
     }
-    return add(NO_CLIENT, bytes);
+    return add(NO_CLIENT, bytes, null);
   }
 
-  private Reservation add(String client, long bytes) {
-    Reservation reservation = new Reservation(client);
+  private Reservation add(String client, long bytes, @Nullable Spare source) {
+    Reservation reservation = new Reservation(client, source);
     reservation.setBytes(bytes);
     reservations.add(reservation);
     return reservation;
@@ -321,11 +353,16 @@ public final class MemoryBudget {
 
   private void grant(Waiting request) {
     if (!request.reservation.isDone()) {
-      request.reservation.complete(add(request.client, request.bytes));
+      request.reservation.complete(
+          add(request.client, request.bytes, mayUseBudget(request) ? null : spare));
     }
   }
 
   private boolean isDue(Waiting request) {
+    return mayUseBudget(request) || (spare != null && request.bytes <= spare.available());
+  }
+
+  private boolean mayUseBudget(Waiting request) {
     return fits(request) && !wouldStarveFirst(request);
   }
 
@@ -357,6 +394,7 @@ public final class MemoryBudget {
     admitNow(); // The request at the head of the queue may have been abandoned.
     ticksAsFirst = first != null && first.equals(waiting.peek()) ? ticksAsFirst + 1 : 0;
     first = waiting.peek();
+    waitingCount = waiting.size();
     if (waiting.isEmpty()) {
       isTicking = false;
       return;

@@ -39,8 +39,8 @@ public record Pools(
         open,
         new RequestMemory(
             loop, HeapBudget.REQUESTS.of(heap), open, () -> limits.refused(Refusal.REQUEST)),
-        new RequestMemory(loop, strangers / 3, open, strangerRefused),
-        new RequestMemory(loop, strangers / 3 * 2, open, strangerRefused),
+        new RequestMemory(loop, strangers / 3, null, strangerRefused),
+        new RequestMemory(loop, strangers / 3 * 2, null, strangerRefused),
         new MemoryBudget(loop, responses - metrics - unsent, limits::refused),
         new MemoryBudget(loop, metrics, limits::refused),
         unsent,

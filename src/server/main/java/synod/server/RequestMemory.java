@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A request that takes much memory when it is parsed waits until it may <em>execute</em>.
  * </ol>
  *
- * <p>Invariant: a request waits only for the memory of a later stage, so requests cannot wait for
- * each other in a cycle.
+ * <p>Before an upload or an execution waits, it borrows from the first stage, so that requests wait
+ * only when about half of the memory is in use.
+ *
+ * <p>Invariant: a request waits only for the memory of a later stage, and the later stages lend
+ * nothing. Requests therefore cannot wait for each other in a cycle.
  */
 public final class RequestMemory {
   /** Requests longer than this wait for their upload. It is HTTP/2's initial window size. */
@@ -39,7 +42,7 @@ public final class RequestMemory {
   }
 
   private final EventLoop loop;
-  private final OpenPool lender;
+  private final @Nullable OpenPool lender;
   private final Runnable onRefusal;
   private final long size;
   private final MemoryBudget uploads;
@@ -52,16 +55,33 @@ public final class RequestMemory {
 
   /**
    * @param size in bytes
+   * @param lender null for the memory of strangers, whose requests are small and never wait, so
+   *     that the first stage has all of it
    * @param onRefusal runs whenever a request gets no memory
    */
-  public RequestMemory(EventLoop loop, long size, OpenPool lender, Runnable onRefusal) {
+  public RequestMemory(EventLoop loop, long size, @Nullable OpenPool lender, Runnable onRefusal) {
     this.lender = lender;
     this.loop = loop;
     this.size = size;
     this.onRefusal = onRefusal;
-    uploads = new MemoryBudget(loop, size / 5);
-    executions = new MemoryBudget(loop, size / 4);
+    long staged = lender == null ? 0 : size;
+    uploads = new MemoryBudget(loop, staged / 5, refusal -> {}, new SpareBuffers());
+    executions = new MemoryBudget(loop, staged / 4, refusal -> {}, new SpareBuffers());
     maxBuffered = size - uploads.size() - executions.size();
+  }
+
+  /** The last third of the first stage is kept for the reserves and for the requests that wait. */
+  private final class SpareBuffers implements MemoryBudget.Spare {
+    @Override
+    public long available() {
+      return maxBuffered / 3 * 2 - buffered;
+    }
+
+    @Override
+    public void count(long bytes) {
+      long total = buffered + bytes;
+      buffered = total;
+    }
   }
 
   public long size() {
@@ -71,6 +91,11 @@ public final class RequestMemory {
   /** The number of bytes that all stages hold. Thread-safe. */
   public long used() {
     return buffered + uploads.used() + executions.used();
+  }
+
+  /** The number of requests that wait for memory. Thread-safe. */
+  public int waiting() {
+    return uploads.waiting() + executions.waiting();
   }
 
   /** Whether requests are waiting, or have been refused since the last call. */
@@ -131,7 +156,7 @@ public final class RequestMemory {
       long more = growth(bytes);
       if (more == 0 || hasRoom(more)) {
         count(bytes);
-      } else if (isKnown && lender.hasRoom(more, OpenPool.Purpose.BURST)) {
+      } else if (isKnown && lender != null && lender.hasRoom(more, OpenPool.Purpose.BURST)) {
         lender.count(more);
         borrowed += more;
         held += bytes;
@@ -171,7 +196,9 @@ public final class RequestMemory {
 
     private void buffer(long change) {
       long returned = Math.min(borrowed, Math.max(0, -change));
-      lender.count(-returned);
+      if (lender != null) {
+        lender.count(-returned);
+      }
       borrowed -= returned;
       long bytes = change + returned;
       long total = buffered + bytes;
@@ -217,7 +244,7 @@ public final class RequestMemory {
      *     request meanwhile, and then parse it and call this method again
      */
     public Turn beginExecution(long bytes, Runnable resume) {
-      if (bytes <= SHORT_BYTES) {
+      if (bytes <= SHORT_BYTES || lender == null) {
         // Even an empty request is refused when cancelled calls have used up the memory.
         long needed = Math.max(1, bytes);
         shortExecution = hold(needed) ? needed : 0;

@@ -219,6 +219,9 @@ class HostileClientsTest {
     RequestMemory memory = resources.pools().requests();
     RequestMemory.Account account = memory.account("other", true);
     onLoop(() -> account.beginExecution(memory.size(), () -> {}));
+    resources
+        .loop()
+        .execute(() -> account.count(memory.size() * 2 / 5)); // Leaves nothing to borrow.
     return () -> resources.loop().execute(account::close);
   }
 
@@ -271,15 +274,20 @@ class HostileClientsTest {
 
   @Test
   void anUnfinishedUploadLosesItsMemoryToOneThatWaits() throws Exception {
-    RawHttp2 stalled = connect(WINDOW);
-    int stream = stalled.call("KV/Put", TOKEN);
-    stalled.send(stream, GrpcFormat.prefix(1_500_000), false);
-    int next = stalled.call("KV/Put", TOKEN);
-    stalled.send(next, GrpcFormat.prefix(1_500_000), false);
+    Runnable undo = blockExecutions();
+    try {
+      RawHttp2 stalled = connect(WINDOW);
+      int stream = stalled.call("KV/Put", TOKEN);
+      stalled.send(stream, GrpcFormat.prefix(1_500_000), false);
+      int next = stalled.call("KV/Put", TOKEN);
+      stalled.send(next, GrpcFormat.prefix(1_500_000), false);
 
-    assertThat(stalled.ending(stream)).isEqualTo(RawHttp2.REFUSED);
-    assertThat(stalled.endings()).doesNotContainKey(next);
-    assertThat(stalled.granted(next)).isPositive();
+      assertThat(stalled.ending(stream)).isEqualTo(RawHttp2.REFUSED);
+      assertThat(stalled.endings()).doesNotContainKey(next);
+      assertThat(stalled.granted(next)).isPositive();
+    } finally {
+      undo.run();
+    }
   }
 
   @Test

@@ -39,7 +39,7 @@ class RequestMemoryTest {
       assertThat(account.hold(5)).isTrue();
       account.reserveUpload(LARGE, () -> continued.add(account));
     }
-    assertThat(continued).hasSize(1);
+    assertThat(continued).as("one in its own stage, and three that borrow").hasSize(4);
 
     closeInOrder(all);
 
@@ -69,7 +69,7 @@ class RequestMemoryTest {
     }
     Account shortOne = memory.account("a", true);
 
-    assertThat(continued).hasSize(1);
+    assertThat(continued).as("one in its own stage, and three that borrow").hasSize(4);
     assertThat(shortOne.beginExecution(RequestMemory.SHORT_BYTES, () -> {})).isEqualTo(Turn.NOW);
     shortOne.close();
     closeInOrder(all);
@@ -116,6 +116,29 @@ class RequestMemoryTest {
     assertThat(borrowing.account("b", false).hold(SIZE)).as("a stranger").isFalse();
     burst.forEach(Account::close);
     assertThat(open.used() + borrowing.used()).isZero();
+  }
+
+  @Test
+  void uploadsOfThreeTimesThePoolUseHalfOfItAndAllExecute() {
+    int bytes = SIZE / 100;
+    List<Account> all = accounts(300);
+    all.forEach(account -> account.reserveUpload(bytes, () -> continued.add(account)));
+    network.runFor(Duration.ofSeconds(1));
+
+    assertThat(memory.used()).isGreaterThanOrEqualTo(50L * bytes);
+    assertThat(memory.waiting()).isEqualTo(all.size() - continued.size());
+    Account other = memory.account("b", true);
+    other.reserveUpload(bytes, () -> {});
+    assertThat(other.isWaiting()).as("another address").isFalse();
+    other.close();
+
+    for (int i = 0; i < all.size(); i++) {
+      assertThat(continued.get(i).beginExecution(2L * bytes, () -> {})).isEqualTo(Turn.NOW);
+      assertThat(memory.used()).isLessThanOrEqualTo(SIZE);
+      continued.get(i).close();
+      network.runFor(Duration.ofMillis(50));
+    }
+    assertThat(memory.used() + memory.waiting()).isZero();
   }
 
   private void fill(String address, int bytes) {

@@ -26,6 +26,7 @@ import synod.node.config.Addresses;
 import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
+import synod.server.net.Http2Options;
 import synod.server.net.Listener;
 import synod.server.net.Listener.Service;
 import synod.storage.backup.EtcdDirectory;
@@ -374,7 +375,10 @@ final class EtcdSettings {
         List.copyOf(listeners.keySet()),
         advertisedClientUrls().stream().map(URI::toString).toList(),
         flags.isOn("client-cert-auth"),
-        flags.number("max-concurrent-streams").orElse(EtcdOptions.MAX_STREAMS),
+        new Http2Options(
+            flags.number("max-concurrent-streams").orElse(Http2Options.DEFAULT.maxStreams()),
+            flags.duration("grpc-keepalive-interval").orElse(Http2Options.DEFAULT.pingInterval()),
+            flags.duration("grpc-keepalive-timeout").orElse(Http2Options.DEFAULT.pingTimeout())),
         flags
             .duration("watch-progress-notify-interval")
             .filter(interval -> !interval.isZero())

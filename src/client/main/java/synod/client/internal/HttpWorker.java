@@ -7,6 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import synod.client.config.ClientSettings.Node;
 import synod.client.thread.SerialListener;
 import synod.client.thread.SystemScheduler;
 import synod.concurrent.Worker;
+import synod.io.TcpKeepAlive;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
@@ -220,6 +222,9 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
             new ChannelInitializer<SocketChannel>() {
               @Override
               protected void initChannel(SocketChannel channel) {
+                TcpKeepAlive.enable(
+                    (option, value) ->
+                        channel.config().setOption(NioChannelOption.of(option), value));
                 connection.begin(channel);
               }
             })

@@ -27,6 +27,7 @@ public final class LimitUse {
 
   private final LongSupplier nanoClock;
   private final Map<Limit, Gauge> gauges = new EnumMap<>(Limit.class);
+  private final Map<Limit, LongSupplier> queues = new EnumMap<>(Limit.class);
   private final Map<Limit, Period> periods = new EnumMap<>(Limit.class);
   private final Log log = Log.limited(LimitUse.class, 1);
   private final long[] counts = new long[Refusal.values().length];
@@ -44,6 +45,18 @@ public final class LimitUse {
 
   public synchronized Map<Limit, Gauge> gauges() {
     return Map.copyOf(gauges);
+  }
+
+  /**
+   * @param waiting returns the number of requests that wait at the limit; may be called on any
+   *     thread
+   */
+  public synchronized void trackWaiting(Limit limit, LongSupplier waiting) {
+    queues.put(limit, waiting);
+  }
+
+  public synchronized Map<Limit, LongSupplier> queues() {
+    return Map.copyOf(queues);
   }
 
   /** Records one refusal. */

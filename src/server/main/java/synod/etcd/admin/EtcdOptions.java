@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import synod.server.members.PublishedMembers;
+import synod.server.net.Http2Options;
 import synod.server.net.Listener;
 
 /**
@@ -14,24 +15,21 @@ import synod.server.net.Listener;
  * @param clientUrls the URLs advertised to clients of all nodes; empty to use the address in the
  *     configuration
  * @param certificatesNameUsers whether the common name in a client certificate is a user name
- * @param maxStreams maximum number of concurrent calls per connection
+ * @param http2 the settings of the connections
  * @param progressInterval interval between progress notifications on an idle watch
  */
 public record EtcdOptions(
     List<Listener> listeners,
     List<String> clientUrls,
     boolean certificatesNameUsers,
-    long maxStreams,
+    Http2Options http2,
     Duration progressInterval) {
-
-  /** By default, the number of streams per connection is limited only by the node's memory. */
-  public static final long MAX_STREAMS = Long.MAX_VALUE;
 
   public static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
   /** The options of a node that takes all settings from the cluster configuration. */
   public static final EtcdOptions CONFIGURED =
-      new EtcdOptions(List.of(), List.of(), true, MAX_STREAMS, PROGRESS_INTERVAL);
+      new EtcdOptions(List.of(), List.of(), true, Http2Options.DEFAULT, PROGRESS_INTERVAL);
 
   /**
    * Returns the client URLs to publish, or empty if they are derived from the cluster

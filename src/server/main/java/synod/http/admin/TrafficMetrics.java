@@ -82,6 +82,12 @@ final class TrafficMetrics {
         "Use of each limit on clients: a count for connections and gateway, and otherwise bytes",
         used);
     scrape.gauge("synod_client_limit_size", "Size of each limit on clients", sizes);
+    Map<Labels, Long> waiting = new HashMap<>();
+    limits
+        .queues()
+        .forEach(
+            (limit, queue) -> waiting.put(Labels.of("limit", limit.label()), queue.getAsLong()));
+    scrape.gauge("synod_client_limit_waiting", "Requests that wait for memory, by limit", waiting);
     scrape.counter(
         "synod_client_refusals",
         "Refusals and evictions of clients, by limit and reason",

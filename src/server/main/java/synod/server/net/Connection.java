@@ -73,6 +73,9 @@ final class Connection extends ChannelDuplexHandler {
 
     /** See {@link Connection#drain}. */
     void drain();
+
+    /** Called about once per second. Closes the connection if the client has vanished. */
+    default void checkAlive() {}
   }
 
   final Connections table;
@@ -95,6 +98,9 @@ final class Connection extends ChannelDuplexHandler {
 
   /** The event loop's time at which the connection was accepted, plus its time in queues. */
   long acceptedAt;
+
+  /** The event loop's time at which the client last showed that it is alive. */
+  long aliveAt;
 
   /** Whether the first message has begun, after which the connection may be idle forever. */
   private boolean isEstablished;
@@ -166,6 +172,7 @@ final class Connection extends ChannelDuplexHandler {
       tls = encryption.newHandler(this);
       channel.pipeline().addAfter(context.name(), null, tls);
     }
+    markAlive();
     int length = ((ByteBuf) bytes).readableBytes();
     if (protocol == null) {
       early += length;
@@ -337,6 +344,18 @@ final class Connection extends ChannelDuplexHandler {
   void checkCertificateSoon() {
     if (tls != null && !tls.isChecked() && mayStep(checkCertificateSoon)) {
       checkCertificate();
+    }
+  }
+
+  void markAlive() {
+    aliveAt = table.loop.now();
+  }
+
+  void checkAlive() {
+    if (isQueued()) {
+      markAlive(); // The socket is not being read, for which the client is not to blame.
+    } else if (protocol != null && !isClosed) {
+      protocol.checkAlive();
     }
   }
 

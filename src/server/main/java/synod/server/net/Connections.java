@@ -41,7 +41,7 @@ final class Connections {
   final EventLoop loop;
   final Turns turns;
   final Pools pools;
-  final long maxStreamsPerConnection;
+  final Http2Options http2;
 
   private final int maxConnections;
   private final OpenPool open;
@@ -59,17 +59,20 @@ final class Connections {
   private boolean isDraining;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  Connections(EventLoop loop, Pools pools, int maxConnections, long maxStreamsPerConnection) {
+  Connections(EventLoop loop, Pools pools, int maxConnections, Http2Options http2) {
     this.loop = loop;
     this.pools = pools;
     this.maxConnections = maxConnections;
-    this.maxStreamsPerConnection = maxStreamsPerConnection;
+    this.http2 = http2;
     open = pools.open();
     limits = pools.limits();
     turns = new Turns(loop, this::limitUnsent);
     limits.track(Limit.OPEN, open::used, open.limit(Purpose.CONNECTION));
     limits.track(Limit.STRANGERS, strangers::bytes, Math.min(Strangers.MAX_BYTES, open.size()));
     limits.track(Limit.CONNECTIONS, () -> count, maxAdmitted());
+    limits.trackWaiting(Limit.REQUESTS, pools.requests()::waiting);
+    limits.trackWaiting(
+        Limit.RESPONSES, () -> pools.responses().waiting() + pools.metrics().waiting());
     limits.track(Limit.REQUESTS, pools.requests()::used, pools.requests().size());
     limits.track(
         Limit.RESPONSES,
@@ -303,6 +306,7 @@ final class Connections {
   private void check(Connection connection) {
     if (connection.isEstablished()) {
       connection.checkCertificateSoon();
+      connection.checkAlive();
     } else if (connection.isQueued()) {
       connection.acceptedAt += TICK.toNanos(); // The client is not to blame for this time.
     } else if (loop.hasPassed(FIRST_MESSAGE_WITHIN, connection.acceptedAt)) {

@@ -31,9 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import synod.log.Log;
+import synod.server.EventLoop;
 
 /** HTTP/2, in which each stream is one exchange. Confined to the event loop. */
 final class Http2Protocol extends Http2ConnectionHandler implements Connection.Protocol {
+  private static final Log LOG = Log.limited(Http2Protocol.class, 1);
+
   /**
    * The flow control window shared by all streams of a connection. Input is consumed as it arrives,
    * so only the windows of the streams limit memory.
@@ -69,6 +73,12 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
   private int restOfFrame = PREFACE_BYTES;
 
   private boolean isClosing;
+
+  /**
+   * The event loop's time of the last ping. It is unanswered while the client was alive only
+   * earlier.
+   */
+  private long pingedAt = Long.MIN_VALUE;
 
   private Http2Protocol(
       Connection connection,
@@ -110,8 +120,7 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       connection(streams);
       initialSettings(
           new Http2Settings()
-              .maxConcurrentStreams(
-                  Math.min(client.table.maxStreamsPerConnection, Integer.MAX_VALUE))
+              .maxConcurrentStreams(Math.min(client.table.http2.maxStreams(), Integer.MAX_VALUE))
               .maxHeaderListSize(MAX_HEADER_BYTES));
       // Netty would otherwise keep the headers of responses in a table whose size the client sets.
       headerSensitivityDetector(Http2HeadersEncoder.ALWAYS_SENSITIVE);
@@ -172,6 +181,28 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       encoder().writePing(context, false, LAST_PING, context.newPromise());
       connection.flushSoon();
       connection.table.loop.after(LAST_PING_TIMEOUT, () -> closeAfterLastStream(context));
+    }
+  }
+
+  /** TCP keepalive misses a client that vanishes behind a proxy, or with data on its way to it. */
+  @Override
+  public void checkAlive() {
+    Http2Options options = connection.table.http2;
+    EventLoop loop = connection.table.loop;
+    ChannelHandlerContext context = connection.channel.pipeline().context(this);
+    if (context == null
+        || !options.sendsPings()
+        || !loop.hasPassed(options.pingInterval(), connection.aliveAt)) {
+      return;
+    }
+    if (pingedAt <= connection.aliveAt) {
+      pingedAt = loop.now();
+      encoder().writePing(context, false, 0, context.newPromise());
+      connection.flushSoon();
+    } else if (loop.hasPassed(options.pingTimeout(), pingedAt)
+        && connection.hasRetriedAfter(pingedAt + options.pingTimeout().toNanos())) {
+      LOG.info("closed the connection from {}, which has not answered a ping", connection.address);
+      connection.abort();
     }
   }
 

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import synod.io.TcpKeepAlive;
 import synod.node.security.ClientTls;
 import synod.server.EventLoop;
 import synod.server.Pools;
@@ -55,11 +57,10 @@ public final class Server {
 
   /**
    * @param maxConnections the maximum number of connections to all ports
-   * @param maxStreams the maximum number of concurrent requests on one connection
    */
-  public Server(EventLoop loop, Pools pools, int maxConnections, long maxStreams) {
+  public Server(EventLoop loop, Pools pools, int maxConnections, Http2Options http2) {
     this.loop = loop;
-    connections = new Connections(loop, pools, maxConnections, maxStreams);
+    connections = new Connections(loop, pools, maxConnections, http2);
     backlog =
         new Backlog(
             loop,
@@ -108,7 +109,6 @@ public final class Server {
             .group(loop.thread())
             .channelFactory(acceptor)
             .option(ChannelOption.SO_BACKLOG, Backlog.MAX_WAITING)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(
                 ChannelOption.RECVBUF_ALLOCATOR,
@@ -117,6 +117,10 @@ public final class Server {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    TcpKeepAlive.enable(
+                        (option, value) ->
+                            channel.config().setOption(NioChannelOption.of(option), value));
+
                     channel
                         .pipeline()
                         .addLast(

@@ -82,6 +82,7 @@ class BodiesTest {
   @Test
   void aLargeBodyWaitsForMemoryWithoutBeingRead() {
     put(CLIENT, 180_000);
+    put(CLIENT, 180_000); // Borrows the free memory.
     FakeNetwork.Client second = begin(CLIENT, 180_000);
     assertThat(second.isRead()).isFalse();
 
@@ -94,6 +95,7 @@ class BodiesTest {
   @Test
   void theTimeThatABodyWaitsForMemoryDoesNotCountAgainstIt() {
     put(CLIENT, 180_000);
+    put(CLIENT, 180_000); // Borrows the free memory.
     FakeNetwork.Client second = begin(CLIENT, 180_000);
     network.runFor(TIMEOUT.multipliedBy(2));
 

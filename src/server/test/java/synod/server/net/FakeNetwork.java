@@ -54,7 +54,7 @@ public final class FakeNetwork implements Dispatcher {
             usual.metrics(),
             usual.unsentBytes(),
             limits);
-    connections = new Connections(loop, pools, maxConnections, Long.MAX_VALUE);
+    connections = new Connections(loop, pools, maxConnections, Http2Options.DEFAULT);
   }
 
   /** Returns the exchange for a request's head, or null if the server refuses that request. */

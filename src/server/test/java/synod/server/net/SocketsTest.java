@@ -3,6 +3,9 @@ package synod.server.net;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.nio.NioChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -16,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +56,7 @@ class SocketsTest implements Dispatcher {
 
   private void listen(int maxConnections) {
     pools = Pools.of(loop, 192 << 20, new LimitUse(System::nanoTime));
-    server = new Server(loop, pools, maxConnections, Long.MAX_VALUE);
+    server = new Server(loop, pools, maxConnections, Http2Options.DEFAULT);
     port =
         server
             .listen(new InetSocketAddress("127.0.0.1", 0), Optional.empty(), false, this)
@@ -138,6 +142,36 @@ class SocketsTest implements Dispatcher {
     for (Socket socket : sockets) {
       assertThat(socket.getInputStream().read()).isEqualTo('H');
     }
+  }
+
+  @Test
+  void theKernelFindsAVanishedClientWithin45Seconds() throws Exception {
+    send("GET /large HTTP/1.1\r\nHost: x\r\n\r\n");
+    ChannelConfig socket = large.join().connection.channel.config();
+
+    assertThat(socket.getOption(ChannelOption.SO_KEEPALIVE)).isTrue();
+    assertThat(
+            socket.getOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE))
+                + socket.getOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL))
+                    * socket.getOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT)))
+        .isEqualTo(45);
+  }
+
+  @Test
+  void readingALargeResponseIsASignOfLife() throws Exception {
+    Socket reader = send("GET /large HTTP/1.1\r\nHost: x\r\n\r\n");
+    Connection connection = large.join().connection;
+    while (CompletableFuture.supplyAsync(
+            () -> connection.channel.unsafe().outboundBuffer().isEmpty(), loop)
+        .join()) {
+      Thread.onSpinWait();
+    }
+    long blockedAt = CompletableFuture.supplyAsync(loop::now, loop).join();
+
+    reader.getInputStream().skipNBytes(32 << 20);
+
+    assertThat(CompletableFuture.supplyAsync(() -> connection.aliveAt, loop).join())
+        .isGreaterThan(blockedAt);
   }
 
   /** Otherwise, the server could stop accepting with no connection left to start another turn. */

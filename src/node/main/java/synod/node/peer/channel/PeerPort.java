@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
@@ -21,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import synod.io.TcpKeepAlive;
 import synod.log.Log;
 import synod.membership.Hosts;
 
@@ -78,13 +80,12 @@ public final class PeerPort {
             .channel(NioServerSocketChannel.class)
             .handler(loop.acceptUntilStopped())
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel connection) {
                     InetSocketAddress peer = (InetSocketAddress) connection.remoteAddress();
-                    secure(connection, peer.getAddress().getHostAddress(), peer.getPort(), false);
+                    prepare(connection, peer.getAddress().getHostAddress(), peer.getPort(), false);
                     channels.accept(connection);
                     awaitIdentification(connection);
                   }
@@ -135,7 +136,7 @@ public final class PeerPort {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel connection) {
-                secure(connection, address.getHostString(), address.getPort(), true);
+                prepare(connection, address.getHostString(), address.getPort(), true);
                 connection.pipeline().addLast(handlers);
               }
             })
@@ -166,7 +167,10 @@ public final class PeerPort {
     return loop;
   }
 
-  private void secure(Channel connection, String host, int port, boolean isClient) {
+  private void prepare(Channel connection, String host, int port, boolean isClient) {
+    TcpKeepAlive.enable(
+        (option, value) -> connection.config().setOption(NioChannelOption.of(option), value));
+
     // Each format has its own limit, so strangers cannot displace the line about a member.
     String format =
         isClient
