@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import synod.cli.admin.BackupCommand;
+import synod.cli.admin.BootstrapCommand;
 import synod.cli.admin.ChaosCommand;
 import synod.cli.admin.FinalizeCommand;
 import synod.cli.admin.HealthCommand;
@@ -44,6 +45,7 @@ final class StoreCommands {
           SessionsCommand.class,
           LogLevelCommand.class,
           MoveLeaderCommand.class,
+          BootstrapCommand.class,
           FinalizeCommand.class,
           BackupCommand.class,
           HealthCommand.class,

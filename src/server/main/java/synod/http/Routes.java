@@ -2,6 +2,7 @@ package synod.http;
 
 import static synod.server.Requirement.ADMIN;
 import static synod.server.Requirement.BACKUP;
+import static synod.server.Requirement.BOOTSTRAP;
 import static synod.server.Requirement.CHAOS;
 import static synod.server.Requirement.DISCOVER;
 import static synod.server.Requirement.INSPECT;
@@ -177,6 +178,7 @@ final class Routes {
     at("/v1/members")
         .onRead(DISCOVER, members::get, TIMEOUT)
         .on("PUT", MEMBERS, members::put, TIMEOUT);
+    at("/v1/bootstrap").on("POST", BOOTSTRAP, members::bootstrap, TIMEOUT);
     at("/v1/finalize").on("POST", MEMBERS, new FinalizeHandler(services, options)::handle, TIMEOUT);
     at("/v1/health").onRead(METRICS, members::health, TIMEOUT);
     SnapshotHandler snapshot = new SnapshotHandler(shared, options);

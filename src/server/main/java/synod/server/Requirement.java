@@ -24,6 +24,8 @@ public enum Requirement {
   COMPACT(Level.ROOT, Permission.WRITE),
   ADMIN(Level.ROOT, Permission.ADMIN),
   MEMBERS(Level.ROOT, Permission.MEMBERS),
+  /** Forms a new cluster, which has no users yet. A node that has a cluster always refuses. */
+  BOOTSTRAP(Level.ANYONE, Permission.MEMBERS),
   CHAOS(Level.ROOT, Permission.CHAOS),
   BACKUP(Level.ROOT, Permission.BACKUP),
   /**

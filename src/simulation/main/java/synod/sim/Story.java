@@ -44,6 +44,14 @@ public enum Story {
       Start.WITNESSED, RollbackPlot::new, RollbackPlot::restartBetweenSites),
   A_FOREIGN_DISK_WAITS_FOR_THE_LISTED(Start.FOUNDED, Plot::new, Plot::foreignDiskAndLateNetwork),
   A_SHRUNK_CLUSTER_KEEPS_ITS_FLAGS(Start.FOUNDED, Plot::new, Plot::shrunkCluster),
+  LATE_MEMBERS_JOIN_AFTER_A_BOOTSTRAP(
+      Start.UNFORMED, BootstrapPlot::new, BootstrapPlot::lateMembers),
+  A_FOUNDER_VANISHES(Start.UNFORMED, BootstrapPlot::new, BootstrapPlot::vanishedFounder),
+  BOOTSTRAPS_COMPETE(Start.UNFORMED, BootstrapPlot::new, BootstrapPlot::competingCommands),
+  A_DISK_MEETS_THREE_PROPOSALS(Start.UNFORMED, BootstrapPlot::new, BootstrapPlot::threeProposals),
+  A_DISK_IS_EMPTIED_AFTER_A_BOOTSTRAP(
+      Start.UNFORMED, BootstrapPlot::new, BootstrapPlot::diskEmptiedAfterTheCommand),
+  A_BOOTSTRAP_WAS_WRONG(Start.UNFORMED, BootstrapPlot::new, BootstrapPlot::wrongStatement),
   A_BACKUP_IS_RESTORED(Start.FOUNDED, RestorePlot::new, RestorePlot::restoreAll),
   A_BACKUP_IS_RESTORED_WITH_A_WITNESS(Start.WITNESSED, RestorePlot::new, RestorePlot::restoreAll),
   A_SURVIVOR_FORCES_A_NEW_CLUSTER(Start.FOUNDED, RestorePlot::new, RestorePlot::forceNewCluster),
@@ -69,7 +77,9 @@ public enum Story {
     /** The cluster has grown from a, whose configuration still lists only itself. */
     GROWN,
     /** Like {@link #FOUNDED}, but c is a witness. */
-    WITNESSED
+    WITNESSED,
+    /** The nodes a to e have just started for the first time. */
+    UNFORMED
   }
 
   private final Start start;
@@ -77,7 +87,7 @@ public enum Story {
   @SuppressWarnings("ImmutableEnumChecker") // The function has no state.
   private final Consumer<Script> plot;
 
-  <P extends Plot> Story(Start start, Function<Script, P> cast, Consumer<P> steps) {
+  <P> Story(Start start, Function<Script, P> cast, Consumer<P> steps) {
     this.start = start;
     plot = script -> steps.accept(cast.apply(script));
   }
@@ -87,15 +97,15 @@ public enum Story {
    * @throws SimulationFailure if a rule was broken, or if the story has taken another course
    */
   public void run(long seed, Mutant mutant, boolean readable) {
-    List<String> all = List.of("a", "b", "c", "d");
-    int founders = start == Start.GROWN ? 1 : 3;
+    List<String> all = List.of("a", "b", "c", "d", "e");
+    int founders = start == Start.GROWN ? 1 : start == Start.UNFORMED ? 5 : 3;
     Script script =
         new Script(
             seed,
             mutant,
             readable,
             all.subList(0, founders),
-            all.subList(founders, 4),
+            all.subList(founders, Math.max(founders, 4)),
             start == Start.WITNESSED ? List.of("c") : List.of());
     script.sim.checked(
         () -> {

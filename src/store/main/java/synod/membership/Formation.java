@@ -24,6 +24,12 @@ import synod.paxos.Role;
  * is the first voter by name, proposes epoch 0 with their disks. The others agree durably. When all
  * have agreed, the founder forms the cluster, and the others follow.
  *
+ * <p>After a {@link Bootstrap}, the same happens among the acceptors that it names.
+ *
+ * <p>Invariant: a disk leaves a proposal only after its founder has given that proposal up. Any two
+ * proposals for the same list have a disk in common, so at most one of them forms while the disks
+ * are intact.
+ *
  * <p>Invariant: no acceptor votes before all founders have agreed. An empty disk that hears of a
  * cluster that has formed is therefore not a founder's disk, and joins with a new ID.
  */
@@ -54,15 +60,11 @@ final class Formation {
     return quorums + " " + acceptors(known).stream().map(node -> node.kind().label()).toList();
   }
 
-  private static List<Member> acceptors(StepInputs known) {
+  static List<Member> acceptors(StepInputs known) {
     return known.settings().listed().stream()
         .filter(node -> node.has(Role.ACCEPTOR))
         .sorted(Comparator.comparing(Member::name))
         .toList();
-  }
-
-  private static Member founder(StepInputs known) {
-    return acceptors(known).stream().filter(node -> !node.isWitness()).findFirst().orElseThrow();
   }
 
   /**
@@ -70,8 +72,9 @@ final class Formation {
    *
    * @param hasListened whether the listed peers, and the nodes that know this node, have had the
    *     time to report
+   * @param stated the disks of a {@link Bootstrap} at this node, by name; empty if there is none
    */
-  NodeRecord next(StepInputs known, boolean hasListened) {
+  NodeRecord next(StepInputs known, boolean hasListened, Map<String, String> stated) {
     NodeRecord stored = known.stored();
     Optional<Members> formed = formedWithThisDisk(known);
     if (formed.isPresent()) {
@@ -89,7 +92,19 @@ final class Formation {
         || !known.settings().self().has(Role.ACCEPTOR)) {
       return claimed.stored();
     }
-    return founder(known).name().equals(known.name()) ? found(claimed, earlier) : agree(claimed);
+    List<Member> present =
+        acceptors(known).stream()
+            .filter(node -> stated.isEmpty() || stated.containsKey(node.name()))
+            .toList();
+    // A node that has agreed to another founder since its statement has given the statement up.
+    boolean founds =
+        stated.isEmpty()
+            ? Members.founder(present).name().equals(known.name())
+            : stored.members() == null;
+    NodeRecord agreed = agree(claimed);
+    return founds && agreed.equals(claimed.stored())
+        ? found(claimed, present, stated, earlier)
+        : agreed;
   }
 
   /**
@@ -221,20 +236,27 @@ final class Formation {
 
   // Forming a new cluster
 
-  private NodeRecord found(StepInputs known, @Nullable Members earlier) {
+  private NodeRecord found(
+      StepInputs known,
+      List<Member> present,
+      Map<String, String> stated,
+      @Nullable Members earlier) {
     NodeRecord stored = known.stored();
     SortedMap<String, Members.Vote> votes = new TreeMap<>();
-    votes.put(known.name(), new Members.Vote(stored.disk(), known.process()));
+    acceptors(known).forEach(node -> votes.put(node.name(), Members.Vote.ABSENT));
     List<PeerReport> others = new ArrayList<>();
-    for (Member node : acceptors(known)) {
+    for (Member node : present) {
       if (!node.name().equals(known.name())) {
         if (!objection(known, node).isEmpty()) {
           return stored;
         }
-        PeerReport report = known.freshAt(node.address()).orElseThrow().report;
-        votes.put(node.name(), new Members.Vote(report.disk(), report.process()));
-        others.add(report);
+        others.add(known.freshAt(node.address()).orElseThrow().report);
       }
+      Members.Vote vote = vote(known, node);
+      if (!stated.isEmpty() && !vote.disk().equals(stated.get(node.name()))) {
+        return stored;
+      }
+      votes.put(node.name(), vote);
     }
     MembershipSettings settings = known.settings();
     Members proposed =
@@ -253,20 +275,50 @@ final class Formation {
     return haveAllAgreed ? stored.in(NodeRecord.Stage.FORMED, proposed, stored.disk()) : stored;
   }
 
+  /** Returns the disk and the process of this node, or of an acceptor that answers. */
+  static Members.Vote vote(StepInputs known, Member node) {
+    if (node.name().equals(known.name())) {
+      return new Members.Vote(known.stored().disk(), known.process());
+    }
+    PeerReport report = known.freshAt(node.address()).orElseThrow().report;
+    return new Members.Vote(report.disk(), report.process());
+  }
+
   private static NodeRecord agree(StepInputs known) {
     NodeRecord stored = known.stored();
-    Member founder = founder(known);
-    Members proposed =
-        objection(known, founder).isEmpty()
-            ? known.freshAt(founder.address()).orElseThrow().report.members()
-            : null;
-    return proposed != null && proposed.admits(known.name(), stored.disk())
-        ? stored.in(NodeRecord.Stage.AGREED, proposed, stored.disk())
-        : stored;
+    for (Member node : acceptors(known)) {
+      Members proposed = proposalAt(known, node);
+      if (proposed != null
+          && proposed.founder().name().equals(node.name())
+          && proposed.admits(known.name(), stored.disk())
+          && maySwitchTo(known, proposed)) {
+        return stored.in(NodeRecord.Stage.AGREED, proposed, stored.disk());
+      }
+    }
+    return stored;
+  }
+
+  /** Returns what another acceptor proposes or has agreed to; null if it reports neither. */
+  private static @Nullable Members proposalAt(StepInputs known, Member node) {
+    return objection(known, node).isEmpty()
+        ? known.freshAt(node.address()).orElseThrow().report.members()
+        : null;
+  }
+
+  /**
+   * It is not enough that the proposal includes the earlier founder. That founder may still form
+   * its cluster, while this disk moves on to a third proposal without it.
+   */
+  private static boolean maySwitchTo(StepInputs known, Members proposed) {
+    Members agreed = known.stored().members();
+    return agreed == null
+        || acceptors(known).stream()
+            .filter(node -> node.name().equals(agreed.founder().name()))
+            .allMatch(founder -> proposed.equals(proposalAt(known, founder)));
   }
 
   /** Returns why this node cannot form a cluster with another listed acceptor; empty if it can. */
-  private static String objection(StepInputs known, Member node) {
+  static String objection(StepInputs known, Member node) {
     PeerReport report = known.freshAt(node.address()).map(peer -> peer.report).orElse(null);
     if (report == null) {
       return "waiting for " + node.name();
@@ -344,11 +396,12 @@ final class Formation {
                         + silent
                         + ". A new cluster needs all of its initial members, not only a majority. Start "
                         + silent
-                        + "; docs/recovery.md says what to do if that is impossible"));
+                        + Bootstrap.advice(known)
+                        + " (docs/recovery.md)"));
   }
 
   private static String withoutQuorum(StepInputs known, Members members) {
-    return (members.hasVote(known.name())
+    return (members.hasLostDisk(known.name(), known.stored().disk())
             ? "this acceptor has lost its data, and waits"
             : "this node waits")
         + " until a quorum of the acceptors of its cluster have confirmed that it is a member. "

@@ -1,5 +1,6 @@
 package synod.membership;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +54,10 @@ public record Members(
    * @param process the only process whose votes count without conditions, because no other process
    *     can prove that the disk was not rolled back
    */
-  public record Vote(String disk, long process) {}
+  public record Vote(String disk, long process) {
+    /** The vote of an acceptor that was absent when the cluster formed. No disk has this ID. */
+    static final Vote ABSENT = new Vote("none", 0);
+  }
 
   /**
    * Acknowledged writes that only one member's disk still holds.
@@ -126,6 +130,29 @@ public record Members(
   public boolean admits(String name, String disk) {
     Vote vote = votes.get(name);
     return vote != null && vote.disk.equals(disk);
+  }
+
+  /** Whether the named acceptor was absent when the cluster formed, and has never had its vote. */
+  public boolean isAbsent(String name) {
+    return Vote.ABSENT.equals(votes.get(name));
+  }
+
+  /** Whether the vote of the named acceptor belongs to a disk that it had before this one. */
+  public boolean hasLostDisk(String name, String disk) {
+    return hasVote(name) && !isAbsent(name) && !admits(name, disk);
+  }
+
+  /** The node that has proposed these members, which must be those of epoch 0. */
+  public Member founder() {
+    return founder(nodes.stream().filter(node -> !isAbsent(node.name())).toList());
+  }
+
+  /** Returns the first voter by name. */
+  static Member founder(List<Member> nodes) {
+    return nodes.stream()
+        .filter(node -> node.has(Role.ACCEPTOR) && !node.isWitness())
+        .min(Comparator.comparing(Member::name))
+        .orElseThrow();
   }
 
   /** Whether an operator has removed the node with this name, and has not added it again. */

@@ -76,6 +76,7 @@ public final class Membership {
   private NodeRecord wanted;
   private @Nullable NodeRecord saving;
   private @Nullable Members reached;
+  private @Nullable Bootstrap bootstrap;
 
   /** The position of the disk before this process changed it; null until the log is replayed. */
   private @Nullable DiskPosition loaded;
@@ -175,6 +176,12 @@ public final class Membership {
 
   /** Replaces the settings after the configuration has been read again. */
   public void configure(MembershipSettings next) {
+    if (bootstrap != null && !wanted.isFormed() && !next.equals(settings)) {
+      endBootstrap(
+          new BootstrapResult(
+              BootstrapResult.Status.ABANDONED,
+              "the configuration has changed meanwhile. Run the command again"));
+    }
     settings = next;
   }
 
@@ -214,6 +221,45 @@ public final class Membership {
       changes.put(request, new OperatorChange(change, now));
     }
     return tick(local, now);
+  }
+
+  /**
+   * States that the cluster has never run, and forms it from the listed acceptors that answer.
+   * {@link MembershipEffect.Bootstrapped} answers by the timeout, unless a save is in flight then.
+   */
+  public List<MembershipEffect> bootstrap(
+      long request, Duration timeout, LocalState local, long now) {
+    if (wanted.isFormed() || bootstrap != null) {
+      String reason =
+          wanted.isFormed()
+              ? " already belongs to a cluster; \"synod health\" shows its state"
+              : " is already carrying out this command";
+      effects.add(
+          new MembershipEffect.Bootstrapped(
+              request,
+              new BootstrapResult(BootstrapResult.Status.REFUSED, settings.name() + reason)));
+    } else {
+      bootstrap = new Bootstrap(request, now + timeout.toNanos());
+    }
+    return tick(local, now);
+  }
+
+  private void stepBootstrap(Bootstrap stated, StepInputs known, long now) {
+    if (!wanted.isFormed()) {
+      stated.step(known, hasListened, now).ifPresent(this::endBootstrap);
+    } else if (!wanted.latest().equals(formation.proposal())) {
+      endBootstrap(
+          new BootstrapResult(
+              BootstrapResult.Status.ABANDONED,
+              settings.name() + " has joined a cluster meanwhile"));
+    } else if (durable.isFormed()) {
+      endBootstrap(stated.formed(durable.latest()));
+    }
+  }
+
+  private void endBootstrap(BootstrapResult result) {
+    effects.add(new MembershipEffect.Bootstrapped(requireNonNull(bootstrap).request, result));
+    bootstrap = null;
   }
 
   private void answer(long request, ChangeResult.Status status, String detail) {
@@ -265,8 +311,11 @@ public final class Membership {
     }
     StepInputs known = new StepInputs(settings, process, wanted, local, reached, table);
     hasListened = hasListened || hasListened(known, now);
+    if (bootstrap != null) {
+      stepBootstrap(bootstrap, known, now);
+    }
     if (!wanted.isFormed()) {
-      wanted = formation.next(known, hasListened);
+      wanted = formation.next(known, hasListened, bootstrap == null ? Map.of() : bootstrap.disks());
     } else if (durable.isFormed()) {
       weighEvidence(known);
     }
@@ -443,11 +492,18 @@ public final class Membership {
         known.settings().repairs()
             && known.ownPeers().stream()
                 .allMatch(peer -> peer.report.repairs() || !peer.progress().leads());
+    boolean isLate = latest.isAbsent(known.name());
     return new MemberState.CatchingUp(
-        "this acceptor has lost its data, and "
+        (isLate
+                ? "the cluster has formed without this acceptor, and "
+                : "this acceptor has lost its data, and ")
             + (repairs
-                ? "gets its vote when it has caught up with a quorum of the other acceptors"
-                : "automatic repairs are off. Check its data directory. If the data is lost, run \"synod member replace "
+                ? "it gets its vote when it has caught up with a quorum of the other acceptors"
+                : "automatic repairs are off. "
+                    + (isLate
+                        ? "To give it its vote"
+                        : "Check its data directory. If the data is lost")
+                    + ", run \"synod member replace "
                     + known.name()
                     + "\""));
   }

@@ -28,6 +28,9 @@ public sealed interface MembershipEffect {
   /** Answers {@link Membership#poll}. */
   record Polled(long request, PollResult result) implements MembershipEffect {}
 
+  /** Answers {@link Membership#bootstrap}. */
+  record Bootstrapped(long request, BootstrapResult result) implements MembershipEffect {}
+
   /** Answers {@link Membership#change}. */
   record Changed(long request, ChangeResult result) implements MembershipEffect {}
 }

@@ -147,8 +147,7 @@ public record ClusterHealth(
      */
     boolean hasLostDisk() {
       return report != null
-          && members.hasVote(name())
-          && !members.admits(name(), report.disk())
+          && members.hasLostDisk(name(), report.disk())
           && report.state() != MemberState.Kind.FORMING;
     }
 

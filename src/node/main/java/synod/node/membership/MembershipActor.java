@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.log.Log;
+import synod.membership.BootstrapResult;
 import synod.membership.ChangeResult;
 import synod.membership.LocalState;
 import synod.membership.MemberState;
@@ -80,6 +81,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
   private final AtomicBoolean isChangeQueued = new AtomicBoolean();
   private final Map<Long, ActorRef<PollResult>> polls = new HashMap<>();
   private final Map<Long, ActorRef<ChangeResult>> changes = new HashMap<>();
+  private final Map<Long, ActorRef<BootstrapResult>> bootstraps = new HashMap<>();
   private long lastRequest;
 
   /** The time for which the timer is set; null if it is not running. */
@@ -146,6 +148,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
         .onMessage(MembersMessage.Reconfigured.class, this::onReconfigured)
         .onMessage(MembersMessage.Poll.class, this::onPoll)
         .onMessage(MembersMessage.Change.class, this::onChange)
+        .onMessage(MembersMessage.Bootstrap.class, this::onBootstrap)
         .onMessage(SaveFailed.class, this::onSaveFailed)
         .onMessage(SaveAgain.class, again -> save(again.stored()))
         .build();
@@ -188,6 +191,11 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
   private Behavior<MembersMessage> onPoll(MembersMessage.Poll poll) {
     polls.put(++lastRequest, poll.replyTo());
     return perform(core.poll(lastRequest, local(), node.now()));
+  }
+
+  private Behavior<MembersMessage> onBootstrap(MembersMessage.Bootstrap command) {
+    bootstraps.put(++lastRequest, command.replyTo());
+    return perform(core.bootstrap(lastRequest, command.timeout(), local(), node.now()));
   }
 
   private Behavior<MembersMessage> onChange(MembersMessage.Change change) {
@@ -272,6 +280,11 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
     } else if (effect instanceof MembershipEffect.Changed changed) {
       log.show(changed.result());
       requireNonNull(changes.remove(changed.request())).tell(changed.result());
+    } else if (effect instanceof MembershipEffect.Bootstrapped ended) {
+      if (ended.result().status() == BootstrapResult.Status.FORMED) {
+        LOG.info("an operator has bootstrapped the cluster. {}", ended.result().detail());
+      }
+      requireNonNull(bootstraps.remove(ended.request())).tell(ended.result());
     }
   }
 

@@ -71,8 +71,7 @@ final class MembershipLog {
       node.events().publish(new NodeEvent.EpochBegan(node.name(), reached));
     }
     if (state instanceof MemberState.CatchingUp && pending == null) {
-      boolean isReplaced =
-          members.hasVote(node.name()) && !members.admits(node.name(), view.stored().disk());
+      boolean isReplaced = members.hasLostDisk(node.name(), view.stored().disk());
       pending = isReplaced ? NodeEvent.Repair.DISK_REPLACED : NodeEvent.Repair.MEMBER_ADDED;
     } else if (state instanceof MemberState.Voting && pending != null) {
       node.events().publish(new NodeEvent.Repaired(node.name(), pending));

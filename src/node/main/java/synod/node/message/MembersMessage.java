@@ -1,7 +1,9 @@
 package synod.node.message;
 
 import akka.actor.typed.ActorRef;
+import java.time.Duration;
 import synod.membership.Address;
+import synod.membership.BootstrapResult;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.MembershipSettings;
@@ -15,6 +17,9 @@ public sealed interface MembersMessage {
 
   /** Changes the members. Answered by the request's timeout. */
   record Change(ChangeRequest request, ActorRef<ChangeResult> replyTo) implements MembersMessage {}
+
+  /** States that the cluster has never run. Answered by the timeout. */
+  record Bootstrap(Duration timeout, ActorRef<BootstrapResult> replyTo) implements MembersMessage {}
 
   /** A report has arrived on this node's connection to an address. */
   record Reported(Address from, PeerReport report) implements MembersMessage {}

@@ -25,6 +25,7 @@ import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
+import synod.membership.BootstrapResult;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.Member;
@@ -197,6 +198,25 @@ public final class MembersHandler {
             timeout.plus(TIMEOUT),
             replyTo -> new MembersMessage.Change(change, replyTo))
         .thenApply(this::answer);
+  }
+
+  /** Handles {@code POST /v1/bootstrap}. Status 503 makes a client try the next node. */
+  public CompletionStage<HttpResponse> bootstrap(HttpRequest request, RequestTarget target) {
+    Duration timeout = options.longTimeout(request, target);
+    return Actors.<MembersMessage, BootstrapResult>ask(
+            services,
+            WHO,
+            services.membership(),
+            timeout.plus(TIMEOUT),
+            replyTo -> new MembersMessage.Bootstrap(timeout, replyTo))
+        .thenApply(
+            done ->
+                switch (done.status()) {
+                  case FORMED -> Json.response(200, Map.of("summary", done.detail()));
+                  case NOT_FOUNDER -> throw new Problem(Problem.Type.UNAVAILABLE, done.detail());
+                  case REFUSED, ABANDONED ->
+                      throw new Problem(Problem.Type.CONFLICT, done.detail());
+                });
   }
 
   private HttpResponse answer(ChangeResult done) {

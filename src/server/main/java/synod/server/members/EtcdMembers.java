@@ -46,15 +46,15 @@ public final class EtcdMembers {
    */
   public static boolean isLearner(NodeServices services) {
     MemberState state = services.status().view().membership();
-    return state instanceof MemberState.Replicating || hasLostDisk(services);
+    return state instanceof MemberState.Replicating
+        || hasLostDisk(services)
+        || services.members().get().isAbsent(services.config().self().name());
   }
 
   /** Whether this node is an acceptor whose vote belongs to another disk. */
   public static boolean hasLostDisk(NodeServices services) {
     MembershipView view = services.state().membership().view();
     Members members = view.members();
-    return members != null
-        && members.hasVote(view.name())
-        && !members.admits(view.name(), view.stored().disk());
+    return members != null && members.hasLostDisk(view.name(), view.stored().disk());
   }
 }

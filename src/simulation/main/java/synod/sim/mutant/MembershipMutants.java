@@ -79,6 +79,16 @@ final class MembershipMutants {
     }
   }
 
+  // Forming
+
+  /** The agreement to a new cluster is kept only in memory. */
+  static final class ForgetsAgreements implements Mutant {
+    @Override
+    public NodeRecord recordFound(NodeRecord stored) {
+      return stored.stage() == NodeRecord.Stage.AGREED ? NodeRecord.empty(stored.disk()) : stored;
+    }
+  }
+
   // Joining
 
   /** An empty node adopts any cluster that answers. */

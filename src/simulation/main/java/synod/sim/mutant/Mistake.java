@@ -270,7 +270,12 @@ public record Mistake(int row, String name, int budget, Story story, Supplier<Mu
               105,
               "listed members ignored",
               Story.A_FOREIGN_DISK_WAITS_FOR_THE_LISTED,
-              MembershipMutants.IgnoresListedMembers::new));
+              MembershipMutants.IgnoresListedMembers::new),
+          new Mistake(
+              106,
+              "an agreement forgotten",
+              Story.A_FOUNDER_VANISHES,
+              MembershipMutants.ForgetsAgreements::new));
 
   private Mistake(int row, String name, int budget, Supplier<Mutant> mutant) {
     this(row, name, budget, null, mutant);

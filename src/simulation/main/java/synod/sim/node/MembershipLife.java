@@ -1,10 +1,12 @@
 package synod.sim.node;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import synod.membership.Address;
+import synod.membership.BootstrapResult;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.LocalState;
@@ -36,6 +38,7 @@ public final class MembershipLife implements ReportLinks.Listener {
   private final Membership core;
   private final Map<Long, Asked> changes = new HashMap<>();
 
+  private final Map<Long, Consumer<BootstrapResult>> bootstraps = new HashMap<>();
   final ReportLinks links;
   private MembershipView view;
   private long requests;
@@ -94,6 +97,12 @@ public final class MembershipLife implements ReportLinks.Listener {
         node.untilLocal(node.now() + request.timeout().toNanos()),
         () -> node.later(ANSWER_MARGIN, () -> node.here(check)));
     perform(core.change(id, request, local(), node.now()));
+  }
+
+  /** States that the cluster has never run. */
+  public void bootstrap(Duration timeout, Consumer<BootstrapResult> asker) {
+    bootstraps.put(++requests, asker);
+    perform(core.bootstrap(requests, timeout, local(), node.now()));
   }
 
   @Override
@@ -191,6 +200,9 @@ public final class MembershipLife implements ReportLinks.Listener {
       ChangeResult result = changed.result();
       sim.trace().say("%s  answers %s %s", node, result.status(), result.detail());
       changes.remove(changed.request()).asker().accept(result);
+    } else if (effect instanceof MembershipEffect.Bootstrapped ended) {
+      sim.trace().say("%s  answers %s", node, ended.result());
+      bootstraps.remove(ended.request()).accept(ended.result());
     }
   }
 
