@@ -290,11 +290,12 @@ class LivePageTest {
     browser.await("document.querySelectorAll('.slot').length > 0", TIMEOUT);
     browser.driver().findElement(By.cssSelector(".slot:last-child")).click();
     browser.await("sampling", "Paused", TIMEOUT);
-    String last = browser.text("strip").lines().reduce((before, slot) -> slot).orElseThrow();
+    String last = browser.driver().findElement(By.cssSelector(".slot:last-child span")).getText();
 
     browser.leave();
 
     put("n2", "later", "seen");
+    browser.await("strip", "PUT\\slater", TIMEOUT);
     browser.await("document.querySelector('.slot:last-child span').textContent > " + last, TIMEOUT);
   }
 
@@ -606,7 +607,7 @@ class LivePageTest {
             """);
     assertThat(shown)
         .isEqualTo(
-            "chosen on,unreported,unreported; chosen on,,on; accepted ,on,; accept,accepted,accepted,chosen");
+            "chosen on,unreported,unreported; chosen on quorum,,on quorum; accepted ,on,; accept,accepted,accepted,chosen");
   }
 
   @Test

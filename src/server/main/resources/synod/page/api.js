@@ -11,6 +11,12 @@ export class Refusal extends Error {
   }
 }
 
+/** Describes a write that was not acknowledged. Only a refusal proves that it had no effect. */
+export function describeFailure(what, error) {
+  const isRefused = error instanceof Refusal && ![500, 502, 504].includes(error.status);
+  return isRefused ? `The ${what} was refused: ${error.message}` : `The outcome of the ${what} is unknown: ${error instanceof Refusal ? error.message : 'the node did not answer'}`;
+}
+
 export class Api {
   constructor() {
     this.base = '';

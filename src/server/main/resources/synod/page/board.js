@@ -25,11 +25,14 @@ export class Board {
     this.model = model;
     this.plots = new Plots(model);
     this.sequence = new Sequence(model);
-    this.strip = new Strip(model, (slot) => this.follow(slot));
-    this.picture = new Picture(this.player, (node) => controls.stop(node, 'acceptor', '10s'));
+    const stopAcceptor = (node) => controls.stop(node, 'acceptor', '10s');
+    this.strip = new Strip(model, (slot) => this.follow(slot), stopAcceptor);
+    this.picture = new Picture(this.player, stopAcceptor);
     this.members = new Members(model, (node, role) => controls.aimAt(node, role));
     this.timeline = new Timeline(model);
     this.drawings = 0;
+    /** The headline while the page receives no events, as summarize returns it; null while it does. */
+    this.outage = null;
   }
 
   /** Starts drawing periodically while the page is visible; calls beforeDrawing each time. */
@@ -68,11 +71,13 @@ export class Board {
   draw() {
     this.player.tick();
     const isLive = this.player.mode === 'live';
-    const [tone, verdict, reason] = summarize(this.model);
+    const known = summarize(this.model);
+    const [tone, verdict, reason] = (isLive && this.outage) || known;
+    setAttribute(document.body, 'data-outdated', String(isLive && this.outage !== null));
     setText(byId('verdict'), verdict);
     setText(byId('reason'), reason);
     setAttribute(byId('summary'), 'data-tone', tone);
-    if (tone === 'unknown') {
+    if (known[0] === 'unknown') {
       return;
     }
     this.picture.draw();
@@ -80,7 +85,7 @@ export class Board {
     if (!isLive || this.model.sampleInterval === 1 || this.drawings % BUSY_EVERY === 0) {
       setText(byId('progress'), `The store is at revision ${number(this.model.revision())}.`);
       setText(byId('latest'), latest(this.model));
-      this.strip.draw();
+      this.strip.draw(isLive);
       this.timeline.draw();
       this.plots.draw();
     }

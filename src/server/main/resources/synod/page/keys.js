@@ -1,7 +1,7 @@
 // The key browser. Keys that share a prefix up to the next slash are grouped into one folder row. A side panel shows the selected key, its
 // earlier values, and a form to edit it.
 
-import { bytesOf, fromBase64, keyPath, textOf } from './api.js';
+import { bytesOf, fromBase64, keyPath, textOf, describeFailure } from './api.js';
 import { byId, el, number, setHidden, setText } from './dom.js';
 import { isSeen } from './seen.js';
 
@@ -234,7 +234,7 @@ export class Keys {
       byId('put-dialog').close();
       this.show(this.after, `Put at revision ${number(answer.revision)}, slot ${number(answer.slot)}.`);
     } catch (error) {
-      setText(byId('put-note'), `The put failed: ${error.message}`);
+      setText(byId('put-note'), describeFailure('put', error));
     }
   }
 
@@ -249,7 +249,7 @@ export class Keys {
       setHidden(byId('entry'), true);
       this.show(this.after, `Deleted ${shown(key)} at revision ${number(answer.revision)}, slot ${number(answer.slot)}.`);
     } catch (error) {
-      this.show(this.after, `The delete failed: ${error.message}`);
+      this.show(this.after, describeFailure('delete', error));
     }
   }
 

@@ -1,6 +1,6 @@
 // Connects the parts of the page: events update the model, and the model is drawn.
 
-import { Api, bytesOf } from './api.js';
+import { Api, bytesOf, describeFailure } from './api.js';
 import { Board } from './board.js';
 import { Controls } from './controls.js';
 import { byId, setAttribute, setText } from './dom.js';
@@ -42,14 +42,17 @@ function showConnection(now) {
 }
 
 function drawConnection() {
-  const { state, detail, since } = connection;
+  const { state, detail, since, refusal } = connection;
   const seconds = Math.round((Date.now() - since) / 1000);
-  const served = model.servedBy ?? 'the node';
-  const text = state === 'live' ? `live, from ${served}`
-    : state === 'unauthorized' ? `no access: ${detail}`
-      : `${state === 'lost' || seconds > 1 ? `connection lost ${seconds} s ago: ` : ''}${detail || 'connecting'}; the data shown is outdated`;
+  // A switch to another node takes a moment, and is no outage.
+  const [shown, text, outage] = state === 'live' ? [state, `live, from ${model.servedBy ?? 'the node'}`, null]
+    : state === 'unauthorized' ? [state, `no access: ${detail}`, ['unknown', 'No access.', 'The state of the cluster is unknown.']]
+      : refusal ? ['connecting', 'waiting', ['waiting', 'Waiting for the cluster.', refusal]]
+        : seconds <= 1 ? ['connecting', 'connecting', null]
+          : ['lost', `connection lost ${seconds} s ago`, ['unknown', 'No node answers.', 'The state of the cluster is unknown, and the data below is outdated.']];
+  board.outage = outage;
   setText(byId('connection'), text);
-  setAttribute(byId('connection'), 'data-state', state === 'connecting' && seconds > 1 ? 'lost' : state);
+  setAttribute(byId('connection'), 'data-state', shown);
 }
 
 const urlOf = ({ host, clientPort }) => `${location.protocol}//${host.includes(':') ? `[${host}]` : host}:${clientPort}`;
@@ -92,7 +95,7 @@ function write() {
   return keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString());
 }
 
-byId('write').addEventListener('click', () => write().then(() => '', (error) => `The write failed: ${error.message}`).then((text) => setText(byId('order-answer'), text)));
+byId('write').addEventListener('click', () => write().then(() => '', (error) => describeFailure('write', error)).then((text) => setText(byId('order-answer'), text)));
 
 byId('follow').addEventListener('click', async () => {
   setText(byId('motion-note'), 'Writing slow/motion…');
@@ -108,7 +111,7 @@ byId('follow').addEventListener('click', async () => {
       setText(byId('motion-note'), `The write went to slot ${slot}, which was not sampled under this load. This is slot ${reported.slot}.`);
     }
   } catch (error) {
-    setText(byId('motion-note'), `The write failed: ${error.message}`);
+    setText(byId('motion-note'), describeFailure('write', error));
   }
 });
 

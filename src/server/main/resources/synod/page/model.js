@@ -28,8 +28,9 @@ export class Model {
     /** The user's permissions, named as in the tokens file. */
     this.permissions = [];
     /**
-     * Slots by number: { slot, ballot, accepted: Map(node, micros), chosen, applied: Map(node, micros), commands }, and over all ballots
+     * Slots by number: { slot, ballot, accepted: Map(node, micros), chosen, applied: Map(node, micros), commands, writes }, and over all ballots
      * the events { votes, firstChosen }. `accepted` holds only votes at `ballot`, because votes at different ballots don't add up.
+     * `writes` describes the clients' commands; it is null if the slot is internal, and undefined until an event has said so.
      */
     this.slots = new Map();
     this.news = [];
@@ -129,7 +130,7 @@ export class Model {
   slot(number) {
     let slot = this.slots.get(number);
     if (!slot) {
-      slot = { slot: number, ballot: null, accepted: new Map(), chosen: null, applied: new Map(), commands: null, votes: [], firstChosen: null };
+      slot = { slot: number, ballot: null, accepted: new Map(), chosen: null, applied: new Map(), commands: null, writes: undefined, votes: [], firstChosen: null };
       this.slots.set(number, slot);
       if (this.slots.size > SLOTS_KEPT + 50) {
         const numbers = [...this.slots.keys()].sort((a, b) => a - b);
@@ -306,6 +307,7 @@ export const votersOf = ({ accepted, chosen }) => [...new Set([...accepted.keys(
 function countVotes(slot) {
   slot.ballot = slot.chosen?.ballot ?? slot.votes.map((vote) => vote.ballot).reduce((a, b) => (isAbove(ballotOf(b), ballotOf(a)) ? b : a));
   slot.accepted = new Map(slot.votes.filter((vote) => vote.ballot === slot.ballot).map((vote) => [vote.node, vote.atMicros]));
+  slot.writes = (slot.commands ?? slot.votes.find((vote) => vote.ballot === slot.ballot))?.writes;
 }
 
 function contactMade(model, event) {
@@ -433,7 +435,7 @@ const HANDLERS = {
     }
   },
   commands(model, event) {
-    model.slot(event.slot).commands = event;
+    Object.assign(model.slot(event.slot), { commands: event, writes: event.writes });
     for (const command of event.commands) {
       if (command.key !== undefined) {
         model.keySlots.delete(command.key);

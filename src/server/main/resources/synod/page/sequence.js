@@ -56,7 +56,7 @@ function sharedAcceptor(model, { ballot, promisedBy, fromSlot, recoverUpTo, atMi
     text: `Nothing is lost: the old quorum (${before.acceptedBy.join(', ')}), which chose slot ${before.slot}, and the new one (${promisedBy.join(', ')}) share ${list(shared)}. ${consequence}` }];
 }
 
-function phase2({ slot, ballot, accepted, chosen, applied }, leader) {
+function phase2({ slot, ballot, accepted, chosen, applied, writes }, leader) {
   const start = chosen ? chosen.atMicros - chosen.micros : Math.min(...accepted.values(), ...applied.values());
   const since = (at) => `+${duration(Math.max(0, at - start) / 1000)}`.replace(' ', '\u00a0');
   const inOrder = (times) => [...times].sort((a, b) => a[1] - b[1]);
@@ -69,7 +69,7 @@ function phase2({ slot, ballot, accepted, chosen, applied }, leader) {
   const [learner] = applied.keys();
   return [
     leader && { from: leader, to: voters, label: 'accept', kind: 'request',
-      text: `Phase 2: ${leader} asks the acceptors to accept a value for slot ${slot} at ballot ${ballot}.` },
+      text: `Phase 2: ${leader} asks the acceptors to accept ${writes ?? (writes === null ? 'an internal command' : 'a value')} for slot ${slot} at ballot ${ballot}.` },
     ...votes.filter(({ from }) => !isLate(from)),
     chosen && { from: leader, to: [], label: 'chosen', kind: 'insight', text: `A quorum has accepted: slot ${slot} is chosen (${since(chosen.atMicros)}).` },
     !chosen && learner && { from: leader ?? learner, to: [], label: 'chosen', kind: 'insight',

@@ -10,7 +10,7 @@ const FIRST_ANSWER_MILLIS = 3000;
 const HIDDEN_MILLIS = 10000;
 
 export class Stream {
-  /** Calls onEvent(event), and onState({ state, since, detail }) with state: connecting, live, lost, unauthorized. */
+  /** Calls onEvent(event), and onState({ state, since, detail, refusal }) with state: connecting, live, lost, unauthorized. */
   constructor(api, onEvent, onState) {
     this.api = api;
     this.onEvent = onEvent;
@@ -23,6 +23,8 @@ export class Stream {
     this.stop = () => {};
     this.isAsleep = false;
     this.isClosed = false;
+    /** By address, why a node that answers sends no events, for example because its cluster has not formed. */
+    this.refusals = new Map();
   }
 
   /** Sets the nodes' addresses, this page's own first. */
@@ -62,10 +64,11 @@ export class Stream {
       }
       const base = this.bases[this.at];
       this.api.base = base;
-      this.report('connecting', failures === 0 ? '' : `trying ${this.nameOf(base)}`);
+      this.report('connecting', '');
       try {
         await this.read(base, () => { failures = 0; });
       } catch (error) {
+        this.refusals.set(base, error instanceof Refusal ? `${this.nameOf(base)} reports: ${error.message}.` : '');
         if (error instanceof Refusal && (error.status === 401 || error.status === 403)) {
           this.report('unauthorized', error.message);
           await this.pause(600000);
@@ -75,7 +78,7 @@ export class Stream {
       if (this.isAsleep) {
         continue;
       }
-      this.report('lost', `lost ${this.nameOf(base)}`);
+      this.report('lost', '');
       if (++failures > 1 || this.bases.length === 1) {
         await this.pause(failures <= this.bases.length ? 150 : 1000);
       }
@@ -96,8 +99,9 @@ export class Stream {
       this.lostAt ??= Date.now();
     } else if (state === 'live') {
       this.lostAt = null;
+      this.refusals.clear();
     }
-    this.onState({ state, detail, since: this.lostAt ?? this.since });
+    this.onState({ state, detail, since: this.lostAt ?? this.since, refusal: [...this.refusals.values()].find(Boolean) });
   }
 
   pause(millis) {

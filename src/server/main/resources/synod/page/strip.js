@@ -1,11 +1,10 @@
-// The log's last slots as a strip, with a mark for each acceptor that is known to have accepted.
+// The log's last slots as columns, with a row for each node.
 
-import { byId, duration, el, list, number, setAttribute, setText } from './dom.js';
+import { byId, duration, el, list, number, setAttribute, setHidden, setText } from './dom.js';
 import { votersOf } from './model.js';
 
-const WIDTH = 28;
-const FEWEST = 8;
-const MOST = 60;
+/** The number of slots through which the user can scroll. */
+const COLUMNS = 40;
 
 const hasQuorum = (slot, model) => slot.chosen !== null || slot.accepted.size >= model.config.quorums.phase2;
 
@@ -22,7 +21,7 @@ function stateOf(slot, model) {
   return hasQuorum(slot, model) || slot.applied.size > 0 ? 'chosen' : 'accepted';
 }
 
-const command = (each) => `${each.op}${each.key === undefined ? '' : ` ${each.key}`}${each.value === undefined ? '' : ` = ${each.value}`}`;
+const contentOf = ({ writes, bytes }) => writes ?? (bytes === 0 ? 'no-op' : writes === null ? 'internal command' : 'not reported');
 
 /** Describes a slot in text. */
 function describe(slot, model) {
@@ -37,11 +36,7 @@ function describe(slot, model) {
   if (slot.chosen) {
     parts.push(`Chosen by ${list(slot.chosen.acceptedBy)} in ${duration(slot.chosen.micros / 1000)}.`);
   }
-  if (slot.commands) {
-    const { commands, count } = slot.commands;
-    const more = count > commands.length ? ` and ${count - commands.length} more` : '';
-    parts.push(count === 0 ? 'A no-op.' : `Contains ${commands.map(command).join('; ')}${more}.`);
-  }
+  parts.push(`Content: ${contentOf(slot)}.`);
   return parts.join(' ');
 }
 
@@ -50,70 +45,117 @@ export function latest({ lastChosen: last }) {
   return last ? `${list(last.acceptedBy)} chose slot ${number(last.slot)} in ${duration(last.micros / 1000)}.` : 'Waiting for the next write.';
 }
 
+/** Returns the latest columns: { slot, folded }, where `folded` counts the internal slots before the slot. */
+function columnsOf(model, count, showsAll) {
+  const columns = [];
+  let folded = 0;
+  for (const slot of model.lastSlots(Infinity)) {
+    if (slot.writes === null && !showsAll) {
+      folded++;
+    } else {
+      columns.push({ slot, folded });
+      folded = 0;
+    }
+  }
+  return columns.slice(-count);
+}
+
+/** Returns the class and the text of a node's mark in a slot. */
+function markOf(name, slot, model) {
+  if (votersOf(slot).includes(name)) {
+    return slot.chosen?.acceptedBy.includes(name) ? ['on quorum', 'quorum'] : ['on', 'voted'];
+  }
+  if (lacksVotes(slot, model) && model.config.acceptors.includes(name)) {
+    return ['unreported', ''];
+  }
+  return slot.applied.has(name) || model.node(name).status?.slots.applied >= slot.slot ? ['learned', 'learned'] : ['', ''];
+}
+
 export class Strip {
-  constructor(model, onChoose) {
+  constructor(model, onChoose, onStop) {
     this.model = model;
     this.onChoose = onChoose;
+    this.onStop = onStop;
     this.chosen = null;
     this.cells = [];
+    this.rows = [];
     this.config = null;
     // :hover doesn't work here: on touch screens it stays on the element touched last.
     this.isPointedAt = false;
     byId('strip').addEventListener('pointerenter', () => { this.isPointedAt = true; });
     byId('strip').addEventListener('pointerleave', () => { this.isPointedAt = false; });
+    this.isAtEnd = true;
+    byId('strip').addEventListener('scroll', ({ target }) => { this.isAtEnd = target.scrollLeft + target.clientWidth >= target.scrollWidth - 2; });
   }
 
-  draw() {
+  draw(isLive) {
+    const { model } = this;
     const strip = byId('strip');
+    this.drawNodes(isLive);
     // Freeze the strip while the pointer is over it or it has keyboard focus. A click also sets the focus, but not :focus-visible.
-    if (this.isPointedAt || strip.querySelector(':focus-visible')) {
+    if ((this.isPointedAt && this.cells.length > 0) || strip.querySelector(':focus-visible')) {
       setText(byId('sampling'), 'Paused while you inspect it.');
       return;
     }
-    if (this.config !== this.model.config) {
-      this.config = this.model.config;
-      this.cells.splice(0).forEach((cell) => cell.button.remove());
-      byId('voters').replaceChildren(...this.config.acceptors.map((name) => el('span', {}, name)));
+    const columns = columnsOf(model, COLUMNS, byId('internal').checked);
+    while (this.cells.length < columns.length) {
+      this.add();
     }
-    const fit = Math.max(FEWEST, Math.min(MOST, Math.floor(strip.clientWidth / WIDTH)));
-    const slots = this.model.lastSlots(fit);
-    const acceptors = this.model.config.acceptors;
-    while (this.cells.length < slots.length) {
-      this.add(acceptors);
-    }
-    while (this.cells.length > slots.length) {
+    while (this.cells.length > columns.length) {
       this.cells.pop().button.remove();
     }
-    slots.forEach((slot, at) => {
+    columns.forEach(({ slot, folded }, at) => {
       const cell = this.cells[at];
       cell.slot = slot;
-      setAttribute(cell.button, 'data-state', stateOf(slot, this.model));
+      setAttribute(cell.button, 'data-state', stateOf(slot, model));
+      setAttribute(cell.button, 'data-folded', String(folded > 0));
       setAttribute(cell.button, 'aria-pressed', String(slot.slot === this.chosen));
-      setAttribute(cell.button, 'aria-label', `Slot ${slot.slot}: ${stateOf(slot, this.model)}`);
-      const voters = votersOf(slot);
-      const other = lacksVotes(slot, this.model) ? 'unreported' : '';
-      acceptors.forEach((name, row) => setAttribute(cell.marks[row], 'class', voters.includes(name) ? 'on' : other));
+      this.rows.forEach(({ name }, row) => {
+        const [kind, text] = markOf(name, slot, model);
+        setAttribute(cell.marks[row], 'class', kind);
+        setText(cell.marks[row], text);
+      });
+      setText(cell.operation, contentOf(slot).replace(' ', '\n'));
       setText(cell.number, String(slot.slot));
+      setText(cell.ballot, slot.ballot ? ` at ${slot.ballot}` : '');
     });
-    setAttribute(strip, 'data-long-numbers', String(slots.at(-1)?.slot > 999));
-    const every = this.model.sampleInterval;
+    if (this.isAtEnd) {
+      strip.scrollLeft = strip.scrollWidth;
+    }
+    const every = model.sampleInterval;
     setText(byId('sampling'), every > 1 ? `Under this load, one slot in ${every} is shown.` : '');
   }
 
-  add(acceptors) {
-    const cell = { marks: acceptors.map(() => el('i')), number: el('span'), slot: null };
-    const show = () => this.show(cell.slot);
+  drawNodes(isLive) {
+    const { model } = this;
+    if (this.config !== model.config) {
+      this.config = model.config;
+      this.cells.splice(0).forEach((cell) => cell.button.remove());
+      this.rows = this.config.nodes.map(({ name }) => {
+        const label = `Stop the acceptor of ${name} for 10 seconds`;
+        return { name, state: el('span'), stop: el('button', { type: 'button', title: label, 'aria-label': label, click: () => this.onStop(name) }, 'Stop') };
+      });
+      byId('voters').replaceChildren(...this.rows.map(({ name, state, stop }) => el('div', {}, el('b', {}, name), state, stop)));
+    }
+    for (const { name, state, stop } of this.rows) {
+      const { text, tone } = model.standing(name);
+      setText(state, text);
+      setAttribute(state, 'data-tone', tone);
+      setHidden(stop, !model.may('chaos'));
+      stop.disabled = !isLive || model.role(name, 'acceptor').state !== 'up';
+    }
+  }
+
+  add() {
+    const cell = { operation: el('b'), marks: this.rows.map(() => el('i')), number: el('span'), ballot: el('span'), slot: null };
+    const show = () => setText(byId('slot-detail'), describe(cell.slot, this.model));
     const choose = () => {
       this.cells.forEach((each) => setAttribute(each.button, 'aria-pressed', String(each === cell)));
       this.onChoose(cell.slot);
     };
     cell.button = el('button', { type: 'button', class: 'slot', focus: show, mouseenter: show, click: choose },
-      ...cell.marks, cell.number);
+      cell.operation, ...cell.marks, el('small', {}, cell.number, cell.ballot));
     this.cells.push(cell);
     byId('strip').append(cell.button);
-  }
-
-  show(slot) {
-    setText(byId('slot-detail'), describe(slot, this.model));
   }
 }

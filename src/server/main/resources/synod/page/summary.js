@@ -9,7 +9,7 @@ export function summarize(model) {
     return ['unknown', 'Connecting…', ''];
   }
   if (known.every((status) => status.cluster.membership === 'forming')) {
-    return ['stalled', 'The cluster has not formed yet.', 'All of its initial members must be running.'];
+    return ['stalled', 'The cluster has not formed yet.', `It reports: ${known[0].notReady}.`];
   }
   if (model.servedBy && model.isIsolated(model.servedBy)) {
     return ['stalled', `${model.servedBy} serves no data.`, `It reports: ${model.node(model.servedBy).status.notReady}. Open the page of another member.`];
