@@ -10,27 +10,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import synod.model.internal.Command;
-import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 
 /** The net effect of some values of the log on the keys. */
 record KeyChanges(Map<String, String> puts, Set<String> deletes) {
   static KeyChanges in(List<byte[]> values) {
     KeyChanges writes = new KeyChanges(new TreeMap<>(), new TreeSet<>());
-    values.stream()
-        .filter(value -> !EntryCodec.isNoOp(value))
-        .flatMap(value -> EntryCodec.decode(value).batches().stream())
-        .map(CommandCodec.Batch::commands)
-        .flatMap(List::stream)
-        .forEach(sent -> writes.add(sent.command()));
+    values.forEach(value -> EntryCodec.commands(value).forEach(sent -> writes.add(sent.bare())));
     return new KeyChanges(
         Collections.unmodifiableMap(writes.puts), Collections.unmodifiableSet(writes.deletes));
   }
 
   private void add(Command command) {
-    if (command instanceof Command.Authorized authorized) {
-      add(authorized.command());
-    } else if (command instanceof Command.Put put) {
+    if (command instanceof Command.Put put) {
       String key = new String(put.key(), UTF_8);
       deletes.remove(key);
       puts.put(key, new String(put.value(), UTF_8));

@@ -25,6 +25,9 @@ import org.slf4j.helpers.MessageFormatter;
  * contain a client's text. The arguments of a suppressed line are not converted to strings.
  */
 public final class Log {
+  /** The parent of the loggers that show requests and their keys, at the level DEBUG. */
+  public static final String VERBOSE = "synod.verbose";
+
   /** The default limit, which is far above the rate of any line in a healthy cluster. */
   private static final int MAX_LINES = 100;
 
@@ -65,6 +68,10 @@ public final class Log {
   private static void after(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
         .execute(task);
+  }
+
+  public boolean isDebugEnabled() {
+    return logger.isDebugEnabled();
   }
 
   public boolean isTraceEnabled() {

@@ -16,12 +16,14 @@ import synod.model.internal.Transaction;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.request.RequestLog;
 import synod.node.request.Requests;
 import synod.node.runtime.ReaderThreads;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;
+import synod.store.log.Descriptions;
 import synod.store.mvcc.TransactionReads;
 
 /**
@@ -40,6 +42,27 @@ public final class LocalWorker implements Worker {
 
   @Override
   public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
+    if (!RequestLog.shows(operation)) {
+      execute(operation, timeout, whenDone);
+      return;
+    }
+    String node = replica.services().config().self().name();
+    String request = Descriptions.of(operation);
+    String client = "its application";
+    long start = System.nanoTime();
+    RequestLog.received(node, request, client);
+    execute(
+        operation,
+        timeout,
+        outcome -> {
+          RequestLog.answered(
+              node, request, client, Descriptions.of(outcome), System.nanoTime() - start);
+          whenDone.accept(outcome);
+        });
+  }
+
+  private void execute(
+      Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     NodeServices services = replica.services();
     Requests requests = services.requests();
     Optional<Outcome> tooShort = requests.refusalOfTtl(operation);

@@ -36,7 +36,12 @@ public sealed interface Message {
   // Phase 2
 
   /** Phase 2a: asks an acceptor to accept a value for a slot. */
-  record Accept(Ballot ballot, long slot, byte[] value) implements Message {}
+  record Accept(Ballot ballot, long slot, byte[] value) implements Message {
+    @Override
+    public String toString() {
+      return "Accept[" + new Entry(slot, ballot, value) + "]";
+    }
+  }
 
   /** Phase 2b: the acceptor's vote. The accepted entry is durable. */
   record Accepted(Ballot ballot, long slot) implements Message {}

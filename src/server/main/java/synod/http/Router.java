@@ -1,5 +1,7 @@
 package synod.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -9,20 +11,23 @@ import synod.concurrent.Causes;
 import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
+import synod.http.io.PercentEncoding;
 import synod.http.io.Problem;
 import synod.http.io.RequestTarget;
 import synod.http.kv.KeyHandler;
 import synod.http.kv.LoginHandler;
 import synod.log.Log;
+import synod.model.KeyRange;
 import synod.node.NodeServices;
 import synod.node.health.NotReady;
 import synod.node.request.NotPermittedException;
-import synod.server.AuditLog;
+import synod.node.request.RequestLog;
 import synod.server.Requirement;
 import synod.server.SlowRequests;
 import synod.server.metrics.ClientTraffic;
 import synod.server.metrics.HttpCounts;
 import synod.server.read.ViewLostException;
+import synod.store.log.Descriptions;
 
 /**
  * Checks a request's permissions and passes it to the handler that {@link Routes} lists for it.
@@ -61,6 +66,10 @@ final class Router {
   private CompletionStage<HttpResponse> answer(
       HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> router) {
     long start = System.nanoTime();
+    boolean isLogged = RequestLog.isOn() && isLogged(request);
+    if (isLogged) {
+      RequestLog.received(node(), describe(request), client(request));
+    }
     CompletionStage<HttpResponse> response;
     try {
       response = router.apply(request);
@@ -69,7 +78,57 @@ final class Router {
     }
     return response
         .exceptionally(failure -> failed(request, failure))
-        .thenApply(answer -> instrumented(request, answer, start));
+        .thenApply(
+            answer -> {
+              if (isLogged) {
+                String slot = answer.headers().get("Synod-Slot");
+                String status =
+                    "status " + answer.status() + (slot == null ? "" : " for slot " + slot);
+                RequestLog.answered(
+                    node(), describe(request), client(request), status, System.nanoTime() - start);
+              }
+              return instrumented(request, answer, start);
+            });
+  }
+
+  /** Probes, the page and sessions stay out of the log, and a batch logs its operations itself. */
+  private static boolean isLogged(HttpRequest request) {
+    String path = RequestTarget.path(request);
+    return switch (HttpCounts.Resource.of(path)) {
+      case KEY, LIST, WATCH -> true;
+      case BATCH, SESSION -> false;
+      case OTHER -> !request.isRead() || path.equals("/v1/snapshot");
+    };
+  }
+
+  /** Of the query, only the prefix is shown, because a client may have put a secret there. */
+  private static String describe(HttpRequest request) {
+    String path = RequestTarget.path(request);
+    String method = Descriptions.key(request.method().getBytes(UTF_8));
+    String plain = method + " " + Descriptions.key(path.getBytes(UTF_8));
+    try {
+      if (!path.startsWith(KeyHandler.PREFIX)) {
+        RequestTarget target = RequestTarget.of(request, "");
+        return target.has("prefix")
+            ? plain + " of " + Descriptions.keys(KeyRange.withPrefix(target.bytes("prefix")))
+            : plain;
+      }
+      byte[] key = PercentEncoding.decodePath(path.substring(KeyHandler.PREFIX.length()));
+      long length = request.exchange().contentLength();
+      return method.equals("PUT") && length >= 0
+          ? Descriptions.put(key, length)
+          : method + " " + Descriptions.key(key);
+    } catch (Problem malformed) {
+      return plain;
+    }
+  }
+
+  private static String client(HttpRequest request) {
+    return RequestLog.client(request.client(), "HTTP", request.principal());
+  }
+
+  private String node() {
+    return services.config().self().name();
   }
 
   private CompletionStage<HttpResponse> route(HttpRequest request) {
@@ -108,13 +167,9 @@ final class Router {
     traffic.http().record(resource, request.method(), response.status(), nanos);
     if (resource.isOperation()) {
       traffic.answered(nanos, 1);
-      SlowRequests.record(
-          nanos,
-          request::principal,
-          request.client(),
-          () -> request.method() + " " + AuditLog.quoted(request.target()));
+      SlowRequests.record(nanos, request::principal, request.client(), () -> describe(request));
     }
-    response.addHeader("Synod-Node", services.config().self().name());
+    response.addHeader("Synod-Node", node());
 
     // If the node is stopping, make the client connect to another node for its next request.
     return services.status().view().stopping()

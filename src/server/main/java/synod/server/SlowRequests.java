@@ -1,10 +1,8 @@
 package synod.server;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Supplier;
 import synod.log.Log;
-import synod.model.KeyRange;
 import synod.model.internal.Principal;
 
 /**
@@ -15,9 +13,6 @@ public final class SlowRequests {
   /** The default of etcd's {@code --warning-unary-request-duration}. */
   static final Duration THRESHOLD = Duration.ofMillis(300);
 
-  /** More bytes of a key than {@link AuditLog#quoted} shows. */
-  private static final int MAX_KEY_BYTES = 512;
-
   private static final Log LOG = Log.of("synod.slow");
 
   private SlowRequests() {}
@@ -26,8 +21,7 @@ public final class SlowRequests {
    * Logs a request that has ended, if it was slow.
    *
    * @param client the client's IP address
-   * @param request describes the request, with all of the client's text {@linkplain AuditLog#quoted
-   *     quoted}; called only if the line is written
+   * @param request describes the request in one short line; called only if the line is written
    */
   public static void record(
       long nanos, Supplier<Principal> user, String client, Supplier<String> request) {
@@ -48,17 +42,5 @@ public final class SlowRequests {
     return user.equals(Principal.NOBODY)
         ? "an anonymous client"
         : "user " + AuditLog.quoted(user.user());
-  }
-
-  /** Describes a key or a range of keys for the log. */
-  public static String keys(KeyRange range) {
-    return range.isOneKey()
-        ? "key " + quoted(range.key())
-        : "keys from " + quoted(range.key()) + (range.isOpen() ? "" : " to " + quoted(range.end()));
-  }
-
-  private static String quoted(byte[] key) {
-    return AuditLog.quoted(
-        new String(key, 0, Math.min(key.length, MAX_KEY_BYTES), StandardCharsets.ISO_8859_1));
   }
 }

@@ -1,7 +1,5 @@
 package synod.cli.demo;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,13 +15,13 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import synod.cli.demo.Screen.Tone;
 import synod.cli.io.Text;
-import synod.model.internal.Command;
 import synod.node.health.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.store.log.Descriptions;
 import synod.store.log.EntryCodec;
 
 /**
@@ -83,7 +81,10 @@ final class Narrator {
     }
 
     boolean isIn(Entry entry) {
-      return !isChosen && writes(entry).contains(write);
+      return !isChosen
+          && EntryCodec.commands(entry.value()).stream()
+              .map(Descriptions::of)
+              .anyMatch(write::equals);
     }
   }
 
@@ -226,7 +227,7 @@ final class Narrator {
     Entry shown = votes.stream().filter(followed::isIn).findFirst().orElse(votes.get(0));
     return "a vote for %s in slot %d at %s%s"
         .formatted(
-            describe(shown),
+            Descriptions.entry(shown.value()),
             shown.slot(),
             shown.ballot(),
             votes.size() == 1 ? "" : ", and " + Text.count(votes.size() - 1, "other vote"));
@@ -348,30 +349,5 @@ final class Narrator {
 
   static String names(Collection<String> nodes) {
     return String.join(", ", new TreeSet<>(nodes));
-  }
-
-  private static String describe(Entry entry) {
-    if (EntryCodec.isNoOp(entry.value())) {
-      return "a no-op (an empty command)";
-    }
-    List<String> writes = writes(entry);
-    return writes.isEmpty() ? "an internal command" : String.join(" and ", writes);
-  }
-
-  /** The clients' writes in an entry, in the form of {@link #follow}. */
-  private static List<String> writes(Entry entry) {
-    List<String> writes = new ArrayList<>();
-    if (!EntryCodec.isNoOp(entry.value())) {
-      for (var batch : EntryCodec.decode(entry.value()).batches()) {
-        for (var sent : batch.commands()) {
-          if (sent.command().bare() instanceof Command.Put put) {
-            writes.add("PUT " + new String(put.key(), UTF_8));
-          } else if (sent.command().bare() instanceof Command.Delete delete) {
-            writes.add("DELETE " + new String(delete.key(), UTF_8));
-          }
-        }
-      }
-    }
-    return writes;
   }
 }

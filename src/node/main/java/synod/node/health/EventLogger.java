@@ -133,9 +133,7 @@ public final class EventLogger {
       LOG.info("{} has installed a snapshot of slot {}", step.node(), installed.slot());
     } else if (event instanceof ProtocolEvent.PreCampaignStarted) {
       LOG.debug("{} has lost contact with the leader and polls the acceptors", step.node());
-    } else if (event instanceof ProtocolEvent.BallotRejected
-        || event instanceof ProtocolEvent.CatchingUp
-        || event instanceof ProtocolEvent.PromiseSent) {
+    } else if (event instanceof ProtocolEvent.CatchingUp) {
       LOG.debug("{} {}", step.node(), event);
     } else if (LOG.isTraceEnabled()) {
       LOG.trace("{} {}", step.node(), event);

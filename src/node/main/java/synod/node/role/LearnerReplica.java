@@ -323,6 +323,7 @@ final class LearnerReplica {
     showState();
     membership.lineage(machine.lineage());
     divergence().ifPresent(this::stopServing);
+    StepLog.applied(node.name(), values.firstSlot(), values.values());
     if (node.events().entriesWanted()) {
       node.events()
           .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));

@@ -11,17 +11,20 @@ final class RoleOutbox {
   private final NodeContext node;
   private final Peers peers;
   private final Role role;
+  private final StepLog steps;
 
   RoleOutbox(RoleIncarnation incarnation) {
     node = incarnation.env().node();
     peers = incarnation.env().peers();
     role = incarnation.role();
+    steps = new StepLog(node.name());
   }
 
   /**
    * @throws IllegalStateException if the effect is neither a message nor an event
    */
   void send(Effect effect) {
+    steps.log(effect);
     if (effect instanceof Effect.Send send) {
       peers.send(send.node(), send.role(), send.message());
     } else if (effect instanceof Effect.Publish publish) {

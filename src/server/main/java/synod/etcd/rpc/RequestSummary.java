@@ -2,62 +2,61 @@ package synod.etcd.rpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import java.util.Optional;
-import java.util.stream.Stream;
 import synod.etcd.messages.DeleteRangeRequest;
+import synod.etcd.messages.HealthCheckRequest;
+import synod.etcd.messages.LeaseKeepAliveRequest;
+import synod.etcd.messages.LockRequest;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
+import synod.etcd.messages.WatchRequest;
 import synod.model.KeyRange;
-import synod.server.SlowRequests;
+import synod.store.log.Descriptions;
 
-/** Describes a request for the log by its kind and its keys. No other field is shown. */
+/**
+ * Passes the keys and sizes of etcd's requests to {@link Descriptions}. No other field is shown.
+ */
 final class RequestSummary {
   private RequestSummary() {}
 
+  /** Whether clients send such a request by themselves, even while they are idle. */
+  static boolean isHeartbeat(Message request) {
+    return request instanceof LeaseKeepAliveRequest
+        || request instanceof HealthCheckRequest
+        || (request instanceof WatchRequest watch && !watch.hasCreateRequest());
+  }
+
   static String of(Message request) {
-    // The class name, because loading a message's descriptor is slow.
-    String kind = request.getClass().getSimpleName().replaceFirst("Request$", "");
     if (request instanceof RangeRequest range) {
-      return kind + keys(range.getKey(), range.getRangeEnd());
+      return "GET " + keys(range.getKey(), range.getRangeEnd());
     } else if (request instanceof PutRequest put) {
-      return kind + keys(put.getKey(), ByteString.EMPTY);
+      return Descriptions.put(put.getKey().toByteArray(), put.getValue().size());
     } else if (request instanceof DeleteRangeRequest delete) {
-      return kind + keys(delete.getKey(), delete.getRangeEnd());
+      return "DELETE " + keys(delete.getKey(), delete.getRangeEnd());
     } else if (request instanceof TxnRequest txn) {
-      return kind
-          + " of "
-          + (txn.getCompareCount() + txn.getSuccessCount() + txn.getFailureCount())
-          + " comparisons and operations"
-          + first(txn).map(first -> ", first " + first).orElse("");
+      return Descriptions.transaction(
+          txn.getSuccessList(), txn.getFailureList(), RequestSummary::step);
+    } else if (request instanceof WatchRequest watch) {
+      return "WATCH "
+          + keys(watch.getCreateRequest().getKey(), watch.getCreateRequest().getRangeEnd());
+    } else if (request instanceof LockRequest lock) {
+      return "LOCK " + keys(lock.getName(), ByteString.EMPTY);
     }
-    return kind;
+    return Descriptions.kind(request);
   }
 
-  /** Describes the first operation of a transaction, or else its first comparison. */
-  private static Optional<String> first(TxnRequest txn) {
-    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-        .findFirst()
-        .flatMap(RequestSummary::operation)
-        .or(
-            () ->
-                txn.getCompareList().stream()
-                    .findFirst()
-                    .map(compare -> "Compare" + keys(compare.getKey(), compare.getRangeEnd())));
-  }
-
-  private static Optional<String> operation(RequestOp operation) {
+  private static String step(RequestOp operation) {
     return switch (operation.getRequestCase()) {
-      case REQUEST_RANGE -> Optional.of(of(operation.getRequestRange()));
-      case REQUEST_PUT -> Optional.of(of(operation.getRequestPut()));
-      case REQUEST_DELETE_RANGE -> Optional.of(of(operation.getRequestDeleteRange()));
-      case REQUEST_TXN -> first(operation.getRequestTxn());
-      case REQUEST_NOT_SET -> Optional.empty();
+      case REQUEST_RANGE -> of(operation.getRequestRange());
+      case REQUEST_PUT -> of(operation.getRequestPut());
+      case REQUEST_DELETE_RANGE -> of(operation.getRequestDeleteRange());
+      case REQUEST_TXN -> "TXN";
+      case REQUEST_NOT_SET -> "nothing";
     };
   }
 
   private static String keys(ByteString key, ByteString end) {
-    return " of " + SlowRequests.keys(new KeyRange(key.toByteArray(), end.toByteArray()));
+    return Descriptions.keys(new KeyRange(key.toByteArray(), end.toByteArray()));
   }
 }

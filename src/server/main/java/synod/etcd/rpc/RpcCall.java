@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.Principal;
 import synod.node.health.Refusal;
+import synod.node.request.RequestLog;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.RequestMemory;
@@ -51,6 +53,10 @@ public final class RpcCall<Q extends Message, A extends Message>
 
   private boolean isFirst = true;
   private boolean hasBegunToArrive;
+
+  /** Logs the answer to the latest request; null unless that request was logged. */
+  private @Nullable Consumer<String> logAnswer;
+
   private boolean isReading;
   private boolean hasEndedRequests;
 
@@ -274,6 +280,9 @@ public final class RpcCall<Q extends Message, A extends Message>
     if (!mayExecute(request, length)) {
       return;
     }
+    if (RequestLog.isOn() && !RequestSummary.isHeartbeat(request)) {
+      logRequest(RequestSummary.of(request));
+    }
     resources.traffic().rpcBytesReceived().addAndGet(length);
     if (method.isStream()) {
       body.skip(length);
@@ -290,6 +299,14 @@ public final class RpcCall<Q extends Message, A extends Message>
       done = CompletableFuture.failedFuture(e);
     }
     done.whenComplete((nothing, failure) -> resources.loop().execute(() -> executed(failure)));
+  }
+
+  private void logRequest(String request) {
+    String node = resources.services().config().self().name();
+    String client = RequestLog.client(client(), "etcd's API", principal());
+    RequestLog.received(node, request, client);
+    logAnswer =
+        answer -> RequestLog.answered(node, request, client, answer, System.nanoTime() - startedAt);
   }
 
   private void executed(@Nullable Throwable failure) {
@@ -536,6 +553,9 @@ public final class RpcCall<Q extends Message, A extends Message>
     if (!background.isDone()) {
       exchange.beginWork();
       background.whenComplete((done, failure) -> resources.loop().execute(exchange::endWork));
+    }
+    if (logAnswer != null) {
+      logAnswer.accept(status == RpcCounts.OK ? "ok" : "gRPC status " + status);
     }
     method.count(status, System.nanoTime() - startedAt, resources.traffic());
   }

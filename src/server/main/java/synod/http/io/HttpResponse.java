@@ -92,7 +92,7 @@ public final class HttpResponse {
     return status;
   }
 
-  Map<String, String> headers() {
+  public Map<String, String> headers() {
     return headers;
   }
 

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -38,6 +39,7 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.NodeServices;
 import synod.node.request.NotPermittedException;
+import synod.node.request.RequestLog;
 import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.server.RequestMemory;
@@ -48,6 +50,7 @@ import synod.server.ViewReader;
 import synod.server.members.PublishedMembers;
 import synod.server.read.ViewLostException;
 import synod.store.expiry.Sessions;
+import synod.store.log.Descriptions;
 
 /**
  * Handles a batch of requests from a Java client: {@code POST /v1/batch}. Small responses that are
@@ -219,9 +222,12 @@ public final class BatchHandler {
         new BatchTransactions(shared.reader(), request.exchange(), request::isDisconnected);
     Consumer<Request> begin =
         each -> {
+          if (RequestLog.shows(each.operation())) {
+            RequestLog.received(node(), Descriptions.of(each.operation()), client(request));
+          }
           Optional<Outcome> refusal = refusal(request, each.operation());
           if (refusal.isPresent()) {
-            replies.add(new Reply(each.id(), refusal.get()));
+            replies.add(reply(request, each, refusal.get(), start));
           } else if (isForLater(each.operation())) {
             later.add(each);
           } else {
@@ -267,18 +273,36 @@ public final class BatchHandler {
             });
   }
 
-  private static Reply reply(HttpRequest request, Request each, Outcome outcome, long start) {
-    logIfSlow(request, each.operation(), start);
-    return new Reply(each.id(), fits(each, outcome) ? outcome : SEQUENCE_REUSED);
+  private Reply reply(HttpRequest request, Request each, Outcome outcome, long start) {
+    Outcome sent = fits(each, outcome) ? outcome : SEQUENCE_REUSED;
+    logAnswer(request, each.operation(), () -> sent, start);
+    return new Reply(each.id(), sent);
   }
 
-  private static void logIfSlow(HttpRequest request, Operation operation, long start) {
+  private String node() {
+    return shared.services().config().self().name();
+  }
+
+  private static String client(HttpRequest request) {
+    return RequestLog.client(request.client(), "Java client", request.principal());
+  }
+
+  private void logAnswer(
+      HttpRequest request, Operation operation, Supplier<Outcome> outcome, long start) {
+    if (RequestLog.shows(operation)) {
+      RequestLog.answered(
+          node(),
+          Descriptions.of(operation),
+          client(request),
+          Descriptions.of(outcome.get()),
+          System.nanoTime() - start);
+    }
     if (!isWatch(operation)) {
       SlowRequests.record(
           System.nanoTime() - start,
           request::principal,
           request.client(),
-          () -> OperationSummary.of(operation));
+          () -> Descriptions.of(operation));
     }
   }
 
@@ -404,6 +428,13 @@ public final class BatchHandler {
     return all.array();
   }
 
+  /** Only the encoding of a large outcome is kept, so the log decodes it again. */
+  private static Outcome outcomeIn(byte[] encoded) {
+    return ClientCodec.decodeReplies(Arrays.copyOfRange(encoded, Integer.BYTES, encoded.length))
+        .get(0)
+        .outcome();
+  }
+
   /**
    * The outcome of an operation that failed because permission was denied, or because no memory
    * became available before the timeout.
@@ -478,7 +509,7 @@ public final class BatchHandler {
     }
 
     private Piece answered(Request each, HttpResponse response) {
-      logIfSlow(request, each.operation(), begunAt);
+      logAnswer(request, each.operation(), () -> outcomeIn(response.body()), begunAt);
       shared.traffic().answered(System.nanoTime() - begunAt, 1);
       return new Piece(response.body(), response.reservation());
     }

@@ -18,6 +18,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;
 import synod.store.log.CommandCodec;
+import synod.store.log.Descriptions;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -59,6 +60,7 @@ final class EventJson {
       }
     }
     draft.json.put("count", count);
+    draft.json.put("writes", Descriptions.writes(entry).orElse(null));
     draft.json.put("noOp", count == 0);
     return draft.event(node, number, "commands");
   }
@@ -84,6 +86,7 @@ final class EventJson {
       Entry entry = accepted.entry();
       draft.slots(entry.slot(), entry.slot()).ballot(entry.ballot());
       json.put("bytes", entry.value().length);
+      json.put("writes", Descriptions.writes(entry.value()).orElse(null));
       return "accepted";
     } else if (event instanceof ProtocolEvent.SlotChosen chosen) {
       draft.slots(chosen.slot(), chosen.slot()).ballot(chosen.ballot());
@@ -202,13 +205,7 @@ final class EventJson {
       json.put("key", key(delete.key(), keys));
     } else {
       // For example, OpenSession becomes open-session.
-      json.put(
-          "op",
-          command
-              .getClass()
-              .getSimpleName()
-              .replaceAll("(?<=[a-z])(?=[A-Z])", "-")
-              .toLowerCase(Locale.ROOT));
+      json.put("op", Descriptions.kind(command).replace(' ', '-').toLowerCase(Locale.ROOT));
     }
     json.put("gateway", gateway);
   }

@@ -42,11 +42,9 @@ class SlowRequestLogTest {
           .map(ILoggingEvent::getFormattedMessage)
           .filteredOn(line -> line.contains("slow-ann"))
           .containsExactly(
-              start + "300 ms: Range of keys from \"a\" to \"b\"",
-              start
-                  + "400 ms: Txn of 1 comparisons and operations, first Put of key \"a\\"
-                  + "u000a\"",
-              start + "500 ms: Authenticate");
+              start + "300 ms: GET prefix a",
+              start + "400 ms: TXN [] else [PUT \"a\\x0a\" (6 B)]",
+              start + "500 ms: AUTHENTICATE");
     }
   }
 }

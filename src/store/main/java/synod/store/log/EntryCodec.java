@@ -113,4 +113,14 @@ public final class EntryCodec {
     from.end();
     return new Contents(timestamp, author, batches);
   }
+
+  /** Decodes the commands of an entry, which may be a no-op. */
+  public static List<Command> commands(byte[] entry) {
+    return isNoOp(entry)
+        ? List.of()
+        : decode(entry).batches().stream()
+            .flatMap(batch -> batch.commands().stream())
+            .map(SessionCommand::command)
+            .toList();
+  }
 }

@@ -1,0 +1,58 @@
+package synod.node.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import synod.log.Log;
+import synod.model.internal.Command;
+import synod.model.internal.Principal;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
+import synod.store.log.Descriptions;
+
+/**
+ * The access log of all APIs: one line when a request arrives, and one when it is answered. Callers
+ * ask {@link #isOn} before they describe a request with {@link Descriptions}. Thread-safe.
+ */
+public final class RequestLog {
+  private static final Log LOG = Log.of(Log.VERBOSE + ".requests");
+
+  private RequestLog() {}
+
+  public static boolean isOn() {
+    return LOG.isDebugEnabled();
+  }
+
+  /** Whether the log is on, and the operation is not one that the Java client sends by itself. */
+  public static boolean shows(Operation operation) {
+    return isOn()
+        && (operation instanceof Operation.Write write
+            ? !Descriptions.isInternal(write.command())
+                || write.command() instanceof Command.Compact
+            : !(((Operation.Read) operation).query() instanceof Query.Revisions));
+  }
+
+  /** Describes a client by its IP address, its API and its user, if it has one. */
+  public static String client(String address, String api, Principal principal) {
+    String user = principal.user();
+    return address
+        + " ("
+        + api
+        + (user.isEmpty() ? "" : ", user " + Descriptions.key(user.getBytes(UTF_8)))
+        + ")";
+  }
+
+  public static void received(String node, String request, String client) {
+    LOG.debug("{} receives {} from {}", node, request, client);
+  }
+
+  public static void answered(
+      String node, String request, String client, String answer, long nanos) {
+    LOG.debug(
+        "{} answers {} from {} with {} after {} ms",
+        node,
+        request,
+        client,
+        answer,
+        nanos / 100_000 / 10.0);
+  }
+}

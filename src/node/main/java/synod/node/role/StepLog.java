@@ -1,0 +1,119 @@
+package synod.node.role;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import synod.log.Log;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.store.log.Descriptions;
+import synod.store.log.EntryCodec;
+
+/**
+ * Logs one line for each step that a role takes for a client's write or in an election. Nothing is
+ * decoded while the logger is off. An instance belongs to one actor.
+ */
+final class StepLog {
+  private static final Log LOG = Log.of(Log.VERBOSE + ".paxos");
+
+  private final String node;
+
+  // The latest proposal. A leader sends it to every acceptor, and may repeat earlier ones.
+  private Ballot ballot = Ballot.NONE;
+  private long slot;
+
+  /** The ID of the latest batch that the gateway has sent. */
+  private long submitted = -1;
+
+  /** The writes of the slot that has just been chosen, since the event that follows lacks them. */
+  private Optional<String> chosen = Optional.empty();
+
+  StepLog(String node) {
+    this.node = node;
+  }
+
+  void log(Effect effect) {
+    if (!LOG.isDebugEnabled()) {
+      return;
+    }
+    if (effect instanceof Effect.Send send) {
+      sent(send.node(), send.message());
+    } else if (effect instanceof Effect.Publish publish) {
+      published(publish.event());
+    }
+  }
+
+  private void sent(String to, Message message) {
+    if (message instanceof Message.Accept accept
+        && (accept.slot() > slot || !accept.ballot().equals(ballot))) {
+      ballot = accept.ballot();
+      slot = accept.slot();
+      Descriptions.writes(accept.value())
+          .ifPresent(
+              text -> LOG.debug("{} proposes {} in slot {} at {}", node, text, slot, ballot));
+    } else if (message instanceof Message.ChosenHere notice) {
+      chosen = Descriptions.writes(notice.value());
+    } else if (message instanceof Message.Submit batch) {
+      String remark = batch.id() > submitted ? "" : " again; a copy in a second slot has no effect";
+      submitted = Math.max(submitted, batch.id());
+      Descriptions.writes(EntryCodec.encode(0, List.of(batch.commands())))
+          .ifPresent(
+              text -> LOG.debug("{} forwards {} to the leader {}{}", node, text, to, remark));
+    }
+  }
+
+  private void published(ProtocolEvent event) {
+    if (event instanceof ProtocolEvent.EntryAccepted vote) {
+      Entry entry = vote.entry();
+      Descriptions.writes(entry.value())
+          .ifPresent(
+              text ->
+                  LOG.debug(
+                      "{} accepts {} in slot {} at {}", node, text, entry.slot(), entry.ballot()));
+    } else if (event instanceof ProtocolEvent.SlotChosen choice && chosen.isPresent()) {
+      LOG.debug(
+          "{} learns that {} is chosen in slot {} at {} by the quorum {}",
+          node,
+          chosen.get(),
+          choice.slot(),
+          choice.ballot(),
+          String.join(", ", new TreeSet<>(choice.acceptedBy())));
+      chosen = Optional.empty();
+    } else if (event instanceof ProtocolEvent.PromiseSent promise) {
+      LOG.debug(
+          "{} promises {} and reports {}",
+          node,
+          promise.ballot(),
+          promise.reported().isEmpty()
+              ? "no vote in the open slots"
+              : Descriptions.list(promise.reported(), StepLog::vote));
+    } else if (event instanceof ProtocolEvent.BallotRejected rejected) {
+      LOG.debug(
+          "{} rejects {}, because it has promised {}",
+          node,
+          rejected.ballot(),
+          rejected.promised());
+    }
+  }
+
+  /** Logs the consecutive entries that a learner has applied. May be called on any thread. */
+  static void applied(String node, long firstSlot, List<byte[]> entries) {
+    for (int i = 0; LOG.isDebugEnabled() && i < entries.size(); i++) {
+      long applied = firstSlot + i;
+      Descriptions.writes(entries.get(i))
+          .ifPresent(text -> LOG.debug("{} applies {} from slot {}", node, text, applied));
+    }
+  }
+
+  private static String vote(Entry entry) {
+    return "a vote for "
+        + Descriptions.entry(entry.value())
+        + " in slot "
+        + entry.slot()
+        + " at "
+        + entry.ballot();
+  }
+}

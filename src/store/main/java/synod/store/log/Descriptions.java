@@ -1,0 +1,185 @@
+package synod.store.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import synod.bytes.CodecException;
+import synod.model.KeyRange;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
+import synod.model.internal.Transaction;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+
+/**
+ * Turns log entries, requests and outcomes into words, such as "PUT capital/peru". The text is one
+ * short line, whatever a client has sent. It shows keys, but never values or credentials.
+ */
+public final class Descriptions {
+  private static final int MAX_KEY_BYTES = 64;
+  private static final int MAX_LISTED = 3;
+  private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/_.:@=+-]+");
+
+  private Descriptions() {}
+
+  /** Describes an entry, which {@link EntryCodec} has encoded. */
+  public static String entry(byte[] entry) {
+    return EntryCodec.isNoOp(entry)
+        ? "a no-op (an empty command)"
+        : writes(entry).orElse("an internal command");
+  }
+
+  /**
+   * Describes the commands of an entry that are not {@linkplain #isInternal(Command) internal}, if
+   * there are any.
+   */
+  public static Optional<String> writes(byte[] entry) {
+    try {
+      List<Command> writes =
+          EntryCodec.commands(entry).stream().filter(command -> !isInternal(command)).toList();
+      return writes.isEmpty() ? Optional.empty() : Optional.of(list(writes, Descriptions::of));
+    } catch (CodecException e) {
+      // An acceptor votes for entries of a later release too, and a log line must not stop it.
+      return Optional.of("an unreadable entry");
+    }
+  }
+
+  /**
+   * Whether nodes or client libraries send such a command by themselves, even while they are idle.
+   */
+  public static boolean isInternal(Command sent) {
+    Command command = sent.bare();
+    return !(command instanceof Command.Put
+        || command instanceof Command.Delete
+        || command instanceof Command.Transact
+        || command instanceof Command.GrantLease
+        || command instanceof Command.RevokeLease);
+  }
+
+  public static String of(Command sent) {
+    Command command = sent.bare();
+    if (command instanceof Command.Put put) {
+      return "PUT " + key(put.key());
+    } else if (command instanceof Command.Delete delete) {
+      return "DELETE " + key(delete.key());
+    } else if (command instanceof Command.Transact transact) {
+      return transaction(transact.transaction());
+    }
+    return kind(command);
+  }
+
+  /** Describes a request, and includes the size of a value. */
+  public static String of(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      return write.command() instanceof Command.Put put
+          ? put(put.key(), put.value().length)
+          : of(write.command());
+    }
+    Query query = ((Operation.Read) operation).query();
+    if (query instanceof Query.Get get) {
+      return "GET " + key(get.key());
+    } else if (query instanceof Query.Range range) {
+      return "GET " + keys(range.selection().range());
+    }
+    return query instanceof Query.ListChanges changes
+        ? "WATCH " + keys(changes.keys())
+        : kind(query);
+  }
+
+  /** Describes an answer, such as "ok for slot 42". */
+  public static String of(Outcome outcome) {
+    if (outcome instanceof Outcome.Written written) {
+      boolean isOk =
+          written.result() instanceof Result.Applied
+              || written.result() instanceof Result.Transacted;
+      return (isOk ? "ok" : kind(written.result()).toLowerCase(Locale.ROOT))
+          + " for slot "
+          + written.slot();
+    } else if (outcome instanceof Outcome.Answered answered) {
+      return "the state at slot " + answered.appliedSlot();
+    }
+    return outcome instanceof Outcome.Refused refused
+        ? "a refusal (" + refused.reason().name().toLowerCase(Locale.ROOT) + ")"
+        : "an unknown outcome";
+  }
+
+  public static String put(byte[] key, long valueBytes) {
+    return "PUT " + key(key) + " (" + valueBytes + " B)";
+  }
+
+  /** etcd's API turns even a plain write into a transaction. */
+  private static String transaction(Transaction transaction) {
+    List<Transaction.Step> steps = transaction.success();
+    return transaction.size() == 1 && steps.size() == 1
+        ? step(steps.get(0))
+        : transaction(steps, transaction.failure(), Descriptions::step);
+  }
+
+  /** Describes a transaction of any API by the steps of its two branches. */
+  public static <T> String transaction(List<T> success, List<T> failure, Function<T, String> step) {
+    return "TXN ["
+        + list(success, step)
+        + (failure.isEmpty() ? "]" : "] else [" + list(failure, step) + "]");
+  }
+
+  private static String step(Transaction.Step step) {
+    if (step instanceof Transaction.Put put) {
+      return "PUT " + key(put.key());
+    } else if (step instanceof Transaction.Delete delete) {
+      return "DELETE " + keys(delete.range());
+    }
+    return step instanceof Transaction.Read read ? "GET " + keys(read.selection().range()) : "TXN";
+  }
+
+  /** Lists the first few items, and counts the rest. */
+  public static <T> String list(List<T> items, Function<T, String> describe) {
+    return items.stream().limit(MAX_LISTED).map(describe).collect(Collectors.joining(", "))
+        + (items.size() > MAX_LISTED ? " and " + (items.size() - MAX_LISTED) + " more" : "");
+  }
+
+  /** Names a message by its class: both LeaseGrant and LeaseGrantRequest become "LEASE GRANT". */
+  public static String kind(Object message) {
+    return message
+        .getClass()
+        .getSimpleName()
+        .replaceFirst("Request$", "")
+        .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
+        .toUpperCase(Locale.ROOT);
+  }
+
+  public static String keys(KeyRange range) {
+    if (range.isOneKey()) {
+      return key(range.key());
+    } else if (range.equals(KeyRange.ALL)) {
+      return "all keys";
+    } else if (range.equals(KeyRange.withPrefix(range.key()))) {
+      return "prefix " + key(range.key());
+    }
+    return "keys from " + key(range.key()) + (range.isOpen() ? "" : " to " + key(range.end()));
+  }
+
+  /**
+   * Returns a key as it is if it is one plain word, and otherwise in quotes, escaped and shortened.
+   */
+  public static String key(byte[] key) {
+    int shown = Math.min(key.length, MAX_KEY_BYTES);
+    String text = new String(key, 0, shown, UTF_8);
+    if (shown == key.length && PLAIN.matcher(text).matches()) {
+      return text;
+    }
+    StringBuilder quoted = new StringBuilder("\"");
+    for (int i = 0; i < shown; i++) {
+      boolean isPrintable = key[i] >= ' ' && key[i] <= '~' && key[i] != '"' && key[i] != '\\';
+      quoted.append(
+          isPrintable ? String.valueOf((char) key[i]) : "\\x" + HexFormat.of().toHexDigits(key[i]));
+    }
+    return quoted + (shown < key.length ? "\"... (a key of " + key.length + " B)" : "\"");
+  }
+}
