@@ -30,8 +30,8 @@ find_build_tools() {
 # is_built [STAMP]: true if a build would change nothing. Directories count too: deleting a file changes its directory's date.
 is_built() {
   local stamp="${1:-$SYNOD_STAMP}"
-  [[ -f "$SYNOD_JAR" && -f "$stamp" ]] || return 1
-  [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,application.conf,cluster.conf,LICENSE,NOTICE,scripts/node.jvmopts,src/*/{pom.xml,main}} \
+  [[ -f "$SYNOD_JAR" && -e "$stamp" ]] || return 1
+  [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,LICENSE,NOTICE,scripts/node.jvmopts,src/*/{pom.xml,main}} \
     -newer "$stamp" | head -n 1)" ]]
 }
 
@@ -96,8 +96,10 @@ build_with_progress() {
 
 build_if_needed() {
   if is_built; then return 0; fi
+  local note=
+  [[ ! -f "$SYNOD_JAR" ]] || note="; any running nodes keep the old code until they restart"
   build_with_progress Synod -Dassembly.skipAssembly=true
-  say "built"
+  say "built$note"
 }
 
 # Calls find_java itself.
@@ -150,6 +152,15 @@ locate_package() {
   package="$1"
 }
 
+# Whether a command starts nodes or roles. The other commands must keep working while the sources do not compile.
+runs_new_code() {
+  case "${1-}" in
+    "" | node | etcd | demo | sandbox | playback) ;;
+    cluster) [[ " $* " =~ \ (start|restart|rolling-restart)\  ]] ;;
+    *) return 1 ;;
+  esac
+}
+
 # Builds the program. For a command of the lab, it also adapts the JVM_FLAGS and CLASS_PATH of run_synod.
 prepare() {
   case "${1-}" in
@@ -160,7 +171,15 @@ prepare() {
       JVM_FLAGS=(-Xms256m -Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:-UsePerfData '-Xlog:cds*=off' -Dsynod.log.target=System.err
         -Dsynod.log.level=WARN)
       ;;
-    *) ensure_built; return ;;
+    *)
+      if [[ ! -f "$SYNOD_JAR" || "${SYNOD_BUILD:-}" == never ]] || runs_new_code "$@"; then
+        ensure_built
+      else
+        find_java
+        is_built "$SYNOD_BUILT/lib" || say "the sources have changed, but this command uses the last build; starting a node or the demo builds them"
+      fi
+      return
+      ;;
   esac
   ensure_tool lab
   CLASS_PATH+=":$SYNOD_BUILT/lib-lab/*"

@@ -106,31 +106,6 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <resources>
-      <resource>
-        <directory>${project.basedir}/main/resources</directory>
-      </resource>
-      <!-- The two files at the top are the real ones. In the jar no library takes them for an application's. -->
-      <resource>
-        <directory>${project.basedir}/../..</directory>
-        <targetPath>synod</targetPath>
-        <includes>
-          <include>application.conf</include>
-          <include>cluster.conf</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>${project.basedir}/../..</directory>
-        <targetPath>META-INF</targetPath>
-        <includes>
-          <include>LICENSE</include>
-          <include>NOTICE</include>
-        </includes>
-      </resource>
-    </resources>
-  </build>
-
   <profiles>
     <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>

@@ -20,8 +20,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Installation;
 import synod.cli.io.UsageException;
 import synod.cli.local.ClusterStatus;
+import synod.cli.local.EditedFiles;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
@@ -71,7 +73,12 @@ final class ClusterCommand {
         "The first start in a directory creates the cluster; later starts keep its data and its ports. A new cluster takes free ports if the usual ones are taken.",
         "To add nodes, list them in the cluster.conf in --dir, and start again. To remove nodes, run \"synod member remove\", and delete them from that file."
       })
-  void start(@Mixin NewClusterOptions options) {
+  void start(
+      @Mixin NewClusterOptions options,
+      @Option(
+              names = "--verbose",
+              description = "Log each request with its key, and each step of Paxos.")
+          boolean verbose) {
     long begin = System.nanoTime();
     LocalCluster cluster;
     try (options) {
@@ -81,6 +88,15 @@ final class ClusterCommand {
             if (cluster.nodes().stream().allMatch(LocalNode::isAlive)) {
               say("all %d nodes are running already", cluster.nodes().size());
             }
+            boolean isRunning = cluster.nodes().stream().anyMatch(LocalNode::isAlive);
+            if (verbose || !isRunning) {
+              cluster.setVerbose(verbose);
+            }
+            if (verbose && isRunning) {
+              say(
+                  "running nodes keep their log level; \"synod log-level synod.verbose debug\" changes it");
+            }
+            reportOlderCode(cluster);
             cluster.start(cluster.startTimeout(), this::say);
           });
     }
@@ -94,6 +110,19 @@ final class ClusterCommand {
       out().println(node.name() + "  " + node.url() + note);
     }
     gateway.ifPresent(this::sayHowToReach);
+    if (verbose) {
+      say("the nodes log to %s", directory.resolve("logs"));
+    }
+  }
+
+  private void reportOlderCode(LocalCluster cluster) {
+    List<LocalNode> old = cluster.nodes().stream().filter(LocalNode::runsOlderCode).toList();
+    if (!old.isEmpty()) {
+      say(
+          "an older build still runs on %s; \"synod cluster rolling-restart%s\" switches to the new one",
+          LocalCluster.names(old),
+          directory.equals(Path.of(LocalCluster.DIRECTORY)) ? "" : " --dir " + directory);
+    }
   }
 
   private void sayHowToReach(LocalNode gateway) {
@@ -125,12 +154,14 @@ final class ClusterCommand {
 
   /** Opens the cluster and checks that it matches the options, or creates the cluster. */
   private LocalCluster existingOrNew(NewClusterOptions options) {
+    EditedFiles edited = new EditedFiles(Installation.home());
     try {
       if (!LocalCluster.exists(directory)) {
-        return LocalCluster.create(directory, options, launcher, this::say);
+        return LocalCluster.create(directory, options, edited, launcher, this::say);
       }
       LocalCluster cluster = open();
       options.requireMatch(cluster);
+      edited.reportUnused(new LocalFiles(directory), this::say);
       return cluster;
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
@@ -199,13 +230,14 @@ final class ClusterCommand {
           cluster.start(node, START_TIMEOUT, this::say);
           say("restarted %s", node.name());
         });
+    reportOlderCode(cluster);
   }
 
   @Command(
       name = "rolling-restart",
       description = {
         "Restart all nodes one at a time, without downtime.",
-        "The nodes pick up changes to the files in --dir and to SYNOD_JAVA_OPTS. The leader is restarted last."
+        "The nodes pick up a new build, and changes to the files in --dir and to SYNOD_JAVA_OPTS. The leader is restarted last."
       })
   void rollingRestart() {
     LocalCluster cluster = open();

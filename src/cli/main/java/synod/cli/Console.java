@@ -29,7 +29,7 @@ import synod.storage.file.DurableFiles;
  * them. Ctrl-C cancels the running command, or clears the line; Ctrl-D exits.
  */
 final class Console {
-  private static final String PROMPT = "synod> ";
+  static final String PROMPT = "synod> ";
 
   private final Terminal terminal;
   private final boolean coloured;

@@ -67,6 +67,11 @@ public final class ConsoleCommand implements Callable<Integer> {
   @SuppressWarnings("UnusedVariable") // This field is read by picocli.
   private boolean help;
 
+  @Option(
+      names = "--echo",
+      description = "Show each line of piped input before its answer, and do not batch puts.")
+  private boolean echo;
+
   private final Streams streams;
 
   public ConsoleCommand(Streams streams) {
@@ -101,7 +106,11 @@ public final class ConsoleCommand implements Callable<Integer> {
 
   /** Runs the commands line by line, and continues after a failure. */
   private int runPiped() throws IOException {
-    PrintWriter err = spec.commandLine().getErr();
+    // A transcript has its errors beside their commands, even in a file.
+    PrintWriter err =
+        echo
+            ? new PrintWriter(streams.out(), false, StandardCharsets.UTF_8)
+            : spec.commandLine().getErr();
     Consumer<String> complain =
         line -> {
           err.println(line);
@@ -117,8 +126,11 @@ public final class ConsoleCommand implements Callable<Integer> {
     for (String line = lines.readLine();
         line != null && !runner.isOver();
         line = lines.readLine()) {
+      if (echo) {
+        printed.line(line.isBlank() || line.startsWith("#") ? line : Console.PROMPT + line);
+      }
       Optional<List<String>> words = runner.split(line).map(StoreCommands::normalized);
-      boolean isPut = words.filter(PipedPuts::isPlain).isPresent();
+      boolean isPut = !echo && words.filter(PipedPuts::isPlain).isPresent();
       if (!(isPut && puts.hasRoomFor(words.get()))) {
         exitCodes.add(puts.run());
       }

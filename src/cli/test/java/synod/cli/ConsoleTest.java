@@ -149,6 +149,21 @@ class ConsoleTest {
   }
 
   @Test
+  void aTranscriptShowsEachLineBeforeItsAnswerOrError() throws IOException {
+    Path file = clusterFile(open(RemoteGateway.store()).port());
+    pipe("# note\nput a 1\nput b 2\nget c\n", "--echo", "--cluster", file.toString());
+    assertThat(printed().lines())
+        .containsExactly(
+            "# note",
+            "synod> put a 1",
+            "revision 1, version 1, slot 17",
+            "synod> put b 2",
+            "revision 2, version 1, slot 17",
+            "synod> get c",
+            "synod: there is no key c");
+  }
+
+  @Test
   void aFailedCommandDoesNotEndThePipeButShowsInTheExitCode() throws IOException {
     Path file = clusterFile(open(RemoteGateway.store()).port());
     assertThat(pipe("get nothing\nput a 1\ncas a 9 2\nget a\n", "--cluster", file.toString()))

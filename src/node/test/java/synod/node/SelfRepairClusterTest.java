@@ -85,11 +85,15 @@ class SelfRepairClusterTest {
       startUntilReady(cluster, "n3");
       assertThat(cluster.members("n3").quorums().acceptors()).containsExactlyElementsOf(THREE);
 
+      assertThat(cluster.health("n3").notices())
+          .asString()
+          .contains("n4 is not a member, n5 is not a member", "start over");
       cluster.listOnly("n2", 5);
       cluster.listOnly("n1", 5);
       cluster.start("n4");
       startUntilReady(cluster, "n5");
       awaitReady(cluster, "n4");
+      TestCluster.await(() -> cluster.health("n3").notices().isEmpty(), "the file agrees again");
       cluster.stop("n1");
       cluster.stop("n2");
       put(cluster, "n4", "b");

@@ -1,6 +1,7 @@
 package synod.membership;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -90,5 +91,31 @@ public record MembershipSettings(
 
   boolean waitsForever() {
     return absentMemberWait.equals(FOREVER);
+  }
+
+  /** Lists how this configuration differs from the members of a running cluster. */
+  public List<String> differencesFrom(Members members) {
+    List<String> differences = new ArrayList<>();
+    for (Member node : listed) {
+      Member recorded = members.node(node.name()).orElse(null);
+      if (recorded == null) {
+        differences.add(node.name() + " is not a member");
+      } else if (!lists(recorded)) {
+        differences.add(
+            node.name() + " is a " + recorded.kind().label() + " at " + recorded.address());
+      }
+    }
+    for (Member node : members.nodes()) {
+      if (!allows(node) && listed.stream().noneMatch(each -> each.name().equals(node.name()))) {
+        differences.add(node.name() + " is a member too");
+      }
+    }
+    Quorums quorums = members.quorums();
+    if (founders != null
+        && founders.acceptors().equals(quorums.acceptors())
+        && !founders.equals(quorums)) {
+      differences.add("the quorums are " + quorums.phase1() + " and " + quorums.phase2());
+    }
+    return differences;
   }
 }

@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -75,18 +78,29 @@ public final class HealthCommand extends StoreCommand {
    * of a leader with a quorum is preferred, since writes depend on the members that it can reach.
    */
   private JsonNode fetch() {
-    return NodeAnswers.ask(
-            access().nodes(), access().nodes().addresses(), timeout(), "GET", PATH, null)
-        .stream()
-        .filter(NodeAnswer::isOk)
-        .map(NodeAnswer::json)
-        .max(
-            Comparator.comparing(
-                    (JsonNode one) -> !one.path("verdict").asText().equals("unavailable"))
-                .thenComparing(one -> one.path("node").equals(one.path("leader")))
-                .thenComparing(one -> one.path("voting").asInt()))
-        // This request retries until the timeout, and explains a failure.
-        .orElseGet(() -> ask("GET", PATH));
+    List<JsonNode> answers =
+        NodeAnswers.ask(
+                access().nodes(), access().nodes().addresses(), timeout(), "GET", PATH, null)
+            .stream()
+            .filter(NodeAnswer::isOk)
+            .map(NodeAnswer::json)
+            .toList();
+    JsonNode best =
+        answers.stream()
+            .max(
+                Comparator.comparing(
+                        (JsonNode one) -> !one.path("verdict").asText().equals("unavailable"))
+                    .thenComparing(one -> one.path("node").equals(one.path("leader")))
+                    .thenComparing(one -> one.path("voting").asInt()))
+            // This request retries until the timeout, and explains a failure.
+            .orElseGet(() -> ask("GET", PATH));
+    // Only a node itself knows what its cluster file says.
+    Map<JsonNode, JsonNode> notices = new LinkedHashMap<>();
+    Stream.concat(Stream.of(best), answers.stream())
+        .flatMap(one -> one.path("notices").valueStream())
+        .forEach(notice -> notices.putIfAbsent(notice.path("problem"), notice));
+    ((ObjectNode) best).putArray("notices").addAll(notices.values());
+    return best;
   }
 
   private int canStop(JsonNode health, String name) {

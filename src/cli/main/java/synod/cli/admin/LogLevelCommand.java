@@ -18,8 +18,7 @@ import synod.cli.remote.NodeAnswers.NodeAnswer;
     name = "log-level",
     description = {
       "Show the log levels set on each node, or change a level until the node restarts.",
-      "For example: log-level synod.events trace logs every protocol step, and log-level"
-          + " synod.events inherit restores the default."
+      "For example: log-level synod.verbose debug logs every request and its steps, as --verbose does, and log-level synod.verbose inherit restores the default."
     },
     exitCodeList = {"0:done on every node", "1:failed on some node", "2:wrong usage"})
 public final class LogLevelCommand extends EveryNodeCommand {

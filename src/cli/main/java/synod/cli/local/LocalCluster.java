@@ -101,10 +101,19 @@ public final class LocalCluster {
   /**
    * Creates the cluster that a command line describes.
    *
-   * @param warn receives a message if the usual ports are taken
+   * @param warn receives a message if the usual ports are taken, or if an edited file is used
    */
   public static LocalCluster create(
-      Path directory, NewClusterOptions options, NodeLauncher launcher, Consumer<String> warn) {
+      Path directory,
+      NewClusterOptions options,
+      EditedFiles edited,
+      NodeLauncher launcher,
+      Consumer<String> warn) {
+    String settings = edited.settings(warn);
+    Optional<String> members = edited.members(options.describesNodes(), warn);
+    if (members.isPresent()) {
+      return write(directory, members.get(), settings, launcher);
+    }
     List<Ports> ports = options.choosePorts(warn);
     String conf =
         clusterConf(Collections.nCopies(ports.size(), LOOPBACK), ports, options.witnesses());
@@ -112,7 +121,7 @@ public final class LocalCluster {
     ConfigReader.nodes(
         ConfigFactory.parseString(
             conf, ConfigParseOptions.defaults().setOriginDescription("--witnesses")));
-    return write(directory, conf, "", launcher);
+    return write(directory, conf, settings, launcher);
   }
 
   /**
@@ -220,6 +229,19 @@ public final class LocalCluster {
                     "no node is named " + name + ": the nodes are " + names(nodes)));
   }
 
+  /** Sets whether the nodes that start from now on get the option {@code --verbose}. */
+  public void setVerbose(boolean isVerbose) {
+    try {
+      if (isVerbose) {
+        Files.writeString(files.verbose(), "");
+      } else {
+        Files.deleteIfExists(files.verbose());
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException("can't write " + files.verbose() + ": " + e, e);
+    }
+  }
+
   /**
    * Returns how long all nodes may take to start at once. A start is limited by CPU time, so this
    * is {@link #START_TIMEOUT} for each node that shares a core.
@@ -290,7 +312,7 @@ public final class LocalCluster {
         throw new CommandFailedException(
             ("%s can't listen on %s:%d: %s. A cluster keeps its ports, so stop the program that has"
                     + " taken this one. For a new, empty cluster on free ports, move %s aside or"
-                    + " use another --dir")
+                    + " use another --dir, and pass --free-ports")
                 .formatted(node.name(), LOOPBACK, port, why.get(), directory()));
       }
     }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import synod.storage.file.StorageRefusedException;
  * run/NODE.pid       the node's process id
  * run/NODE.host      the machine on which that process id is valid, since others may see the directory
  * run/tokens         the token that commands use for health checks if no tokens are configured
+ * run/verbose        exists if the cluster was started with --verbose
  * run/lock           held by a command that starts or stops nodes
  * </pre>
  */
@@ -96,15 +98,28 @@ public record LocalFiles(Path directory) {
     return tokens();
   }
 
+  Path verbose() {
+    return run().resolve("verbose");
+  }
+
   Path lock() {
     return run().resolve("lock");
   }
 
   /** Returns the command-line arguments that follow {@code synod node NAME}. */
   List<String> nodeArguments() {
-    return List.of(
-        "--cluster", cluster().toString(),
-        "--config", settings().toString(),
-        "--data", data().toString());
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "--cluster",
+                cluster().toString(),
+                "--config",
+                settings().toString(),
+                "--data",
+                data().toString()));
+    if (Files.exists(verbose())) {
+      arguments.add("--verbose");
+    }
+    return arguments;
   }
 }

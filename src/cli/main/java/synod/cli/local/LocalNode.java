@@ -20,6 +20,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
+import synod.cli.io.Installation;
 import synod.cli.io.Waiting;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
@@ -139,6 +140,11 @@ public final class LocalNode implements HttpNode {
         .filter(StartedProcess::isAlive)
         .map(process -> OptionalLong.of(process.pid()))
         .orElse(OptionalLong.empty());
+  }
+
+  /** Whether the process was started before the latest build. */
+  public boolean runsOlderCode() {
+    return isAlive() && Installation.isNewerThan(files.pid(name()));
   }
 
   /** Whether the process is running or paused. */

@@ -34,7 +34,8 @@ public final class NewClusterOptions implements AutoCloseable {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Number of nodes in a new cluster (5).")
+      description =
+          "Number of nodes in a new cluster (5). Without any option for nodes or ports, a new cluster follows an edited cluster.conf.")
   private @Nullable Integer nodes;
 
   @Option(
@@ -75,6 +76,15 @@ public final class NewClusterOptions implements AutoCloseable {
 
   NewClusterOptions(Ports usual) {
     this.usual = usual;
+  }
+
+  /** Whether any option was given. */
+  boolean describesNodes() {
+    return nodes != null
+        || !witnesses.isEmpty()
+        || freePorts
+        || peerPort != null
+        || clientPort != null;
   }
 
   /** The names of the nodes that are only acceptors. */

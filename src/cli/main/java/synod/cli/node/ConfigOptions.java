@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import synod.cli.io.Installation;
 import synod.node.config.ConfigFiles;
 
 /** Options that select the sources of a node's configuration. */
@@ -13,13 +14,15 @@ class ConfigOptions {
   @Option(
       names = "--cluster",
       paramLabel = "FILE",
-      description = "The members of the cluster, instead of the built-in cluster.conf.")
+      description =
+          "The members of the cluster, instead of the cluster.conf of the source tree or package.")
   private @Nullable Path clusterFile;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Settings that override the built-in application.conf.")
+      description =
+          "Settings that differ from the defaults, instead of the application.conf of the source tree or package.")
   private @Nullable Path configFile;
 
   @Option(
@@ -51,6 +54,10 @@ class ConfigOptions {
     if (data != null) {
       override("synod.data-directory", data.toString());
     }
-    return new ConfigFiles(configFile, clusterFile, settings).load();
+    return files().load();
+  }
+
+  ConfigFiles files() {
+    return new ConfigFiles(configFile, clusterFile, settings, Installation.home());
   }
 }

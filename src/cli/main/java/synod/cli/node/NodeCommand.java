@@ -1,12 +1,17 @@
 package synod.cli.node;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import com.typesafe.config.Config;
 import java.io.PrintWriter;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.endpoint.ClientEndpoint;
+import synod.log.Log;
 import synod.node.Endpoint;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -31,6 +36,11 @@ public final class NodeCommand implements Runnable {
 
   @Mixin private NodeOptions options;
 
+  @Option(
+      names = "--verbose",
+      description = "Log each request with its key, and each step of Paxos.")
+  private boolean verbose;
+
   private final Endpoint[] observers;
 
   /** Creates the command. The node opens the given endpoints in addition to its server. */
@@ -43,6 +53,11 @@ public final class NodeCommand implements Runnable {
     String name = options.name();
     Config config = options.load();
     NodeConfig node = ConfigReader.read(config, name);
+    System.setProperty("synod.node", name);
+    Log.of(NodeCommand.class).info("{} has read {}", name, options.files().sources());
+    if (verbose) {
+      ((Logger) LoggerFactory.getLogger(Log.VERBOSE)).setLevel(Level.DEBUG);
+    }
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),

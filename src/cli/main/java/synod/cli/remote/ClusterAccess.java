@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
+import synod.cli.io.Installation;
 import synod.cli.io.UsageException;
 import synod.cli.local.ClusterIdentity;
 import synod.cli.local.LocalCluster;
@@ -57,7 +58,7 @@ public final class ClusterAccess implements AutoCloseable {
       paramLabel = "FILE",
       description =
           "The cluster file. Defaults to the file that cluster start created in this directory, then"
-              + " /etc/synod/cluster.conf, then the built-in cluster.conf.")
+              + " /etc/synod/cluster.conf, then the cluster.conf of the source tree or package.")
   private @Nullable Path clusterFile;
 
   @Option(
@@ -386,7 +387,9 @@ public final class ClusterAccess implements AutoCloseable {
    */
   private List<Member> configured() {
     if (configured == null) {
-      Config config = new ConfigFiles(null, clusterFile().orElse(null), Map.of()).loadCluster();
+      Config config =
+          new ConfigFiles(null, clusterFile().orElse(null), Map.of(), Installation.home())
+              .loadCluster();
       configured = ConfigReader.nodes(config);
     }
     return configured;

@@ -228,18 +228,33 @@ class DeployScriptTest {
     assertThat(partly.exitCode()).isEqualTo(1);
     assertThat(line(partly, "n4")).contains("can't be reached: ssh: ");
     NODES.forEach(node -> assertThat(line(partly, node)).contains("installed in "));
+    assertThat(deploy(hosts, "install", "--verbose").exitCode()).isZero();
     assertThat(deploy(hosts, install).exitCode()).isZero();
     assertThat(
             PosixFilePermissions.toString(
                 Files.getPosixFilePermissions(directory.resolve("m-n1/etc/certs/n1.key"))))
         .isEqualTo("rw-------");
 
+    Path oneOff =
+        Files.writeString(
+            directory.resolve("one-off.txt"),
+            Files.readString(hosts)
+                .replaceAll("(?m)^n3 .*", "$0 ssh=" + network.address("n1") + "23"));
+    Ended waiting = deploy(oneOff, "start");
+    assertThat(waiting.exitCode()).isOne();
+    assertThat(waiting.said())
+        .containsSubsequence("can't be reached", "waits for n3", "one-off.txt bootstrap");
+    assertThat(deploy(oneOff, "bootstrap").said())
+        .contains("formed from n1, n2", "no failure until n3");
+
     Ended started = deploy(hosts, "start");
     assertThat(started.exitCode()).isZero();
+    assertThat(line(started, "n3")).contains("started, serves at ");
+    Ended running = deploy(hosts, "status");
     NODES.forEach(
         node ->
-            assertThat(line(started, node))
-                .contains("started, serves at https://" + network.address(node) + ":8080, pid "));
+            assertThat(line(running, node))
+                .contains("serves at https://" + network.address(node) + ":8080, pid "));
     assertThat(started.said()).contains("the cluster accepts puts");
     assertThat(client("n1", "put", "deployed", "yes")).startsWith("revision 2");
     assertThat(line(deploy(hosts, "start"), "n2")).contains("already running");
@@ -247,7 +262,8 @@ class DeployScriptTest {
 
     assertThat(deploy(hosts, "restart").exitCode()).isZero();
     assertThat(client("n3", "get", "deployed")).isEqualTo("yes");
-    assertThat(deploy(hosts, "logs").said()).contains("== n1 ", "n1 serves at https://");
+    assertThat(deploy(hosts, "logs").said())
+        .contains("== n1 ", "n1 serves at https://", "n3 receives GET deployed");
 
     kill("n2");
     Files.writeString(directory.resolve("m-n3/n3.log"), ""); // simulate a fresh log

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +49,16 @@ public final class ClusterFile {
         throw new ConfigurationException(settings.problems());
       }
       // A node that is no longer listed is about to be removed, and has no say in who joins.
+      String self = config.self().name();
+      if (cluster.nodes().stream().noneMatch(node -> node.name().equals(self))) {
+        throw new ConfigurationException(
+            List.of(
+                "it does not list this node. To remove the node, run \"synod member remove "
+                    + self
+                    + "\""));
+      }
       return Optional.of(
-              config.membership(
-                  cluster.nodes(), requireNonNull(cluster.quorums()), cluster.allowed()))
-          .filter(
-              next ->
-                  next.listed().stream()
-                      .anyMatch(node -> node.name().equals(config.self().name())));
+          config.membership(cluster.nodes(), requireNonNull(cluster.quorums()), cluster.allowed()));
     } catch (ConfigurationException e) {
       // At the start, other sources of settings may have completed the file.
       if (before != null) {

@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The sources of a node's configuration, highest priority first: settings given by the caller (the
- * command line), JVM system properties, the cluster file, the configuration file, the {@code
- * application.conf} and {@code actor-system.conf} in Synod's jar, and the libraries' defaults.
+ * command line), JVM system properties, the cluster file, the configuration file, the files in
+ * {@code home} that they do not replace, the {@code application.conf} and {@code actor-system.conf}
+ * in Synod's jar, and the libraries' defaults.
  *
  * <p>A cluster file replaces all of {@code synod.cluster}. A configuration file only needs to
  * contain the settings that differ from the defaults.
@@ -23,9 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param clusterFile null for none
  * @param settings values by path, in configuration file syntax; a value that can't be parsed is
  *     treated as a string
+ * @param home the directory of the source tree or package, whose files users edit; null to ignore
+ *     them
  */
 public record ConfigFiles(
-    @Nullable Path configFile, @Nullable Path clusterFile, Map<String, String> settings) {
+    @Nullable Path configFile,
+    @Nullable Path clusterFile,
+    Map<String, String> settings,
+    @Nullable Path home) {
   /** A configuration that consists only of the defaults and the system properties. */
   public static final ConfigFiles DEFAULT = new ConfigFiles(null, null, Map.of());
 
@@ -42,6 +49,39 @@ public record ConfigFiles(
     settings = Map.copyOf(settings);
   }
 
+  /** Creates sources that are not affected by the files of a source tree or package. */
+  public ConfigFiles(
+      @Nullable Path configFile, @Nullable Path clusterFile, Map<String, String> settings) {
+    this(configFile, clusterFile, settings, null);
+  }
+
+  private Optional<Path> inHome(String name) {
+    return Optional.ofNullable(home)
+        .map(directory -> directory.resolve(name))
+        .filter(Files::exists);
+  }
+
+  /** The configuration file that is read, if there is one. */
+  public Optional<Path> settingsFile() {
+    return Optional.ofNullable(configFile).or(() -> inHome("application.conf"));
+  }
+
+  /** The cluster file that is read, if there is one. */
+  public Optional<Path> membersFile() {
+    return Optional.ofNullable(clusterFile).or(() -> inHome("cluster.conf"));
+  }
+
+  /** Names the files that {@link #load} reads, for a message. */
+  public String sources() {
+    return membersFile()
+            .map(file -> file.toAbsolutePath().toString())
+            .orElse("the built-in members")
+        + " and "
+        + settingsFile()
+            .map(file -> file.toAbsolutePath().toString())
+            .orElse("the built-in settings");
+  }
+
   /**
    * Reads the files and returns the resolved configuration, including the libraries' defaults.
    *
@@ -50,10 +90,11 @@ public record ConfigFiles(
    */
   public Config load() {
     try {
+      Config own = settingsFile().map(ConfigFiles::parse).orElse(ConfigFactory.empty());
       return given()
           .withFallback(systemProperties())
-          .withFallback(cluster())
-          .withFallback(configFile == null ? ConfigFactory.empty() : parse(configFile))
+          .withFallback(
+              clusterFile == null ? own.withFallback(cluster()) : cluster().withFallback(own))
           .withFallback(defaults())
           .resolve();
     } catch (ConfigException e) {
@@ -104,7 +145,7 @@ public record ConfigFiles(
   public Config loadCluster() {
     try {
       Config cluster =
-          clusterFile == null
+          membersFile().isEmpty()
               ? ConfigFactory.parseResources(ConfigFiles.class, "/synod/cluster.conf")
               : cluster();
       return given().withFallback(cluster).resolve();
@@ -134,12 +175,13 @@ public record ConfigFiles(
   }
 
   private Config cluster() {
-    if (clusterFile == null) {
+    Path file = membersFile().orElse(null);
+    if (file == null) {
       return ConfigFactory.empty();
     }
-    Config cluster = parse(clusterFile);
+    Config cluster = parse(file);
     if (!cluster.root().containsKey("synod")) {
-      throw new ConfigurationException(List.of(clusterFile + ": has no " + CLUSTER));
+      throw new ConfigurationException(List.of(file + ": has no " + CLUSTER));
     }
     return alone(cluster);
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.membership.Address;
 import synod.membership.Member;
@@ -215,6 +216,20 @@ public record ClusterHealth(
         all.stream().map(member -> member(member, all, quorum, isAvailable)).toList(),
         List.copyOf(findings),
         notices);
+  }
+
+  ClusterHealth withNotice(Finding notice) {
+    return new ClusterHealth(
+        verdict,
+        summary,
+        leader,
+        acceptors,
+        voting,
+        quorum,
+        failuresTolerated,
+        members,
+        findings,
+        Stream.concat(notices.stream(), Stream.of(notice)).toList());
   }
 
   private static List<Polled> polled(Members members, Map<String, PeerReport> reports) {

@@ -29,6 +29,7 @@ import synod.storage.file.DiskUse;
  */
 public final class NodeStatus {
   private final NodeState state;
+  private volatile ClusterHealth.@Nullable Finding fileNotice;
   private final NodeLoad load = new NodeLoad();
   private final LimitUse limits = new LimitUse(System::nanoTime);
   private volatile @Nullable AkkaStatus akka;
@@ -155,7 +156,14 @@ public final class NodeStatus {
 
   /** The cluster's health according to these reports, which are keyed by name. */
   public ClusterHealth health(Members members, Map<String, PeerReport> reports) {
-    return ClusterHealth.of(members, reports, refusals);
+    ClusterHealth health = ClusterHealth.of(members, reports, refusals);
+    ClusterHealth.Finding notice = fileNotice;
+    return notice == null ? health : health.withNotice(notice);
+  }
+
+  /** Sets how the cluster file disagrees with the stored members; null if it agrees. */
+  public void fileNotice(ClusterHealth.@Nullable Finding notice) {
+    fileNotice = notice;
   }
 
   /** Sets the thread-safe view of why the nodes at some addresses refuse this node. */

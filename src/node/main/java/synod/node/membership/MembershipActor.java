@@ -185,6 +185,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
 
   private Behavior<MembersMessage> onReconfigured(MembersMessage.Reconfigured reconfigured) {
     core.configure(reconfigured.settings());
+    log.configured(reconfigured.settings());
     return tick();
   }
 

@@ -1,6 +1,9 @@
 package synod.node.membership;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
@@ -8,6 +11,7 @@ import synod.membership.ChangeResult;
 import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.Members;
+import synod.membership.MembershipSettings;
 import synod.membership.MembershipView;
 import synod.node.health.ClusterHealth;
 import synod.node.health.NodeEvent;
@@ -33,12 +37,15 @@ final class MembershipLog {
   private String loggedHealth = "";
   private long healthDue;
   private boolean hasAnnouncedCluster;
+  private MembershipSettings settings;
+  private List<String> differences = List.of();
 
   /** Why this node lacks its vote; null if it has it, or is not meant to have one. */
   private NodeEvent.@Nullable Repair pending;
 
   MembershipLog(NodeContext node) {
     this.node = node;
+    settings = node.config().membership();
     healthDue = node.now() + 2 * DELAY_NANOS;
   }
 
@@ -57,7 +64,11 @@ final class MembershipLog {
       return;
     } else if (!hasAnnouncedCluster) {
       hasAnnouncedCluster = true;
+      compareFile(members);
       node.events().publish(new NodeEvent.Formed(node.name(), members.cluster(), state.kind()));
+    }
+    if (members != before.members()) {
+      compareFile(members);
     }
     Reachability reachability = Reachability.of(view);
     if (!reachability.equals(Reachability.of(before))) {
@@ -78,6 +89,39 @@ final class MembershipLog {
       pending = null;
     }
     showHealth();
+  }
+
+  void configured(MembershipSettings next) {
+    settings = next;
+    Optional.ofNullable(node.membership().view().members()).ifPresent(this::compareFile);
+  }
+
+  /** A user who edits the file expects an effect, but the stored members count. */
+  private void compareFile(Members members) {
+    Path file = node.config().joining().file().orElse(null);
+    List<String> found = settings.differencesFrom(members);
+    if (file == null || found.equals(differences)) {
+      return;
+    }
+    differences = found;
+    String disagreement =
+        file
+            + " disagrees with the stored membership, which is what counts: "
+            + String.join(", ", found)
+            + ".";
+    String action =
+        "Start any new node, change the members with \"synod member\", or correct the file."
+            + " To start over from the file and lose all keys, stop all nodes and delete their data directories, such as "
+            + node.config().dataDirectory()
+            + ".";
+    node.status()
+        .fileNotice(
+            found.isEmpty()
+                ? null
+                : new ClusterHealth.Finding("cluster_file", node.name(), disagreement, action));
+    if (!found.isEmpty()) {
+      LOG.warn("{} {}", disagreement, action);
+    }
   }
 
   private void showProblem(MemberState state) {

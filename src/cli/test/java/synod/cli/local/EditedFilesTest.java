@@ -1,0 +1,59 @@
+package synod.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EditedFilesTest {
+  private static final String ONE_NODE =
+      """
+      synod.cluster {
+        name = mine, acceptors = [a], seed-nodes = [a], quorum { phase1 = majority, phase2 = majority }
+        nodes = [{ name = a, host = "%s", peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }]
+      }
+      """;
+
+  @TempDir Path home;
+  private final List<String> said = new ArrayList<>();
+
+  private LocalCluster create(String host, String settings) throws IOException {
+    Files.writeString(home.resolve("cluster.conf"), ONE_NODE.formatted(host));
+    Files.writeString(home.resolve("application.conf"), settings);
+    try (NewClusterOptions options = new NewClusterOptions()) {
+      return LocalCluster.create(
+          home.resolve("local"), options, new EditedFiles(home), NodeLauncher.REAL, said::add);
+    }
+  }
+
+  @Test
+  void aNewClusterCopiesTheChangesAndThenKeepsItsOwnFiles() throws IOException {
+    LocalCluster cluster =
+        create("127.0.0.1", "synod { limits.pipeline-depth = 7, chaos.http = off }");
+    LocalFiles own = new LocalFiles(cluster.directory());
+    assertThat(LocalCluster.names(cluster.nodes())).isEqualTo("a");
+    assertThat(own.load().getBoolean("synod.chaos.http")).as("a default is no change").isTrue();
+
+    Files.writeString(home.resolve("application.conf"), "{");
+    Files.setLastModifiedTime(own.settings(), FileTime.fromMillis(0));
+    new EditedFiles(home).reportUnused(own, said::add);
+
+    assertThat(own.load().getInt("synod.limits.pipeline-depth")).isEqualTo(7);
+    assertThat(said).last().asString().contains("application.conf has changed", "start over");
+  }
+
+  @Test
+  void aFileThatCannotBeUsedCreatesNothing() {
+    assertThatThrownBy(() -> create("10.0.0.1", "")).hasMessageContaining("pass --nodes");
+    assertThatThrownBy(() -> create("localhost", "synod.limits.pipeline-depth = x"))
+        .hasMessageContaining("application.conf: 1");
+    assertThat(home.resolve("local")).doesNotExist();
+  }
+}
