@@ -39,6 +39,7 @@ class DocumentedCommandsTest {
             .toList();
     assertThat(blocks).isNotEmpty();
     Files.createSymbolicLink(directory.resolve("scripts"), Path.of("scripts").toAbsolutePath());
+    Files.createSymbolicLink(directory.resolve("examples"), Path.of("examples").toAbsolutePath());
     Files.writeString(
         directory.resolve("commands"), "ip link set lo up\n" + String.join("", blocks));
 

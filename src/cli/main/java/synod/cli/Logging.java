@@ -79,6 +79,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
     for (String target : System.getProperty("synod.log.target", "System.out").split(",", -1)) {
       root.addAppender(new Queued(appender(logs, target)));
     }
+    // Keys can be secret, so debugging a parent logger must not show them.
+    logs.getLogger(Log.VERBOSE).setLevel(Level.INFO);
     String akka = System.getProperty("synod.log.akka");
     logs.getLogger("akka").setLevel(Level.toLevel(akka, Level.WARN));
     REPETITIVE.forEach(name -> logs.getLogger(name).setLevel(Level.toLevel(akka, Level.ERROR)));

@@ -29,7 +29,7 @@ class VerboseLogTest {
           .map(line -> line.getFormattedMessage().replaceAll("(slot|after) [0-9.]+", "$1 N"))
           .containsOnly(
               "n1 receives PUT apple (6 B) from 127.0.0.1 (Java client)",
-              "n1 forwards PUT apple to the leader n1",
+              "n1 forwards PUT apple to its own proposer",
               "n1 proposes PUT apple in slot N at 1.n1",
               "n1 accepts PUT apple in slot N at 1.n1",
               "n1 learns that PUT apple is chosen in slot N at 1.n1 by the quorum n1",
@@ -38,7 +38,7 @@ class VerboseLogTest {
               "n1 receives GET apple from 127.0.0.1 (HTTP)",
               "n1 answers GET apple from 127.0.0.1 (HTTP) with status 200 after N ms",
               "n1 receives DELETE \"a\\x0a\" from 127.0.0.1 (etcd's API)",
-              "n1 forwards DELETE \"a\\x0a\" to the leader n1",
+              "n1 forwards DELETE \"a\\x0a\" to its own proposer",
               "n1 proposes DELETE \"a\\x0a\" in slot N at 1.n1",
               "n1 accepts DELETE \"a\\x0a\" in slot N at 1.n1",
               "n1 learns that DELETE \"a\\x0a\" is chosen in slot N at 1.n1 by the quorum n1",

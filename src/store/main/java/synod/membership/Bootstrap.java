@@ -136,7 +136,9 @@ final class Bootstrap {
       if (!origin.isEmpty()) {
         return node.name()
             + " was restored from a backup, so the cluster has run before. Restore and start all members";
-      } else if (agreed != null && !names.contains(agreed.founder().name())) {
+      } else if (agreed != null
+          && known.settings().lists(agreed.founder())
+          && !names.contains(agreed.founder().name())) {
         String founder = agreed.founder().name();
         return node.name()
             + " has agreed to a cluster that "

@@ -18,7 +18,7 @@ import synod.cli.remote.NodeAnswers.NodeAnswer;
     name = "log-level",
     description = {
       "Show the log levels set on each node, or change a level until the node restarts.",
-      "For example: log-level synod.verbose debug logs every request and its steps, as --verbose does, and log-level synod.verbose inherit restores the default."
+      "For example: log-level synod.verbose debug logs every request and its steps, as --verbose does, and log-level synod.verbose info ends that."
     },
     exitCodeList = {"0:done on every node", "1:failed on some node", "2:wrong usage"})
 public final class LogLevelCommand extends EveryNodeCommand {

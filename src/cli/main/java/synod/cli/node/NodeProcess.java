@@ -59,7 +59,7 @@ final class NodeProcess {
     System.setProperty("synod.node", name);
     Log.of(NodeProcess.class)
         .info(
-            "{} is starting with the data in {}. It serves once it has a quorum; a new cluster needs all of {}.",
+            "{} is starting with the data in {}. It serves once it has a quorum; a new cluster needs all of {}, unless it is bootstrapped.",
             name,
             config.dataDirectory(),
             String.join(", ", config.quorums().acceptors()));

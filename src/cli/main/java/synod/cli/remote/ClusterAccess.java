@@ -29,6 +29,7 @@ import synod.membership.Member;
 import synod.model.Reason;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
+import synod.node.config.ConfigurationException;
 import synod.node.security.SecretFile;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings.Identity;
@@ -387,10 +388,17 @@ public final class ClusterAccess implements AutoCloseable {
    */
   private List<Member> configured() {
     if (configured == null) {
-      Config config =
-          new ConfigFiles(null, clusterFile().orElse(null), Map.of(), Installation.home())
-              .loadCluster();
-      configured = ConfigReader.nodes(config);
+      try {
+        Config config =
+            new ConfigFiles(null, clusterFile().orElse(null), Map.of(), Installation.home())
+                .loadCluster();
+        configured = ConfigReader.nodes(config);
+      } catch (ConfigurationException e) {
+        throw new ConfigurationException(
+            e.problems().stream()
+                .map(problem -> problem + "; correct the file, or name a node with --http")
+                .toList());
+      }
     }
     return configured;
   }

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +51,9 @@ final class NodeSelector {
   private String reason = NOT_LISTED;
 
   /** Description of the most recent node failure. */
-  private String trouble = "no node has answered yet";
+
+  /** The latest failure of each node since a request was last served, by node name. */
+  private final Map<String, String> troubles = new TreeMap<>();
 
   NodeSelector(ClientSettings settings, int first, Consumer<Failover> listener, Logger log) {
     this.nodes = settings.nodes();
@@ -89,9 +93,13 @@ final class NodeSelector {
     served = served == before && current().hasAddressOf(before) ? current() : served;
   }
 
-  /** Returns a human-readable description of the most recent node failure. */
+  /**
+   * Describes each distinct failure, because a node that is off must not hide what the others say.
+   */
   String trouble() {
-    return trouble;
+    Map<String, String> byReason = new LinkedHashMap<>();
+    troubles.forEach((node, why) -> byReason.putIfAbsent(why, "node " + node + ": " + why));
+    return troubles.isEmpty() ? "no node has answered yet" : String.join("; ", byReason.values());
   }
 
   /** Records any response from a node, including a refusal. */
@@ -116,6 +124,7 @@ final class NodeSelector {
 
   /** Records that a node served a request, and reports a failover if the node has changed. */
   void answered(Node node) {
+    troubles.clear();
     if (node == served || node != current()) {
       return;
     }
@@ -156,7 +165,7 @@ final class NodeSelector {
    */
   void failed(Node node, String why, long now) {
     failedAt.put(node, now);
-    trouble = "node " + node.name() + ": " + why;
+    troubles.put(node.name(), why);
     if (node != current()) {
       return;
     }

@@ -2,6 +2,8 @@ package synod.node.config;
 
 import static java.util.Objects.requireNonNull;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,8 @@ import synod.membership.MembershipSettings;
 public final class ClusterFile {
   private static final Log LOG = Log.of(ClusterFile.class);
 
+  private static final String NAME = "synod.cluster.name";
+
   private final NodeConfig config;
 
   /** The file's content at the last check; null before the first check. */
@@ -30,23 +34,29 @@ public final class ClusterFile {
 
   /** Returns the membership settings if the file has changed and is valid. Blocks. */
   public synchronized Optional<MembershipSettings> readIfChanged() {
-    Path file = config.joining().file().orElse(null);
-    if (file == null) {
+    ConfigFiles source = config.joining().file().orElse(null);
+    if (source == null) {
       return Optional.empty();
     }
+    Path file = source.membersFile().orElseThrow();
     String before = content;
     content = read(file);
     if (content.equals(before)) {
       return Optional.empty();
     }
     try {
-      Settings settings =
-          new Settings(
-              new ConfigFiles(null, file, Map.of("synod.cluster.name", config.clusterName()))
-                  .loadCluster());
+      Config read =
+          source
+              .loadCluster()
+              .withFallback(ConfigFactory.parseMap(Map.of(NAME, config.clusterName())));
+      Settings settings = new Settings(read);
       ClusterReader cluster = new ClusterReader(settings);
       if (!settings.problems().isEmpty()) {
         throw new ConfigurationException(settings.problems());
+      }
+      if (!read.getString(NAME).equals(config.clusterName())) {
+        throw new ConfigurationException(
+            List.of("a cluster keeps its name, so restore " + NAME + " = " + config.clusterName()));
       }
       // A node that is no longer listed is about to be removed, and has no say in who joins.
       String self = config.self().name();

@@ -133,7 +133,11 @@ public final class ConfigReader {
             settings.flag("synod.forms-cluster"),
             cluster.allowed(),
             absentMemberWait(timing),
-            cluster.file());
+            cluster
+                .file()
+                .map(
+                    file ->
+                        new ConfigFiles(null, file, settings.overridesOf(file, "synod.cluster"))));
     boolean usesEtcdFlags = settings.flag("synod.etcd-flags");
     String etcdVersion = settings.text(ETCD_VERSION, THREE_NUMBERS, "a version such as 3.5.30");
     NodeConfig.Limits limits = limits();

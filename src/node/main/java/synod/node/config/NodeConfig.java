@@ -64,14 +64,15 @@ public record NodeConfig(
    * @param formsCluster whether this node may form a new cluster with the listed acceptors
    * @param allowed see {@link MembershipSettings#allowed}
    * @param absentMemberWait see {@link MembershipSettings#absentMemberWait}
-   * @param file the file that lists the nodes, which a running node reads again when it changes
+   * @param file the file that lists the nodes, which a running node reads again when it changes,
+   *     with the settings that override it
    */
   public record Joining(
       boolean isAutomatic,
       boolean formsCluster,
       List<String> allowed,
       Duration absentMemberWait,
-      Optional<Path> file) {}
+      Optional<ConfigFiles> file) {}
 
   /**
    * The protocol's timeouts and intervals.

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -255,6 +257,21 @@ final class Settings {
   /** The file that defines a setting; empty if the setting comes from somewhere else. */
   Optional<Path> file(String path) {
     return value(path).map(found -> found.origin().filename()).map(Path::of);
+  }
+
+  /**
+   * The settings below a path that neither this file nor the defaults define, in the syntax of a
+   * file.
+   */
+  Map<String, String> overridesOf(Path file, String path) {
+    Map<String, String> overrides = new HashMap<>();
+    for (Map.Entry<String, ConfigValue> setting : config.withOnlyPath(path).entrySet()) {
+      ConfigOrigin origin = setting.getValue().origin();
+      if (origin.resource() == null && !file.toString().equals(origin.filename())) {
+        overrides.put(setting.getKey(), setting.getValue().render(ConfigRenderOptions.concise()));
+      }
+    }
+    return overrides;
   }
 
   /**

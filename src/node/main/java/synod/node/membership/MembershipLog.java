@@ -13,6 +13,7 @@ import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipSettings;
 import synod.membership.MembershipView;
+import synod.node.config.ConfigFiles;
 import synod.node.health.ClusterHealth;
 import synod.node.health.NodeEvent;
 import synod.node.health.Reachability;
@@ -98,7 +99,7 @@ final class MembershipLog {
 
   /** A user who edits the file expects an effect, but the stored members count. */
   private void compareFile(Members members) {
-    Path file = node.config().joining().file().orElse(null);
+    Path file = node.config().joining().file().flatMap(ConfigFiles::membersFile).orElse(null);
     List<String> found = settings.differencesFrom(members);
     if (file == null || found.equals(differences)) {
       return;

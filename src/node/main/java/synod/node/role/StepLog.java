@@ -61,7 +61,13 @@ final class StepLog {
       submitted = Math.max(submitted, batch.id());
       Descriptions.writes(EntryCodec.encode(0, List.of(batch.commands())))
           .ifPresent(
-              text -> LOG.debug("{} forwards {} to the leader {}{}", node, text, to, remark));
+              text ->
+                  LOG.debug(
+                      "{} forwards {} to {}{}",
+                      node,
+                      text,
+                      to.equals(node) ? "its own proposer" : "the leader " + to,
+                      remark));
     }
   }
 

@@ -42,7 +42,11 @@ class ClusterFileTest {
     clusterFile.readIfChanged();
     for (String invalid :
         List.of(
-            "nodes = [", "acceptors = [n1, n9]", "allowed = [everybody]", "nodes = ${missing}")) {
+            "name = other",
+            "nodes = [",
+            "acceptors = [n1, n9]",
+            "allowed = [everybody]",
+            "nodes = ${missing}")) {
       write(invalid, 1, 2);
       assertThat(clusterFile.readIfChanged()).as(invalid).isEmpty();
     }
@@ -51,6 +55,15 @@ class ClusterFileTest {
 
     write("", 1, 3);
     assertThat(listed()).containsExactly("n1", "n3");
+  }
+
+  @Test
+  void aSettingOfTheCommandLineStillOverridesTheFile() throws IOException {
+    write("", 1, 2, 3);
+    ConfigFiles files = new ConfigFiles(null, file, Map.of("synod.cluster.quorum.phase2", "3"));
+    clusterFile = new ClusterFile(ConfigReader.read(files.load(), "n1"));
+
+    assertThat(clusterFile.readIfChanged().orElseThrow().founders().phase2()).isEqualTo(3);
   }
 
   @Test
