@@ -21,6 +21,7 @@
 
   <modules>
     <module>src/bom</module>
+    <module>src/test-seeds</module>
     <module>src/paxos</module>
     <module>src/model</module>
     <module>src/store</module>
@@ -37,8 +38,10 @@
     <module>src/junit</module>
     <module>src/spring</module>
     <module>src/cli</module>
-    <module>src/lab</module>
     <module>src/dist</module>
+    <module>src/torture</module>
+    <module>src/benchmarks</module>
+    <module>src/repository-tests</module>
   </modules>
 
   <properties>
@@ -137,15 +140,10 @@
     <test.jvm.flags/>
     <!-- Set by the coverage profile. -->
     <test.jvm.agent/>
-    <!-- The number of JVMs that run a module's tests. Each one spends seconds on loading and compiling the same classes, so only modules
-         whose tests wait a lot have more. scripts/test runs two modules at a time, which should not have more than four JVMs together. -->
-    <test.forks>1</test.forks>
-    <!-- Tests with these tags take too long for every change. The options of scripts/test add the slow ones to the first run, and
-         select the others in a second run. -->
-    <test.excluded>slow,long,nightly</test.excluded>
-    <test.long.groups>long &amp; !nightly</test.long.groups>
-    <test.long.skipped>true</test.long.skipped>
-    <!-- A tag expression that both runs must match too. .ci/run sets it to run one part of the tests. -->
+    <argLine>-Xmx1g -XX:+UseSerialGC ${short.lived.flags} ${test.jvm.flags} ${test.jvm.agent} -Djqwik.database= -Djqwik.reporting.onlyfailures=true</argLine>
+    <!-- CONTRIBUTING.md explains the tags. -->
+    <test.excluded>slow,nightly</test.excluded>
+    <!-- A tag expression that all tests must match. .ci/run sets it to run one part of the tests. -->
     <test.part>any() | none()</test.part>
   </properties>
 
@@ -235,7 +233,12 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-lab</artifactId>
+        <artifactId>synod-torture</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-test-seeds</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -684,7 +687,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
         </configuration>
       </plugin>
 
-      <!-- Not part of the build: scripts/test begins with its check, scripts/dev/format applies it. -->
+      <!-- Not part of the build: the long form of scripts/test begins with its check, scripts/dev/format applies it. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -737,49 +740,58 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${maven.surefire.plugin.version}</version>
         <configuration>
-          <!-- Tests find scripts, documents and configuration where people do. -->
-          <workingDirectory>${project.basedir}/../..</workingDirectory>
-          <forkCount>${test.forks}</forkCount>
-          <reuseForks>true</reuseForks>
-          <!-- The tests in the package synod, which check the whole repository, run first. -->
           <runOrder>alphabetical</runOrder>
-          <argLine>-Xmx1g -XX:+UseSerialGC ${short.lived.flags} ${test.jvm.flags} ${test.jvm.agent}</argLine>
+          <groups>${test.part}</groups>
+          <excludedGroups>${test.excluded}</excludedGroups>
+        </configuration>
+      </plugin>
+
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <version>${maven.surefire.plugin.version}</version>
+        <configuration>
+          <!-- The jars of some modules rename or hide libraries that their own tests use. -->
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <runOrder>alphabetical</runOrder>
+          <excludedGroups>${test.excluded}</excludedGroups>
           <!-- For nodes that tests start as processes. -->
           <environmentVariables>
             <SYNOD_JAVA_OPTS>${short.lived.flags}</SYNOD_JAVA_OPTS>
           </environmentVariables>
           <systemPropertyVariables>
-            <!-- The working directory has no target directory in a fresh clone, and jqwik does not create one. -->
-            <jqwik.database>${project.build.directory}/jqwik-database</jqwik.database>
-            <!-- A property reports itself only when it fails, and then with its seed. -->
-            <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
+            <!-- Tests start Maven, which is not on the PATH if the wrapper downloaded it. -->
+            <maven.command>${maven.home}/bin/mvn</maven.command>
             <!-- Fake nodes use the JDK's HTTP server, which otherwise delays most responses by 40 ms. -->
             <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
           </systemPropertyVariables>
-          <trimStackTrace>false</trimStackTrace>
-          <groups>${test.part}</groups>
-          <excludedGroups>${test.excluded}</excludedGroups>
         </configuration>
         <executions>
           <execution>
-            <id>long-tests</id>
             <goals>
-              <goal>test</goal>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
             </goals>
             <configuration>
-              <skipTests>${test.long.skipped}</skipTests>
-              <groups>(${test.long.groups}) &amp; (${test.part})</groups>
-              <excludedGroups combine.self="override"/>
-              <!-- A class may have tests of both kinds. -->
-              <reportNameSuffix>long</reportNameSuffix>
-              <!-- Other tests in parallel would distort what these measure. -->
-              <forkCount>1</forkCount>
+              <groups>!alone &amp; (${test.part})</groups>
+              <!-- These tests wait a lot, so the classes of a module share two JVMs. -->
+              <forkCount>2</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>alone</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>alone &amp; (${test.part})</groups>
+              <reportNameSuffix>alone</reportNameSuffix>
             </configuration>
           </execution>
         </executions>
       </plugin>
 
-      <!-- The order matters: the modules dist and lab empty the directories that the next plugin fills. -->
+      <!-- The order matters: the modules dist and benchmarks empty the directories that the next plugin fills. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -892,7 +904,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
       <!-- scripts/dev/coverage: the tests of all modules record into one file. -->
       <id>coverage</id>
       <properties>
-        <test.jvm.agent>-javaagent:target/coverage/agent.jar=destfile=target/coverage/jacoco.exec,includes=synod.*</test.jvm.agent>
+        <test.jvm.agent>-javaagent:${maven.multiModuleProjectDirectory}/target/coverage/agent.jar=destfile=${maven.multiModuleProjectDirectory}/target/coverage/jacoco.exec,includes=synod.*</test.jvm.agent>
       </properties>
       <build>
         <plugins>

@@ -69,5 +69,5 @@ jobs:
             target/simulation
             target/fuzz/*/log
             target/fuzz/*/crash-*
-            src/*/target/surefire-reports
+            src/*/target/*-reports
           retention-days: 14

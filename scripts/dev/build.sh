@@ -3,7 +3,7 @@
 #
 #   ensure_built                    build target/synod.jar and target/lib if they are not up to date
 #   ensure_package                  build target/synod-VERSION.tar.gz if it is not up to date; package_file prints its path
-#   ensure_tool MODULE              like ensure_built, but also build the module lab or simulation
+#   ensure_tool MODULE              like ensure_built, but also build the module benchmarks or simulation
 #   run_simulation CLASS ARGS...    build the simulation if needed, then become `java CLASS ARGS`
 #   test_class_path MODULE ARGS...  compile a module's tests with these Maven arguments if needed, and print their class path
 #
@@ -50,9 +50,8 @@ with_build_lock() {
 # In Maven and in the nodes of tests, the optimizing compiler and the verification of bytecode would take a large share of the time.
 SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
 
-# run_maven MAVEN_ARGUMENTS...: the variable MAVEN_NICENESS lowers Maven's priority.
 run_maven() {
-  MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" nice -n "${MAVEN_NICENESS:-0}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
+  MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
 }
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
@@ -161,7 +160,7 @@ runs_new_code() {
   esac
 }
 
-# Builds the program. For a command of the lab, it also adapts the JVM_FLAGS and CLASS_PATH of run_synod.
+# Builds the program. For torture and bench, it also adapts the JVM_FLAGS and CLASS_PATH of run_synod.
 prepare() {
   case "${1-}" in
     # Checking long histories needs more memory. Without a common pool, which two cores do not get, the JDK's HTTP client starts a thread for each response.
@@ -181,8 +180,8 @@ prepare() {
       return
       ;;
   esac
-  ensure_tool lab
-  CLASS_PATH+=":$SYNOD_BUILT/lib-lab/*"
+  ensure_tool benchmarks
+  CLASS_PATH+=":$SYNOD_BUILT/lib-tools/*"
   case " $* " in
     *" --help "* | *" -h "* | *" --version "* | *" -V "*) ;;
     # Otherwise the nodes would create the archive in the middle of a measurement.

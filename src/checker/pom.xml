@@ -24,5 +24,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-test-seeds</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

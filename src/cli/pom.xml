@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>synod.cli</module.name>
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -168,6 +167,13 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-node</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
       </dependencies>

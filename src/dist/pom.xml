@@ -18,8 +18,7 @@
 
   <properties>
     <dist.directory>${project.basedir}/../../target</dist.directory>
-    <!-- No other project depends on this module. -->
-    <maven.install.skip>true</maven.install.skip>
+    <!-- This module is never published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>synod.node</module.name>
-    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>
@@ -122,6 +121,22 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <!-- The tests of the server and the command line use TestCluster too. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>test-jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

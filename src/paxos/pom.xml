@@ -18,4 +18,12 @@
   <properties>
     <module.name>synod.paxos</module.name>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-test-seeds</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>synod.server</module.name>
-    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>
@@ -150,6 +149,13 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-client</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-node</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -24,7 +24,6 @@
     <spring.integration.version>6.5.10</spring.integration.version>
     <!-- The only release whose test kit is published. -->
     <shedlock.version>6.6.1</shedlock.version>
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -155,6 +154,11 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-junit</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -31,6 +31,11 @@
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-model</artifactId>
     </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-test-seeds</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

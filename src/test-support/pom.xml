@@ -16,10 +16,9 @@
   <description>Fakes, helpers and JUnit settings that the tests of several modules share.</description>
 
   <properties>
-    <module.name>synod.testkit</module.name>
+    <module.name>synod.testsupport</module.name>
     <nullaway.unchecked>synod</nullaway.unchecked>
     <!-- This module is never published. -->
-    <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -49,6 +48,15 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-test-seeds</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
       <scope>provided</scope>
     </dependency>
   </dependencies>

@@ -31,14 +31,14 @@
 {{ get $root.Values.tls.existingSecrets (last .) | default (printf "%s-%s" (include "synod.name" $root) (last .)) }}
 {{- end }}
 
-{{- define "synod.labels" -}}
+{{- define "synod.tortureels" -}}
 app.kubernetes.io/name: synod
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{/* Selects the members, but not the pods of the scaling jobs. */}}
 {{- define "synod.members" -}}
-{{ include "synod.labels" . }}
+{{ include "synod.tortureels" . }}
 app.kubernetes.io/component: member
 {{- end }}
 

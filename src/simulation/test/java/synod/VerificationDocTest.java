@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mistake;
+import synod.testsupport.Repository;
 
 /** Checks that docs/bug-catalog.md names a test for every known bug, and that these tests exist. */
 class VerificationDocTest {
@@ -70,7 +71,7 @@ class VerificationDocTest {
 
   private static Map<Integer, String> rows() throws IOException {
     Map<Integer, String> rows = new TreeMap<>();
-    String document = Files.readString(Path.of("docs", "bug-catalog.md"));
+    String document = Files.readString(Repository.path("docs", "bug-catalog.md"));
     String table = document.substring(document.indexOf("## Bugs and tests"));
     table
         .lines()
@@ -87,9 +88,9 @@ class VerificationDocTest {
 
   private static Map<String, Path> sources() throws IOException {
     Map<String, Path> sources = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(Path.of("src"))) {
+    try (Stream<Path> files = Files.walk(Repository.path("src"))) {
       files
-          .filter(file -> file.toString().endsWith("Test.java"))
+          .filter(file -> file.toString().matches(".*(Test|IT)\\.java"))
           .forEach(file -> sources.put(file.getFileName().toString().replace(".java", ""), file));
     }
     return sources;

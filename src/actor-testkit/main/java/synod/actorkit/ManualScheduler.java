@@ -1,7 +1,5 @@
 package synod.actorkit;
 
-import akka.actor.Cancellable;
-import akka.actor.Scheduler;
 import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
 import java.util.Comparator;
@@ -9,17 +7,15 @@ import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import scala.concurrent.ExecutionContext;
-import scala.concurrent.duration.FiniteDuration;
+import synod.node.runtime.VirtualScheduler;
 
 /**
  * The clock of a test. It queues Akka's timers and the turns of the role actors, and runs them on
  * the test's thread, ordered by time and then by arrival. Akka's own {@code ManualTime} cannot tell
  * when the actors are idle, so it sleeps at every step. Any thread may add tasks.
  */
-final class ManualScheduler implements Scheduler, Executor {
+final class ManualScheduler extends VirtualScheduler implements Executor {
   private record Task(long at, long number, Runnable action) {}
 
   private final PriorityQueue<Task> tasks =
@@ -72,54 +68,8 @@ final class ManualScheduler implements Scheduler, Executor {
   }
 
   @Override
-  public synchronized Cancellable scheduleOnce(
-      FiniteDuration delay, Runnable action, ExecutionContext executor) {
-    Timer timer = new Timer(() -> executor.execute(action));
+  protected synchronized void after(long nanos, Runnable task) {
     // A timer always lets time pass, so that an actor that keeps setting one cannot stop the clock.
-    tasks.add(new Task(now + Math.max(1_000, delay.toNanos()), added++, timer));
-    return timer;
-  }
-
-  @Override
-  @SuppressWarnings("deprecation") // required by the Scala trait
-  public Cancellable schedule(
-      FiniteDuration first, FiniteDuration interval, Runnable action, ExecutionContext executor) {
-    return scheduleWithFixedDelay(first, interval, action, executor);
-  }
-
-  @Override
-  public double maxFrequency() {
-    return 1_000;
-  }
-
-  private static final class Timer implements Cancellable, Runnable {
-    private final Runnable action;
-    private final AtomicBoolean isPending = new AtomicBoolean(true);
-    private volatile boolean isCancelled;
-
-    Timer(Runnable action) {
-      this.action = action;
-    }
-
-    @Override
-    public void run() {
-      if (isPending.getAndSet(false)) {
-        action.run();
-      }
-    }
-
-    @Override
-    public boolean cancel() {
-      boolean wasPending = isPending.getAndSet(false);
-      if (wasPending) {
-        isCancelled = true;
-      }
-      return wasPending;
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return isCancelled;
-    }
+    tasks.add(new Task(now + Math.max(1_000, nanos), added++, task));
   }
 }

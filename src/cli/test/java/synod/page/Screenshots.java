@@ -21,7 +21,7 @@ import synod.cli.local.NodeLauncher;
 import synod.cli.sandbox.PageServer;
 import synod.cli.sandbox.SandboxPage;
 import synod.node.config.Ports;
-import synod.testkit.Background;
+import synod.testsupport.Background;
 
 /**
  * Takes the screenshots in docs/images. Starts real five-process clusters and follows the steps of

@@ -78,11 +78,12 @@ public final class TestCluster implements AutoCloseable {
   private final Config config;
   private final Map<String, Config> configs = new HashMap<>();
   private final Map<String, Node> running = new LinkedHashMap<>();
+  private final List<Synod> replicas = new ArrayList<>();
 
   /**
    * @param overrides HOCON settings that override the defaults
    */
-  public TestCluster(Path directory, int size, String overrides) throws IOException {
+  public TestCluster(Path directory, int size, String overrides) {
     this(directory, size, 0, overrides);
   }
 
@@ -90,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
    * @param learners the number of non-voting nodes, which come last and only learn and serve
    *     clients
    */
-  TestCluster(Path directory, int size, int learners, String overrides) throws IOException {
+  TestCluster(Path directory, int size, int learners, String overrides) {
     this(
         directory,
         IntStream.range(0, size)
@@ -111,7 +112,7 @@ public final class TestCluster implements AutoCloseable {
     List<Integer> ports = FreePorts.find(2 * size);
     for (int i = 1; i <= size; i++) {
       nodes.add(
-          "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }"
+          "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, etcd-port = %<d, roles = [%s] }"
               .formatted(i, ports.get(2 * i - 2), ports.get(2 * i - 1), roles.get(i - 1)));
     }
     String acceptors =
@@ -155,7 +156,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  NodeConfig config(String name) {
+  public NodeConfig config(String name) {
     return ConfigReader.read(config, name);
   }
 
@@ -192,10 +193,13 @@ public final class TestCluster implements AutoCloseable {
     configs.put(name, ConfigFactory.parseFile(file.toFile()).withFallback(config));
   }
 
-  /** Starts a node that restarts itself for a repair. The caller must close it. */
-  Synod startSynod(String name) {
+  /** Starts a node that restarts itself for a repair, and serves clients through the endpoints. */
+  public Synod startSynod(String name, Endpoint... endpoints) {
     NodeConfig node = config(name);
-    return Synod.start(node, ConfigReader.akkaConfig(config, node), List::of);
+    Synod started =
+        Synod.start(node, ConfigReader.akkaConfig(config, node), () -> List.of(endpoints));
+    replicas.add(started);
+    return started;
   }
 
   /** Starts a node that behaves like a release with this format version. */
@@ -441,6 +445,9 @@ public final class TestCluster implements AutoCloseable {
     List<Node> ending = List.copyOf(running.values());
     running.clear();
     ending.forEach(Node::stop);
+    replicas.forEach(Synod::stop);
+    replicas.forEach(Synod::awaitEnd);
+    replicas.clear();
     ending.forEach(node -> node.whenTerminated().toCompletableFuture().join());
   }
 }

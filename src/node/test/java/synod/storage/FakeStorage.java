@@ -9,7 +9,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.backend.OrderedStore;
-import synod.testkit.WatchedReads;
+import synod.testsupport.WatchedReads;
 
 /**
  * Adds delays and faults to the storage in memory. The learner's writes are never delayed. Both the

@@ -64,7 +64,7 @@ public final class ClientServer {
         CoordinatedShutdown.PhaseServiceUnbind(),
         "close the client ports",
         () -> {
-          server.stop().whenComplete((done, failure) -> drained.complete(Done.done()));
+          stop().whenComplete((done, failure) -> drained.complete(Done.done()));
           return CompletableFuture.completedFuture(Done.done());
         });
     shutdown.addTask(
@@ -98,6 +98,11 @@ public final class ClientServer {
       listening = listening.thenCompose(before -> server.listen(listener));
     }
     return listening.thenRun(server.etcd::publishMember).thenApply(done -> server);
+  }
+
+  /** See {@link Server#stop}. */
+  public CompletionStage<Void> stop() {
+    return server.stop();
   }
 
   /** The first port at which the server listens. */

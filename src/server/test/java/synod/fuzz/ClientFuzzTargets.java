@@ -6,7 +6,7 @@ import java.util.List;
 import synod.client.internal.RepliesReader;
 import synod.model.request.ClientCodec;
 import synod.store.expiry.StoreFuzzTargets;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /** Fuzz targets for the data that a client reads from a node. */
 public final class ClientFuzzTargets {

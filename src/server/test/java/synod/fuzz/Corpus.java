@@ -17,7 +17,8 @@ import synod.server.net.ServerFuzzTargets;
 import synod.storage.backup.BackupFuzzTargets;
 import synod.storage.snapshot.SnapshotFuzzTargets;
 import synod.store.expiry.StoreFuzzTargets;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
+import synod.testsupport.Repository;
 
 /**
  * The fuzz targets and their checked-in inputs. A target has one file with one percent-encoded
@@ -25,7 +26,7 @@ import synod.testkit.FuzzTarget;
  */
 final class Corpus {
   /** The corpus directory, relative to the repository root. */
-  static final Path DIRECTORY = Path.of("src", "server", "test", "fuzz");
+  static final Path DIRECTORY = Repository.path("src", "server", "test", "fuzz");
 
   private Corpus() {}
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import synod.concurrent.Causes;
 import synod.node.maintenance.AkkaFuzzTargets;
 import synod.store.expiry.StoreFuzzTargets;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /**
  * Runs the fuzzing corpus without Jazzer, whose agent would slow down the other tests in this JVM.
@@ -71,7 +71,7 @@ class CorpusTest {
             0,
             FuzzTarget.SMALL,
             input -> {
-              long end = threads.getCurrentThreadCpuTime() + 22_000_000;
+              long end = threads.getCurrentThreadCpuTime() + (long) (22e6 * FuzzTarget.SLOWNESS);
               while (threads.getCurrentThreadCpuTime() < end) {
                 Thread.onSpinWait();
               }

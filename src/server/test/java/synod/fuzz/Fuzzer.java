@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import synod.node.maintenance.AkkaFuzzTargets;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /** The entry points of {@code scripts/dev/fuzz}. Jazzer finds and calls these methods by name. */
 public final class Fuzzer {

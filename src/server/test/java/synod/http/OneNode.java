@@ -1,9 +1,9 @@
 package synod.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akka.actor.typed.ActorSystem;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,94 +12,39 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
+import synod.endpoint.ClientEndpoint;
 import synod.endpoint.ClientServer;
-import synod.etcd.admin.EtcdOptions;
-import synod.http.admin.Metrics;
 import synod.http.io.Json;
-import synod.node.Endpoint;
 import synod.node.LocalWorker;
 import synod.node.NodeServices;
 import synod.node.Synod;
-import synod.node.config.ConfigFiles;
-import synod.node.config.ConfigReader;
-import synod.node.config.FreePorts;
-import synod.node.config.HeapBudget;
-import synod.node.config.NodeConfig;
-import synod.node.health.NodeEvent;
+import synod.node.TestCluster;
 import synod.server.SharedResources;
 
 /** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */
 public final class OneNode {
   public static final HttpClient CLIENT = HttpClient.newHttpClient();
 
+  private final TestCluster cluster;
   private final Synod node;
   private final ClientServer binding;
 
-  public OneNode(Path directory) throws Exception {
+  public OneNode(Path directory) {
     this(directory, "");
   }
 
   /**
    * @param settings additional settings, in HOCON
    */
-  public OneNode(Path directory, String settings) throws Exception {
-    this(directory, HeapBudget.heapOfJvm(), settings);
-  }
-
-  /**
-   * @param heap size of the heap from which the node derives its budgets
-   */
-  OneNode(Path directory, long heap) throws Exception {
-    this(directory, heap, "");
-  }
-
-  private OneNode(Path directory, long heap, String settings) throws Exception {
-    List<Integer> ports = FreePorts.find(2);
-    Config config =
-        ConfigFactory.parseString(
-                """
-                synod.data-directory = "%s"
-                synod.limits.low-space-bytes = 0
-                synod.limits.heap = %d
-                synod.chaos.http = on
-                synod.cluster {
-                  nodes = [ { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d,
-                    etcd-port = %<d, roles = [acceptor, proposer, learner, gateway] } ]
-                  acceptors = [ n1 ]
-                  seed-nodes = [ n1 ]
-                }
-                """
-                    .formatted(directory, heap, ports.get(0), ports.get(1)))
-            .withFallback(ConfigFactory.parseString(settings))
-            .withFallback(ConfigFiles.DEFAULT.load());
-    NodeConfig read = ConfigReader.read(config, "n1");
-    Metrics metrics = new Metrics();
-    Endpoint counting =
-        new Endpoint() {
-          @Override
-          public void on(NodeEvent event) {
-            metrics.count(event);
-          }
-
-          @Override
-          public CompletionStage<?> open(NodeServices services) {
-            return CompletableFuture.completedFuture(null);
-          }
-        };
-    node = Synod.start(read, ConfigReader.akkaConfig(config, read), () -> List.of(counting));
-    // Wait until the node is ready, so that tests do not race with its startup.
-    ServerFixture.await(() -> node.services().status().view().ready());
-    binding =
-        ClientServer.start(node.services(), metrics, EtcdOptions.CONFIGURED)
-            .toCompletableFuture()
-            .get(10, TimeUnit.SECONDS);
+  public OneNode(Path directory, String settings) {
+    cluster = new TestCluster(directory, 1, "synod.chaos.http = on\n" + settings);
+    ClientEndpoint endpoint = new ClientEndpoint();
+    node = cluster.startSynod("n1", endpoint);
+    binding = endpoint.server();
+    assertThat(node.awaitReady()).isTrue();
     ServerFixture.await(() -> send("GET", "/health/ready", "").statusCode() == 200);
   }
 
@@ -149,12 +94,19 @@ public final class OneNode {
     return InternalClient.create(new LocalWorker(node));
   }
 
+  public int port() {
+    return binding.port();
+  }
+
   public URI uri(String target) {
     return URI.create("http://127.0.0.1:" + binding.port() + target);
   }
 
-  public void close() throws Exception {
-    node.stop();
-    node.whenEnded().toCompletableFuture().get(30, TimeUnit.SECONDS);
+  public void close() {
+    try (cluster) {
+      if (!node.hasEnded()) {
+        ServerFixture.stop(binding);
+      }
+    }
   }
 }

@@ -21,11 +21,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.endpoint.ClientServer;
@@ -37,8 +39,10 @@ import synod.membership.MemberState;
 import synod.model.internal.AccessControl;
 import synod.node.NodeControls;
 import synod.node.NodeServices;
+import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
+import synod.node.health.Limit;
 import synod.node.health.NodeEvents;
 import synod.node.health.NodeStatus;
 import synod.node.message.ChaosMessage;
@@ -51,6 +55,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
+import synod.server.Pools;
 
 /** An HTTP server on a free port, for a node whose actors are faked by the test. */
 public final class ServerFixture implements AutoCloseable {
@@ -314,9 +319,34 @@ public final class ServerFixture implements AutoCloseable {
 
   @Override
   public void close() {
-    system.terminate();
-    system.getWhenTerminated().toCompletableFuture().join();
-    services.loops().stop();
+    try {
+      stop(binding);
+    } finally {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
+      services.loops().stop();
+    }
+  }
+
+  /** Disconnects all clients, and checks that their memory comes back. */
+  static void stop(ClientServer server) {
+    server.stop().toCompletableFuture().join();
+    Pools pools = server.resources().pools();
+    Map.<String, LongSupplier>of(
+            "open things",
+            pools.open()::used,
+            "requests",
+            pools.requests()::used,
+            "probes",
+            pools.probes()::used,
+            "strangers",
+            pools.strangerRequests()::used,
+            "responses",
+            pools.limits().gauges().get(Limit.RESPONSES).used())
+        .forEach(
+            (name, used) ->
+                TestCluster.await(
+                    () -> used.getAsLong() == 0, "the pool for " + name + " is empty"));
   }
 
   /** A response, with accessors for tests. */

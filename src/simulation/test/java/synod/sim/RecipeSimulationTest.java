@@ -21,6 +21,7 @@ import synod.sim.client.RecipeUser;
 import synod.sim.mutant.Mutant;
 import synod.sim.mutant.RecipeMistake;
 import synod.sim.rule.RecipeRules;
+import synod.testsupport.Repository;
 
 /**
  * Tests applications that use the production client, leases and recipes, by running them in a
@@ -103,7 +104,8 @@ class RecipeSimulationTest {
 
   private static Path trace(long seed) throws IOException {
     Path file =
-        Files.createDirectories(Path.of("target/simulation")).resolve("recipes-" + seed + ".txt");
+        Files.createDirectories(Repository.path("target/simulation"))
+            .resolve("recipes-" + seed + ".txt");
     try {
       run(seed, RecipeMistake.NONE, true);
     } catch (SimulationFailure failure) {

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.sim.mutant.Mutant;
+import synod.testseeds.Seeds;
+import synod.testsupport.Programs;
 
 /**
  * Simulates whole clusters under faults, with new {@link Seeds} for each version of the code. Use
@@ -18,21 +21,27 @@ import synod.sim.mutant.Mutant;
 class SimulationTest {
   @Test
   @Tag("slow")
-  void noRuleIsBrokenOnFreshSchedules() {
-    simulate(Seeds.ofTheSources(), 250);
+  void noRuleIsBrokenOnRandomSchedules() {
+    simulate(Seeds.FIRST, 250);
   }
 
   @Test
   @Tag("nightly")
-  void noRuleIsBrokenOnManyFreshSchedules() {
-    simulate(Seeds.any(), 500);
+  void noRuleIsBrokenOnManyRandomSchedules() {
+    simulate(Seeds.FIRST + 250, 500);
   }
 
   @Test
-  void noRuleIsBrokenOnFreshSmallSchedules() {
-    Schedules schedules = run(Seeds.ofTheSources(), 150, Reduction.SMALL);
+  void noRuleIsBrokenOnRandomSmallSchedules() {
+    Schedules schedules = run(Seeds.FIRST, 150, Reduction.SMALL);
     // Every third schedule requests membership changes, and the core refuses many of them.
     assertThat(schedules.changed()).isGreaterThan(10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {165019216356L, 525220425151L, 610950374403L, 610950393639L, 610950398012L})
+  void noRuleIsBrokenWithASeedThatOnceFoundAFault(long seed) {
+    run(seed, 1, Reduction.NONE);
   }
 
   private static Schedules run(long seed, int count, Reduction size) {
@@ -70,17 +79,7 @@ class SimulationTest {
   void theSameSeedGivesTheSameRunInAnotherProcess() throws Exception {
     List<Long> seeds = List.of(11L, 12L, 13L, 14L, 15L);
 
-    Process other =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SimulationTest.class.getName(),
-                "11",
-                "15")
-            .redirectErrorStream(true)
-            .start();
+    Process other = Programs.start(SimulationTest.class, "11", "15");
     String printed = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
 

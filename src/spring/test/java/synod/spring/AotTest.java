@@ -23,9 +23,7 @@ class AotTest {
     try (var context = new AnnotationConfigApplicationContext()) {
       TestPropertyValues.of("synod.election.name=billing").applyTo(context);
       context.register(
-          LeaderOnlyTest.Scheduling.class,
-          LeaderOnlyTest.Hourly.class,
-          SynodAutoConfiguration.class);
+          LeaderOnlyIT.Scheduling.class, LeaderOnlyIT.Hourly.class, SynodAutoConfiguration.class);
       new ApplicationContextAotGenerator().processAheadOfTime(context, generation);
     }
     generation.writeGeneratedContent();

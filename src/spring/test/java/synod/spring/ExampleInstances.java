@@ -3,13 +3,11 @@ package synod.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +16,8 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import synod.node.config.Ports;
-import synod.testkit.ForeignBuild;
+import synod.testsupport.ChildProcesses;
+import synod.testsupport.ForeignBuild;
 
 /**
  * The three processes of examples/spring. They append to one log file, so the order of its lines is
@@ -39,7 +38,7 @@ final class ExampleInstances implements AutoCloseable {
   private final Path project;
   private final Path log;
   private final List<Ports> ports = Ports.free(NAMES.size());
-  private final Map<String, Process> processes = new HashMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
 
   /** The length of the log when each instance was last started. */
   private final Map<String, Integer> startedAt = new HashMap<>();
@@ -50,10 +49,7 @@ final class ExampleInstances implements AutoCloseable {
   }
 
   void start(String name) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of(ForeignBuild.java(), ForeignBuild.SHORT_LIVED, "-XX:+UseSerialGC"));
-    command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
-    command.addAll(List.of("-Xmx256m", "-jar", "target/billing-1.jar"));
+    List<String> command = ChildProcesses.java("-Xmx256m", "-jar", "target/billing-1.jar");
     command.add("--synod.replica.name=" + name);
     command.add("--spring.main.web-application-type=none");
     command.add("--synod.election.ttl=" + TTL);
@@ -64,9 +60,7 @@ final class ExampleInstances implements AutoCloseable {
           "--synod.replica.members.%s=127.0.0.1:%d:%d".formatted(member, own.akka(), own.http()));
     }
     startedAt.put(name, text().length());
-    ProcessBuilder builder = new ProcessBuilder(command).directory(project.toFile());
-    builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile()));
-    processes.put(name, builder.start());
+    processes.start(name, new ProcessBuilder(command).directory(project.toFile()), log);
   }
 
   /** Waits until the instance has started and its replica takes part in the cluster. */
@@ -138,6 +132,6 @@ final class ExampleInstances implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    processes.close();
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
@@ -22,8 +21,9 @@ import java.util.stream.IntStream;
 import org.yaml.snakeyaml.Yaml;
 import synod.client.config.ClientSettings;
 import synod.node.config.FreePorts;
-import synod.testkit.Certificates;
-import synod.testkit.ForeignBuild;
+import synod.testsupport.Certificates;
+import synod.testsupport.ChildProcesses;
+import synod.testsupport.Repository;
 
 /**
  * Runs the pods of the example's StatefulSet as processes, with the manifest's arguments, variables
@@ -37,7 +37,7 @@ final class ExamplePods implements AutoCloseable {
   private final JsonNode statefulSet = manifest("StatefulSet");
   private final JsonNode container = statefulSet.at("/spec/template/spec/containers/0");
   private final Map<String, Integer> ports = new HashMap<>();
-  private final Map<Integer, Process> processes = new HashMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private final Path project;
   private final Path log;
   private final Certificates secret;
@@ -63,7 +63,7 @@ final class ExamplePods implements AutoCloseable {
   /** Returns the object of the given kind from the manifest. */
   static JsonNode manifest(String kind) throws IOException {
     for (Object document :
-        new Yaml().loadAll(Files.readString(Path.of("examples/spring/kubernetes.yaml")))) {
+        new Yaml().loadAll(Files.readString(Repository.path("examples/spring/kubernetes.yaml")))) {
       JsonNode object = new ObjectMapper().valueToTree(document);
       if (object.get("kind").asText().equals(kind)) {
         return object;
@@ -113,12 +113,7 @@ final class ExamplePods implements AutoCloseable {
             replaced.matcher(argument).replaceAll(match -> local.get(match.group()).toString()));
     arguments.addAll(
         0,
-        List.of(
-            ForeignBuild.java(),
-            ForeignBuild.SHORT_LIVED,
-            "-XX:+UseSerialGC",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
+        ChildProcesses.java(
             "-Djdk.net.hosts.file=hosts",
             "-jar",
             "target/billing-1.jar",
@@ -129,8 +124,7 @@ final class ExamplePods implements AutoCloseable {
           .environment()
           .put(variable.get("name").asText(), variable.path("value").asText(name(pod)));
     }
-    builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile()));
-    processes.put(pod, builder.start());
+    processes.start(name(pod), builder, log);
   }
 
   /** Replaces the pods one at a time and waits only for readiness, as Kubernetes does. */
@@ -143,8 +137,7 @@ final class ExamplePods implements AutoCloseable {
   }
 
   void stop(int pod) throws InterruptedException {
-    processes.get(pod).destroy();
-    processes.get(pod).waitFor();
+    assertThat(processes.stop(name(pod), TIMEOUT)).as("%s stops", name(pod)).isTrue();
   }
 
   void awaitReady(int... pods) throws Exception {
@@ -152,7 +145,7 @@ final class ExamplePods implements AutoCloseable {
     for (int pod : pods) {
       for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
         while (!passes(pod, container.get(probe).get("httpGet"))) {
-          assertThat(processes.get(pod).isAlive() && Instant.now().isBefore(deadline))
+          assertThat(processes.isAlive(name(pod)) && Instant.now().isBefore(deadline))
               .as("%s passes its %s; see %s", name(pod), probe, log)
               .isTrue();
           Thread.sleep(200);
@@ -184,6 +177,6 @@ final class ExamplePods implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    processes.close();
   }
 }

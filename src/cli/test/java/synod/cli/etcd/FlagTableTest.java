@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.cli.etcd.FlagTable.Flag;
 import synod.cli.etcd.FlagTable.Support;
+import synod.testsupport.Repository;
 
 class FlagTableTest {
-  private static final Path DOCUMENT = Path.of("docs/etcd-flags.md");
+  private static final Path DOCUMENT = Repository.path("docs/etcd-flags.md");
 
   /** With UPDATE_DOCS=1 in the environment, this test first rewrites the document's tables. */
   @Test
@@ -58,7 +59,8 @@ class FlagTableTest {
   void theCodeReadsEverySupportedFlag() throws IOException {
     StringBuilder code = new StringBuilder();
     for (String directory : List.of("etcd", "node")) {
-      try (Stream<Path> files = Files.list(Path.of("src/cli/main/java/synod/cli", directory))) {
+      try (Stream<Path> files =
+          Files.list(Repository.path("src/cli/main/java/synod/cli", directory))) {
         for (Path file : files.toList()) {
           code.append(Files.readString(file));
         }

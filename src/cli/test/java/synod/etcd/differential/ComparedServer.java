@@ -19,7 +19,6 @@ import io.grpc.protobuf.ProtoUtils;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -34,6 +33,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import synod.cli.Main;
 import synod.node.config.Ports;
+import synod.testsupport.ChildProcesses;
+import synod.testsupport.Repository;
 
 /** A server process that takes etcd's flags, with a client for gRPC and one for JSON. */
 final class ComparedServer implements AutoCloseable {
@@ -58,9 +59,9 @@ final class ComparedServer implements AutoCloseable {
       };
 
   private final String name;
-  private final Path log;
+
   private final String url;
-  private final Process process;
+  private final ChildProcesses processes = new ChildProcesses();
   private final ManagedChannel channel;
 
   /** The token that is sent with every request; empty for none. */
@@ -74,7 +75,7 @@ final class ComparedServer implements AutoCloseable {
     String bin = System.getenv("ETCD_BIN");
     if (bin == null) {
       Process script =
-          new ProcessBuilder("scripts/dev/get-etcd")
+          new ProcessBuilder(Repository.path("scripts/dev/get-etcd").toString())
               .redirectError(directory.resolve("get").toFile())
               .start();
       bin = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
@@ -99,7 +100,11 @@ final class ComparedServer implements AutoCloseable {
     if (launcher == null) {
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
       command.addAll(
-          List.of("@scripts/node.jvmopts", "-Xmx192m", "-XX:TieredStopAtLevel=1", "-cp"));
+          List.of(
+              "@" + Repository.path("scripts/node.jvmopts"),
+              "-Xmx192m",
+              "-XX:TieredStopAtLevel=1",
+              "-cp"));
       command.addAll(List.of(System.getProperty("java.class.path"), Main.class.getName(), "etcd"));
     } else {
       command.add(launcher);
@@ -109,7 +114,7 @@ final class ComparedServer implements AutoCloseable {
 
   private ComparedServer(String name, List<String> program, Path directory) throws IOException {
     this.name = name;
-    log = directory.resolve(name + ".log");
+
     Ports ports = Ports.free(1).get(0);
     url = "http://127.0.0.1:" + ports.etcd();
     String peer = "http://127.0.0.1:" + ports.akka();
@@ -126,7 +131,7 @@ final class ComparedServer implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command);
     // Both etcd and Synod would interpret ETCD_* environment variables as flags.
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
-    process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    processes.start(name, builder, directory.resolve(name + ".log"));
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", ports.etcd())
             .usePlaintext()
@@ -138,7 +143,7 @@ final class ComparedServer implements AutoCloseable {
   void awaitReady() {
     long deadline = System.nanoTime() + 2 * TIMEOUT.toNanos();
     while (!post(Rpc.RANGE, Rpc.RANGE.request("key: 'a'")).has("header")) {
-      assertThat(process.isAlive() && System.nanoTime() - deadline < 0)
+      assertThat(processes.isAlive(name) && System.nanoTime() - deadline < 0)
           .withFailMessage(() -> "no start: " + state())
           .isTrue();
       LockSupport.parkNanos(100_000_000);
@@ -247,28 +252,19 @@ final class ComparedServer implements AutoCloseable {
   }
 
   boolean isAlive() {
-    return process.isAlive();
+    return processes.isAlive(name);
   }
 
   /**
    * Returns the state of the process and the last lines of its log, for use in failure messages.
    */
   String state() {
-    try {
-      String text = new String(Files.readAllBytes(log), UTF_8);
-      return "%s %s; its log ends with:%n%s"
-          .formatted(
-              name,
-              process.isAlive() ? "is running" : "has exited with " + process.exitValue(),
-              text.substring(Math.max(0, text.length() - 1_500)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return processes.describe(name);
   }
 
   @Override
   public void close() {
     channel.shutdownNow();
-    process.destroyForcibly().onExit().join();
+    processes.close();
   }
 }

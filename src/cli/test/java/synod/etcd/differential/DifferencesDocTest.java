@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.testsupport.Repository;
 
 /** Checks that the documentation lists exactly the differences from etcd that the tests allow. */
 class DifferencesDocTest {
@@ -18,7 +18,7 @@ class DifferencesDocTest {
   @ParameterizedTest
   @CsvSource({"accepted, ## What differs from etcd", "known, ### Known failures"})
   void theDocumentHasTheListedTexts(String kind, String heading) throws IOException {
-    String[] parts = Files.readString(Path.of("docs/etcd.md")).split("\n" + heading + "\n");
+    String[] parts = Files.readString(Repository.path("docs/etcd.md")).split("\n" + heading + "\n");
     String section = parts.length == 1 ? "" : parts[1].split("\n(## |### Known failures)")[0];
     List<String> documented =
         ITEM.matcher(section).results().map(item -> item.group(1).replace("\n  ", " ")).toList();

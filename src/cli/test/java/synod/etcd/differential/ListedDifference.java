@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import synod.testsupport.Repository;
 
 /**
  * An entry in the list of differences from etcd.
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
  * @param text the description, on one line
  */
 record ListedDifference(String name, String kind, String text) {
-  static final Path FILE = Path.of("src/server/test/etcd/differences.txt");
+  static final Path FILE = Repository.path("src/server/test/etcd/differences.txt");
 
   private static final Pattern ENTRY = Pattern.compile("(?m)^\\[(\\S+)] (.*)\n((?:> .*\n)*)");
 

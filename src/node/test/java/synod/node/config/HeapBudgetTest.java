@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.LongStream;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import synod.model.internal.RequestLimits;
 import synod.paxos.PaxosSettings;
 import synod.store.mvcc.Keys;
+import synod.testsupport.Repository;
 
 class HeapBudgetTest {
   @Test
@@ -71,7 +71,9 @@ class HeapBudgetTest {
   @Test
   void theDocumentedTableListsEveryBudgetWithItsSizes() throws IOException {
     String table =
-        Files.readString(Path.of("docs/limits.md")).split("\n\\| Budget \\|")[1].split("\n\n")[0];
+        Files.readString(Repository.path("docs/limits.md"))
+            .split("\n\\| Budget \\|")[1]
+            .split("\n\n")[0];
     List<String> documented =
         table.lines().skip(2).map(row -> row.replaceFirst("^(\\|[^|]*\\|)[^|]*\\|", "$1")).toList();
 

@@ -3,6 +3,7 @@ package synod.node.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.DispatcherSelector;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -38,21 +39,21 @@ class SweepPaceTest {
         .replica()
         .update(new ReplicaView(version, version, 1, 0, 0, true, 0, false, Set.of()));
     node.kit.spawn(
-        HousekeepingActor.create(node.env, TestRequests.of(node.context), () -> LogTime.INITIAL));
-    node.passTimeUntil(gateway, GatewayMessage.RequestsQueued.class);
+        HousekeepingActor.create(node.env, TestRequests.of(node.context), () -> LogTime.INITIAL),
+        DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
+    gateway.expectMessageClass(GatewayMessage.RequestsQueued.class);
     RequestQueue.Call first = queue.take().remove();
 
     node.pass(Duration.ofMillis(100));
     first.caller().accept(new Outcome.Written(new Result.Done(), 1));
-    long answeredAt = node.context.now();
-    gateway.expectNoMessage(Duration.ofMillis(100));
-    node.passTimeUntil(gateway, GatewayMessage.RequestsQueued.class);
+    // The actor runs on this thread, so it has reacted when a call returns.
+    node.pass(Duration.ofMillis(299));
+    gateway.expectNoMessage(Duration.ZERO);
+    node.pass(Duration.ofMillis(2));
+    gateway.expectMessageClass(GatewayMessage.RequestsQueued.class);
     Request next = queue.take().remove().request();
 
     assertThat(((Operation.Write) next.operation()).command().bare())
         .isInstanceOf(Command.Tick.class);
-    // Without the pause's timer, the step would wait for the periodic check after one second.
-    assertThat(Duration.ofNanos(node.context.now() - answeredAt))
-        .isBetween(Duration.ofMillis(300), Duration.ofMillis(800));
   }
 }

@@ -19,7 +19,7 @@ import synod.paxos.Entry;
 import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.StorageRefusedException;
-import synod.testkit.Background;
+import synod.testsupport.Background;
 
 /**
  * Tests a log that reuses its trimmed files. All frames have the same size, so old and new frames

@@ -11,7 +11,7 @@ import synod.model.internal.Result;
 import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 import synod.store.mvcc.Keys;
-import synod.testkit.ForwardingStore;
+import synod.testsupport.ForwardingStore;
 
 /**
  * A state machine on RocksDB that measures the live heap while it applies an entry. Each sample

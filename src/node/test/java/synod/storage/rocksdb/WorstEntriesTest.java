@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.testseeds.Seeds;
 
 /**
  * Runs {@link WorstEntries} in a JVM with the minimum heap. The system property {@code seed}
@@ -18,7 +18,7 @@ class WorstEntriesTest {
   @Test
   void theHeapThatAnEntryNeedsDoesNotGrowWithWhatItTouches(@TempDir Path directory)
       throws Exception {
-    long seed = Long.getLong("seed", new Random().nextLong());
+    long seed = Seeds.FIRST;
     Path output = directory.resolve("output");
     Process process =
         new ProcessBuilder(

@@ -158,7 +158,9 @@ public final class Server {
   }
 
   private CompletableFuture<Void> closePorts() {
+    List<ListeningChannel> open = List.copyOf(acceptors);
+    acceptors.clear();
     return CompletableFuture.allOf(
-        acceptors.stream().map(ListeningChannel::stop).toArray(CompletableFuture<?>[]::new));
+        open.stream().map(ListeningChannel::stop).toArray(CompletableFuture<?>[]::new));
   }
 }

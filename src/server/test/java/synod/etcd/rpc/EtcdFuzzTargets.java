@@ -10,7 +10,7 @@ import synod.etcd.messages.HealthFile;
 import synod.etcd.messages.LocksFile;
 import synod.etcd.messages.StoreFile;
 import synod.model.internal.RequestLimits;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /** The fuzz targets of the etcd API. The first byte of an input selects the method. */
 public final class EtcdFuzzTargets {

@@ -12,7 +12,7 @@ import synod.etcd.stream.Element;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.internal.RequestLimits;
 import synod.server.read.Slices;
-import synod.testkit.Allocation;
+import synod.testsupport.Allocation;
 
 /** A large response in JSON takes no more memory than is reserved for it. */
 class JsonResponsesTest {

@@ -34,7 +34,7 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.model.internal.RequestLimits;
-import synod.testkit.Allocation;
+import synod.testsupport.Allocation;
 
 /**
  * A request within the size limit cannot expand into a large object graph, in either protobuf or

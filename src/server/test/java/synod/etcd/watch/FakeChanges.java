@@ -30,7 +30,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 import synod.store.mvcc.KeySpace;
-import synod.testkit.Allocation;
+import synod.testsupport.Allocation;
 
 /** An in-memory replica that answers only when the test asks it to. */
 final class FakeChanges implements ChangeSource {

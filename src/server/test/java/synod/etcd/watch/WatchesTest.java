@@ -48,7 +48,7 @@ import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 import synod.server.OpenPool;
 import synod.server.Receiver;
-import synod.testkit.Allocation;
+import synod.testsupport.Allocation;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
 class WatchesTest {

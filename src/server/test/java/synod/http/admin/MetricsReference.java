@@ -21,7 +21,7 @@ final class MetricsReference {
       """
       # Metrics
 
-      <!-- Generated in a source tree from a running node: scripts/test -Dtest=OperationsDocTest -Ddocs.update -->
+      <!-- Generated in a source tree from a running node: scripts/test -Dtest=OperationsDocIT -Ddocs.update -->
 
       Every node serves these metrics at `/metrics`, in Prometheus's text format. Counters start at 0 when the process starts.
       The [monitoring guide](monitoring.md) explains the alerts. Micrometer's standard `jvm_*`, `system_*` and `process_*`

@@ -19,7 +19,7 @@ import synod.model.internal.Query;
 import synod.server.UserTokens;
 import synod.server.net.Exchange;
 import synod.server.net.FakeNetwork;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /** The fuzz targets of the HTTP API. The first byte of an input selects the parser. */
 public final class HttpFuzzTargets {

@@ -12,7 +12,7 @@ import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
-import synod.testkit.Allocation;
+import synod.testsupport.Allocation;
 
 /** Encoding a large response allocates little more than the response itself. */
 class ResponseCopiesTest {

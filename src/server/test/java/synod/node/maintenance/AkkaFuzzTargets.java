@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import synod.node.config.ConfigFiles;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /** The fuzz target for the CBOR messages between nodes. */
 public final class AkkaFuzzTargets implements AutoCloseable {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import synod.http.CapturedLog;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /**
  * The fuzz targets of the server's connections. An input is all that a client sends, and its first

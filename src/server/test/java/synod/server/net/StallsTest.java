@@ -141,16 +141,16 @@ class StallsTest {
 
   @Test
   void onlyAClientThatLeavesAPingUnansweredIsDisconnected() {
-    String ping = TurnsTest.frame(6, 0, 0, "\0".repeat(8));
-    FakeNetwork.Client vanished = network.connect("10.0.0.1").send(TurnsTest.PREFACE);
-    FakeNetwork.Client idle = network.connect("10.0.0.2").send(TurnsTest.PREFACE);
+    String ping = TurnsIT.frame(6, 0, 0, "\0".repeat(8));
+    FakeNetwork.Client vanished = network.connect("10.0.0.1").send(TurnsIT.PREFACE);
+    FakeNetwork.Client idle = network.connect("10.0.0.2").send(TurnsIT.PREFACE);
     FakeNetwork.Client http1 = network.connect("10.0.0.3").send(GET);
 
     for (int round = 0; round < 3; round++) {
       network.runFor(Duration.ofSeconds(85));
       assertThat(vanished.isOpen()).isEqualTo(round == 0);
       assertThat(idle.received()).containsOnlyOnce(ping);
-      idle.send(TurnsTest.frame(6, 1, 0, "\0".repeat(8)));
+      idle.send(TurnsIT.frame(6, 1, 0, "\0".repeat(8)));
     }
 
     assertThat(idle.isOpen()).isTrue();

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import synod.bytes.CodecException;
 import synod.storage.snapshot.SnapshotException;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /** Fuzz target for the database in a backup, whose SHA-256 an attacker can compute. */
 public final class BackupFuzzTargets {

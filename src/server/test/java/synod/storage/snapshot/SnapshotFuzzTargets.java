@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import synod.storage.file.Sha256;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /** Fuzz target for the header of a snapshot that nodes exchange. */
 public final class SnapshotFuzzTargets {

@@ -16,7 +16,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.mvcc.Change;
 import synod.store.mvcc.KeyVersion;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /** The fuzz targets of the binary formats of requests, the log and stored records. */
 public final class StoreFuzzTargets {

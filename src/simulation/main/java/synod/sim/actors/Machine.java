@@ -37,7 +37,7 @@ final class Machine {
                 jvm-shutdown-hooks = off
                 jvm-exit-on-fatal-error = off
                 coordinated-shutdown.run-by-jvm-shutdown-hook = off
-                scheduler.implementation = "synod.sim.actors.VirtualScheduler"
+                scheduler.implementation = "synod.sim.actors.MachineScheduler"
                 actor {
                   provider = local
                   typed.library-extensions = []

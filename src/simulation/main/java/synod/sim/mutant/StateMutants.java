@@ -2,7 +2,6 @@ package synod.sim.mutant;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
@@ -14,7 +13,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.LogClock;
 import synod.store.log.SessionCommand;
-import synod.testkit.ForwardingStore;
+import synod.testsupport.ForwardingStore;
 
 /** Classic bugs in applying the log to a state machine with client sessions, one class each. */
 final class StateMutants {
@@ -48,8 +47,6 @@ final class StateMutants {
 
   /** The retry of a command whose session has expired is applied as a new command. */
   static final class AppliesExpired implements Mutant {
-    /** The session that replaces expired sessions. All replicas open this session at slot 1. */
-    private SessionId standIn;
 
     @Override
     public byte[] toApply(SimNode node, long slot, byte[] value) {
@@ -62,33 +59,33 @@ final class StateMutants {
       for (CommandCodec.Batch batch : contents.batches()) {
         List<SessionCommand> changed = new ArrayList<>();
         for (SessionCommand sent : batch.commands()) {
+          if (isExpired(node, sent)) {
+            // A new session stands in for the expired one.
+            Command open = new Command.OpenSession(KvLimits.MAX_TTL_MILLIS, ORIGIN);
+            changed.add(new SessionCommand(0, null, 0, 0, open));
+            changed.add(
+                new SessionCommand(
+                    sent.tag(), new SessionId(slot, commands++), 1, 0, sent.command()));
+          } else {
+            changed.add(sent);
+          }
           commands++;
-          changed.add(isExpired(node, sent) ? standingIn(slot * 10_000 + commands, sent) : sent);
         }
         batches.add(CommandCodec.encode(batch.incarnation(), batch.origin(), changed));
       }
-      if (slot == 1) {
-        standIn = new SessionId(slot, commands);
-        Command open = new Command.OpenSession(KvLimits.MAX_TTL_MILLIS, ORIGIN);
-        batches.add(
-            CommandCodec.encode(0, ORIGIN, List.of(new SessionCommand(0, null, 0, 0, open))));
-      }
+
       return EntryCodec.encode(contents.timestampMillis(), contents.author(), batches);
     }
 
     private static boolean isExpired(SimNode node, SessionCommand sent) {
-      if (sent.command() instanceof Command.OpenSession) {
+      if (sent.session() == null) {
         return false;
       }
-      Optional<Result> known =
-          node.learner().orElseThrow().machine().lookup(sent.session(), sent.sequence());
-      return known.isPresent() && known.get() instanceof Result.SessionExpired;
-    }
-
-    private SessionCommand standingIn(long sequence, SessionCommand sent) {
-      return standIn == null
-          ? sent
-          : new SessionCommand(sent.tag(), standIn, sequence, sequence - 1, sent.command());
+      // A learner that replays its log has not been published yet.
+      return node.learner()
+          .flatMap(learner -> learner.machine().lookup(sent.session(), sent.sequence()))
+          .filter(Result.SessionExpired.class::isInstance)
+          .isPresent();
     }
   }
 

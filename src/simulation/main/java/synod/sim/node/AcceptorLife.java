@@ -7,7 +7,7 @@ import synod.paxos.Invariant;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.acceptor.Acceptor;
-import synod.testkit.WatchedReads;
+import synod.testsupport.WatchedReads;
 
 /** One incarnation of an acceptor, from its start until it stops. */
 public final class AcceptorLife extends RoleLife {

@@ -51,6 +51,8 @@ final class ReservedViews {
         throw new SimulationFailure(
             "reserved views keep previous values", "slot %d has %s", command.slot(), whole);
       }
+    } catch (IllegalStateException lost) {
+      throw new SimulationFailure("reserved views keep previous values", "%s", lost);
     }
   }
 }

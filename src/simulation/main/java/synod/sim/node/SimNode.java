@@ -28,7 +28,7 @@ import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.mvcc.Change;
-import synod.testkit.ForwardingStore;
+import synod.testsupport.ForwardingStore;
 
 /**
  * A simulated node built from the production protocol cores. A single role or the whole process can

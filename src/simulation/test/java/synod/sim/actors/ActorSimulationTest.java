@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import synod.sim.Schedule;
 import synod.sim.Schedules;
-import synod.sim.Seeds;
 import synod.sim.SimulationFailure;
+import synod.testseeds.Seeds;
+import synod.testsupport.Repository;
 
 /**
  * Runs nodes built from real actors under injected faults, with new {@link Seeds} for each version
@@ -43,30 +44,28 @@ class ActorSimulationTest {
   }
 
   @Test
-  void noRuleIsBrokenOnFreshSchedules() {
-    simulate(Seeds.ofTheSources(), 5);
+  void noRuleIsBrokenOnRandomSchedules() {
+    simulate(Seeds.FIRST, 30);
   }
 
   @Test
   @Tag("nightly")
-  void noRuleIsBrokenOnManyFreshSchedules() {
-    simulate(Seeds.any(), 25);
+  void noRuleIsBrokenOnManyRandomSchedules() {
+    simulate(Seeds.FIRST + 30, 200);
   }
 
-  private static void simulate(long seed, long seconds) {
+  private static void simulate(long seed, int usualCount) {
     Long given = Long.getLong("synod.sim.actors.seed");
-    Integer count = Integer.getInteger("synod.sim.actors.schedules", given == null ? null : 1);
+    int count = Integer.getInteger("synod.sim.actors.schedules", given == null ? usualCount : 1);
     long first = given == null ? seed : given;
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+
     System.out.printf("Simulating real actors from seed %d on%n", first);
 
     Schedules schedules = new Schedules(each -> ActorSimulation.run(each, false));
-    while (count == null ? System.nanoTime() < end : schedules.run() < count) {
-      try {
-        schedules.run(first + schedules.run(), 1);
-      } catch (Schedules.Failed failed) {
-        fail(explain(failed), failed);
-      }
+    try {
+      schedules.run(first, count);
+    } catch (Schedules.Failed failed) {
+      fail(explain(failed), failed);
     }
 
     System.out.println("Real actors: " + schedules);
@@ -85,7 +84,7 @@ class ActorSimulationTest {
   }
 
   private static String explain(Schedules.Failed failed) {
-    return "%s%n%nThis is seed %d. To see it again: scripts/test -Dtest=ActorSimulationTest#noRuleIsBrokenOnFreshSchedules -Dsynod.sim.actors.seed=%d%nTrace: %s"
+    return "%s%n%nThis is seed %d. To see it again: scripts/test -Dtest=ActorSimulationTest#noRuleIsBrokenOnRandomSchedules -Dsynod.sim.actors.seed=%d%nTrace: %s"
         .formatted(
             failed.getMessage(),
             failed.seed(),
@@ -101,7 +100,7 @@ class ActorSimulationTest {
     } catch (SimulationFailure again) {
       trace = again.trace();
     }
-    Path file = Path.of("target", "simulation", "actors-seed-" + seed + ".txt").toAbsolutePath();
+    Path file = Repository.path("target", "simulation", "actors-seed-" + seed + ".txt");
     Schedules.write(file, trace + end);
     return file;
   }

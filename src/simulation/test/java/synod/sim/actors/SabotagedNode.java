@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import synod.sim.SimulationFailure;
+import synod.testsupport.Repository;
 
 /**
  * Runs the simulation with a deliberate bug in the node. A class in {@code synod.node} is compiled
@@ -19,7 +20,7 @@ import synod.sim.SimulationFailure;
  * code therefore needs no flag to enable the bug.
  */
 final class SabotagedNode extends ClassLoader {
-  private static final Path SOURCES = Path.of("src/node/main/java/synod/node");
+  private static final Path SOURCES = Repository.path("src/node/main/java/synod/node");
 
   private final Path classes;
   private final Method run;

@@ -21,6 +21,8 @@ class MutantsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("mistakes")
   void aMistakeIsCaughtWithinItsBudget(Mistake mistake) {
-    assertThat(mistake.hunt(1, mistake.budget(), Reduction.NONE)).as(mistake.name()).isNotNull();
+    assertThat(mistake.hunt(1, mistake.budget(), Reduction.NONE))
+        .as("%s breaks \"%s\"", mistake, mistake.rule())
+        .isNotNull();
   }
 }

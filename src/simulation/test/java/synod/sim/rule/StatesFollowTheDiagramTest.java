@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Locale;
@@ -15,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import synod.membership.MemberState.Kind;
+import synod.testsupport.Repository;
 
 class StatesFollowTheDiagramTest {
   private static final Pattern GROUP = Pattern.compile("state (\\w+) \\{([^}]*)}");
@@ -22,7 +22,7 @@ class StatesFollowTheDiagramTest {
 
   @Test
   void theDiagramShowsExactlyTheTransitionsThatTheSimulatorAllows() throws IOException {
-    String page = Files.readString(Path.of("docs", "membership.md"));
+    String page = Files.readString(Repository.path("docs", "membership.md"));
     int start = page.indexOf("stateDiagram");
     String diagram = page.substring(start, page.indexOf("```", start));
     Map<String, Set<Kind>> groups = new HashMap<>();

@@ -11,7 +11,7 @@ import synod.membership.PeerReport;
 import synod.node.message.NodeCondition;
 import synod.node.peer.ActorMessageCodec;
 import synod.store.expiry.StoreFuzzTargets;
-import synod.testkit.FuzzTarget;
+import synod.testsupport.FuzzTarget;
 
 /**
  * The fuzz targets of the channel between nodes, and of the record that is made from its reports.

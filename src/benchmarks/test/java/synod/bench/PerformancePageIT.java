@@ -1,0 +1,105 @@
+package synod.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.bench.cluster.EtcdServers;
+import synod.testsupport.Repository;
+
+/** Tests {@code scripts/bench report}, which writes docs/performance.md. Needs Python 3. */
+class PerformancePageIT {
+  /** The results of a run in which only one part finished, and another failed. */
+  private static final String RESULTS =
+      """
+      {"small": {"build": "a", "date": "2026-01-01", "scale": 1, "shortfalls": [], "versions": ["synod 1", "etcd 3.5"],
+        "machine": {"cores": 2, "processor": "p", "memoryBytes": 1, "java": "j", "fileSystem": "ext4", "syncMicros": 1},
+        "rounds": [
+          {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 8000, "p99Micros": 30000, "serverCpuMillisPer1000": 100},
+          {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 4000, "p99Micros": 20000},
+          {"target": "grpc", "operation": "get", "outstanding": 64, "perSecond": 3000, "p99Micros": 1000, "failed": 7},
+          {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000, "p99Micros": 2000}]},
+       "akka": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+         {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 4500, "p99Micros": 9000},
+         {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 5000, "p99Micros": 8000},
+         {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 700},
+         {"target": "grpc", "operation": "get", "outstanding": 64, "perSecond": 1000}]},
+       "tls": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+         {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 6000},
+         {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 2000}]},
+       "fleet-tls": {"build": "a", "scale": 1, "shortfalls": [], "options": {"--agents": "2000"}, "rounds": [
+         {"target": "grpc", "registeredAgents": 1900, "registrationCpuSeconds": 9},
+         {"target": "grpc", "resumedWatches": 1800, "resumeSeconds": null, "lostLeases": 100, "restartCpuSeconds": 20, "peakResidentMiB": 400},
+         {"target": "etcd", "registeredAgents": 2000, "registrationCpuSeconds": 3},
+         {"target": "etcd", "resumedWatches": 2000, "resumeSeconds": 6, "lostLeases": 0, "restartCpuSeconds": 4, "peakResidentMiB": 500}]},
+       "failover": {"build": "a", "scale": 1, "shortfalls": ["etcd has no leader"]}}
+      """;
+
+  @TempDir private Path directory;
+
+  private int report(String option) throws Exception {
+    ProcessBuilder command =
+        new ProcessBuilder(
+            Repository.path("scripts/bench").toString(), "report", "--output=" + directory, option);
+    command.environment().put("SYNOD_BUILD", "never");
+    Process process =
+        command.redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start();
+    return process.waitFor();
+  }
+
+  private String read(String file) throws IOException {
+    return Files.readString(directory.resolve(file));
+  }
+
+  @Test
+  @Timeout(60)
+  void savedResultsAreWrittenWithLossesInBoldAndMissingPartsNamed() throws Exception {
+    Files.writeString(directory.resolve("performance.json"), RESULTS);
+
+    int exitCode = report("--write-only");
+
+    assumeTrue(exitCode != 127, "there is no python3 here");
+    assertThat(exitCode).isEqualTo(1);
+    assertThat(read("log"))
+        .contains(
+            "the arguments: 10kb 100kb 1mb kubernetes akka-start akka-failover start failover");
+    assertThat(read("performance.md").replaceAll("\n *", " "))
+        .contains(
+            "| PUT, 100 B, 64 in flight | 8,000 | 4,000 | 2.00 | 2.00 to 2.00 | **30.0** | 20.0 |",
+            "| GET, 100 B, 64 in flight | 3,000 | 6,000 | **0.50** | 0.50 to 0.50 | 1.00 | 2.00 |",
+            "| PUT, 1 MB, 4 in flight | - | - | - | - | - | - |",
+            "Failed operations of Synod in the part `small`: **7**.",
+            "**The part `failover` is incomplete:** etcd has no leader",
+            "| PUT, 100 B, 64 in flight | 4,500 | 5,000 | **0.90** | 0.90 to 0.90 | **9.00** | 8.00 |",
+            "reached 0.90 times the rate of `direct` for small PUTs and 0.70 times for small GETs",
+            "| PUT, 100 B, 64 in flight, TLS | 6,000 | 2,000 | 3.00 |",
+            "| 2,000 agents, TLS, heap of 512 MiB | Synod | **1,900** | **1,800** | - | **100** | 400 MiB | **9.00 s** | **20.0 s** |",
+            "|  | etcd | 2,000 | 2,000 | 6.00 s | 0 | 500 MiB | 3.00 s | 4.00 s |",
+            "**The part `fleet` is incomplete:** it was not run",
+            "## Tuning");
+    assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
+  }
+
+  @Tag("nightly")
+  @Test
+  @Timeout(900)
+  void aShortRunFillsEveryCell() throws Exception {
+    assumeTrue(EtcdServers.installed().isPresent(), "etcd is not on the PATH");
+
+    int exitCode = report("--scale=0.05");
+
+    assertThat(exitCode).as(read("log")).isZero();
+    assertThat(read("performance.md")).contains("trial run").doesNotContain("incomplete:", " nan ");
+    // The first cold intervals are so short that they may have no answer, and so no latency.
+    assertThat(read("performance.md").lines())
+        .filteredOn(line -> !line.startsWith("| 0"))
+        .noneMatch(line -> line.contains("| - "));
+    assertThat(read("performance.svg")).doesNotContain("not measured");
+  }
+}

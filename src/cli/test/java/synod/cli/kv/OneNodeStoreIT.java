@@ -1,0 +1,247 @@
+package synod.cli.kv;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.cli.Main;
+import synod.cli.io.JsonOutput;
+import synod.cli.io.Streams;
+import synod.client.Lease;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
+import synod.endpoint.ClientEndpoint;
+import synod.membership.Member;
+import synod.node.Synod;
+import synod.node.TestCluster;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.paxos.Role;
+
+/** Tests commands that send several requests, using a real single-node cluster. */
+@Timeout(60)
+class OneNodeStoreIT {
+  @TempDir private static Path directory;
+  private static Member self;
+  private static Synod node;
+
+  /** A command's exit code, standard output and error output. */
+  private record Ended(int exitCode, String out, String err) {}
+
+  @BeforeAll
+  static void start() {
+    node = new TestCluster(directory, 1, "").startSynod("n1", new ClientEndpoint());
+    self = node.services().config().self();
+    assertThat(node.awaitReady()).isTrue();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static Ended run(String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--http", "127.0.0.1:" + self.clientPort()));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    StringWriter err = new StringWriter();
+    Streams streams = new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.LINES);
+    int exitCode =
+        Main.commandLine(streams).setErr(new PrintWriter(err)).execute(all.toArray(String[]::new));
+    return new Ended(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
+  }
+
+  private static int count(String prefix) {
+    return Integer.parseInt(run("list", prefix, "--count").out().strip());
+  }
+
+  // Tests of past revisions and leases
+
+  @Test
+  void aValueIsReadAtAPastRevision() throws IOException {
+    String revision =
+        JsonOutput.parse(run("put", "past", "old", "--json").out()).path("revision").asText();
+    run("put", "past", "new");
+
+    assertThat(run("get", "past", "--revision", revision).out()).isEqualTo("old\n");
+    assertThat(run("watch", "past", "--from", revision, "--count", "2").out())
+        .containsSubsequence("put\tpast\told", "put\tpast\tnew");
+  }
+
+  @Test
+  void aKeyThatIsPutWithALeaseEndsWithIt() {
+    try (SynodClient client =
+        SynodClient.connect(ClientSettings.of("127.0.0.1:" + self.clientPort()))) {
+      Lease lease = client.grantLease(Duration.ofMinutes(1)).block();
+      assertThat(run("put", "leased", "x", "--lease", lease.name()).exitCode()).isZero();
+      assertThat(count("leased")).isEqualTo(1);
+
+      lease.revoke().block();
+      assertThat(count("leased")).isZero();
+    }
+  }
+
+  // Tests of the console
+
+  private static Ended pipe(String lines) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("cluster.conf"),
+            """
+            synod.cluster {
+              name = synod
+              nodes = [ { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d,
+                roles = [acceptor, proposer, learner, gateway] } ]
+              acceptors = [ n1 ]
+              seed-nodes = [ n1 ]
+              quorum { phase1 = majority, phase2 = majority }
+            }
+            """
+                .formatted(self.peerPort(), self.clientPort()));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    StringWriter err = new StringWriter();
+    InputStream in = new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8));
+    int exitCode =
+        Main.commandLine(new Streams(in, out, Streams.Format.RAW))
+            .setErr(new PrintWriter(err))
+            .execute("console", "--cluster", file.toString());
+    return new Ended(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
+  }
+
+  @Test
+  void manyPipedPutsTakeEffectTogetherInTheirOrder() throws IOException {
+    String puts =
+        IntStream.range(0, 30).mapToObj("put piped/%1$d %1$d\n"::formatted).collect(joining());
+    Ended ended = pipe(puts + "put piped/7 again\nget piped/7\n" + puts);
+    List<String> printed = ended.out().lines().toList();
+    assertThat(ended.exitCode()).as(ended.err()).isZero();
+    assertThat(printed).hasSize(62);
+    assertThat(printed.subList(0, 30)).containsOnly(printed.get(0));
+    assertThat(printed.get(0)).contains(", version 1, slot ");
+    assertThat(printed.get(30)).contains(", version 2, slot ").isNotEqualTo(printed.get(0));
+    assertThat(printed.get(31)).isEqualTo("again");
+    assertThat(printed.get(32 + 7)).contains(", version 3, slot ");
+    assertThat(run("get", "piped/7").out()).isEqualTo("7\n");
+  }
+
+  @Test
+  void aRefusedPipedPutDoesNotAffectOtherPuts() throws IOException {
+    String puts =
+        IntStream.range(0, 20).mapToObj("put fair/%1$d %1$d\n"::formatted).collect(joining());
+    Ended ended = pipe(puts + "put '' nothing\nput fair/last 1\n");
+    assertThat(ended.exitCode()).isEqualTo(1);
+    assertThat(ended.err()).hasLineCount(1).contains("the key");
+    assertThat(count("fair/")).isEqualTo(21);
+  }
+
+  // Tests of membership changes
+
+  @Test
+  void membersAreAddedUpdatedAndRemoved() throws Exception {
+    assertThat(run("member", "list").out())
+        .containsPattern(
+            "n1 +127.0.0.1 +%d +%d +voter +yes +voting"
+                .formatted(self.peerPort(), self.clientPort()))
+        .endsWith(": 1 of 1 acceptors vote; one more failure stops writes\n");
+    assertThat(run("member", "add", "n2").err())
+        .contains("n2 is not a member yet: give its address");
+    assertThat(run("member", "add", "n2", "--host", "127.0.0.1").err())
+        .contains("127.0.0.1:%d is n1's peer port, so ".formatted(self.peerPort()));
+
+    Ended added = run("member", "add", "n2", "--host", "127.0.0.2", "--kind", "replica");
+    assertThat(added.exitCode()).isZero();
+    NodeConfig n2 =
+        ConfigReader.read(
+            ConfigFactory.parseString(added.out()).withFallback(ConfigFiles.DEFAULT.load()), "n2");
+    assertThat(n2.fingerprint()).isEqualTo(node.services().config().fingerprint());
+    assertThat(n2.quorums().acceptors()).containsExactly("n1", "n2");
+    // Each new node can start with the other new node's cluster file and become a voter later.
+    String forN3 = run("member", "add", "n3", "--host", "127.0.0.4").out();
+    assertThat(
+            ConfigReader.read(
+                    ConfigFactory.parseString(forN3).withFallback(ConfigFiles.DEFAULT.load()), "n2")
+                .has(Role.ACCEPTOR))
+        .isTrue();
+    assertThat(run("member", "list").out()).containsPattern("n3 .* voter +no +no answer");
+    assertThat(run("member", "promote", "n3", "--wait", "1ms").err())
+        .contains("n3 gets its vote once it runs and has caught up");
+    assertThat(run("member", "add", "n3", "--kind", "witness").err())
+        .contains("n3 is a voter already");
+    assertThat(run("member", "remove", "n3").exitCode()).isZero();
+
+    Ended tooEarly = run("member", "promote", "n2", "--wait", "1ms");
+    assertThat(tooEarly.exitCode()).isEqualTo(1);
+    assertThat(tooEarly.err()).contains("n2 doesn't answer: it gets a vote only once it runs");
+    assertThat(run("member", "remove", "n1", "--wait", "1ms").err()).contains("no node is a voter");
+    assertThat(run("member", "update", "n2", "--host", "127.0.0.3").out())
+        .endsWith(": n2 has its new address\n");
+    assertThat(run("member", "list").out())
+        .containsPattern("n2 +127.0.0.3 .* replica +no +no answer");
+
+    assertThat(run("member", "remove", "n2").out()).endsWith(": n2 may be switched off\n");
+    assertThat(run("member", "remove", "n2").out()).endsWith(": no member is named n2\n");
+    assertThat(run("put", "after", "changes").exitCode()).isZero();
+    assertOutdatedChangeReturnsTheMembers();
+  }
+
+  @Test
+  void aNewMemberOnTheSameHostCanStartWithThePrintedFile() {
+    Ended added =
+        run(
+            "member add n4 --host 127.0.0.1 --peer-port 1 --client-port 2 --kind replica"
+                .split(" "));
+    assertThat(run("member", "remove", "n4").exitCode()).isZero();
+
+    assertThat(added.out()).contains("client-port = 2, etcd-port = 2,");
+    NodeConfig n4 =
+        ConfigReader.read(
+            ConfigFactory.parseString(added.out()).withFallback(ConfigFiles.DEFAULT.load()), "n4");
+    assertThat(n4.has(Role.LEARNER)).isTrue();
+  }
+
+  @Test
+  void aLossThatIsNotRecordedCannotBeAcknowledged() {
+    Ended refused = run("member", "acknowledge-loss", "n1");
+    assertThat(refused.exitCode()).isEqualTo(1);
+    assertThat(refused.err()).contains("no loss is recorded for n1");
+  }
+
+  private static void assertOutdatedChangeReturnsTheMembers() throws Exception {
+    HttpClient http = HttpClient.newHttpClient();
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + self.clientPort() + "/v1/members"));
+    String members = http.send(request.build(), BodyHandlers.ofString()).body();
+    request.headers("If-Match", "\"0\"", "Content-Type", "application/json");
+
+    HttpResponse<String> late =
+        http.send(request.PUT(BodyPublishers.ofString(members)).build(), BodyHandlers.ofString());
+
+    assertThat(late.statusCode()).isEqualTo(412);
+    assertThat(late.body()).contains("\"members\":[{\"name\":\"n1\"");
+  }
+}

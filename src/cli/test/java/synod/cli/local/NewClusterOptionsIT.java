@@ -1,0 +1,72 @@
+package synod.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import synod.node.config.FreePorts;
+import synod.node.config.Ports;
+
+class NewClusterOptionsIT {
+  private final Ports usual = freePortsWithRoomForAClaim();
+  private final List<String> warnings = new ArrayList<>();
+
+  private static Ports freePortsWithRoomForAClaim() {
+    List<Integer> ports =
+        Stream.generate(() -> FreePorts.find(5))
+            .filter(five -> five.get(2) == five.get(0) + 2)
+            .findFirst()
+            .orElseThrow();
+    return new Ports(ports.get(2), ports.get(3), ports.get(4));
+  }
+
+  private NewClusterOptions options(String line) {
+    return CommandLine.populateCommand(
+        new NewClusterOptions(usual), ("--nodes 1 " + line).split(" "));
+  }
+
+  @Test
+  void onlyOneOfTwoSimultaneousClustersGetsTheUsualPorts() {
+    try (NewClusterOptions first = options("");
+        NewClusterOptions second = options("")) {
+      assertThat(first.choosePorts(warnings::add)).containsExactly(usual);
+      assertThat(warnings).isEmpty();
+
+      Ports other = second.choosePorts(warnings::add).get(0);
+      assertThat(List.of(other.akka(), other.http(), other.etcd()))
+          .doesNotContain(usual.akka(), usual.http(), usual.etcd());
+    }
+  }
+
+  @Test
+  void aTakenPortIsReplacedWithAWarningUnlessItWasAskedFor() throws IOException {
+    try (ServerSocket taken = new ServerSocket(usual.http(), 1, InetAddress.getLoopbackAddress());
+        NewClusterOptions unasked = options("");
+        NewClusterOptions asked = options("--client-port " + taken.getLocalPort())) {
+      assertThat(unasked.choosePorts(warnings::add).get(0).http()).isNotEqualTo(usual.http());
+      assertThat(warnings).last().asString().contains("README", "belong to something else");
+      assertThatThrownBy(() -> asked.choosePorts(warnings::add))
+          .hasMessageContaining("--client-port: port " + usual.http() + " can't be used");
+    }
+  }
+
+  @Test
+  void optionsThatAnExistingClusterContradictsAreRefused(@TempDir Path directory) {
+    LocalCluster cluster = LocalCluster.create(directory, List.of(usual), "", NodeLauncher.REAL);
+
+    options("--client-port " + usual.http()).requireMatch(cluster);
+    for (String line : List.of("--free-ports", "--client-port 1", "--peer-port 1")) {
+      assertThatThrownBy(() -> options(line).requireMatch(cluster))
+          .hasMessageContaining("and keeps them");
+    }
+  }
+}

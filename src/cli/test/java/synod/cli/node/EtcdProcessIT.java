@@ -1,0 +1,158 @@
+package synod.cli.node;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.jna.LastErrorException;
+import com.sun.jna.Memory;
+import com.sun.jna.Native;
+import com.sun.jna.Platform;
+import com.sun.jna.Pointer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.cli.Main;
+import synod.node.config.Ports;
+
+/** What a supervisor such as systemd sees of a process that was started with etcd's flags. */
+@EnabledOnOs(OS.LINUX)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class EtcdProcessIT {
+  private static final int SOL_SOCKET = 1;
+  private static final int SO_PASSCRED = 16;
+
+  /** The functions of the C library that receive a datagram with its sender's process id. */
+  interface Receiver extends Systemd.Sockets {
+    int bind(int socket, byte[] address, int length) throws LastErrorException;
+
+    int setsockopt(int socket, int level, int option, int[] value, int length)
+        throws LastErrorException;
+
+    long recvmsg(int socket, Pointer header, int flags) throws LastErrorException;
+  }
+
+  private record Datagram(String text, long sender) {}
+
+  private final Receiver c = Native.load(Platform.C_LIBRARY_NAME, Receiver.class);
+  private final int socket = c.socket(Systemd.AF_UNIX, Systemd.SOCK_DGRAM, 0);
+  private final List<Process> processes = new ArrayList<>();
+  @TempDir private Path directory;
+
+  @AfterEach
+  void stop() {
+    processes.forEach(process -> process.destroyForcibly().onExit().join());
+    c.close(socket);
+  }
+
+  private void listen(String name) {
+    byte[] address = Systemd.address(name);
+    c.setsockopt(socket, SOL_SOCKET, SO_PASSCRED, new int[] {1}, Integer.BYTES);
+    c.bind(socket, address, address.length);
+  }
+
+  /** The offsets are those of msghdr, iovec and cmsghdr on 64-bit Linux. */
+  private Datagram receive() {
+    try (Memory header = new Memory(56);
+        Memory vector = new Memory(16);
+        Memory data = new Memory(64);
+        Memory control = new Memory(32)) {
+      vector.setPointer(0, data);
+      vector.setLong(8, data.size());
+      header.clear();
+      header.setPointer(16, vector);
+      header.setLong(24, 1);
+      header.setPointer(32, control);
+      header.setLong(40, control.size());
+      int length = (int) c.recvmsg(socket, header, 0);
+      return new Datagram(new String(data.getByteArray(0, length), US_ASCII), control.getInt(16));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "@"})
+  void socketsMayBeFilesOrAbstract(String prefix) {
+    String name = prefix + directory.resolve("notify");
+    listen(name);
+    Systemd.send(name, "READY=1");
+    assertThat(receive().text()).isEqualTo("READY=1");
+    assertThat(directory.resolve("notify").toFile().exists()).isEqualTo(prefix.isEmpty());
+  }
+
+  private Process start(String name, Ports ports, String members) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                Main.class.getName(),
+                "etcd",
+                "--name=" + name,
+                // As with etcd, missing parents are created.
+                "--data-dir=" + directory.resolve("missing").resolve(name),
+                "--listen-client-urls=http://127.0.0.1:" + ports.http(),
+                "--listen-peer-urls=http://127.0.0.1:" + ports.akka(),
+                "--initial-cluster=" + members)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve(name + ".log").toFile());
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "CLASSPATH",
+                System.getProperty("java.class.path"),
+                "NOTIFY_SOCKET",
+                "@" + directory));
+    Process process = builder.start();
+    processes.add(process);
+    return process;
+  }
+
+  private static String post(Ports ports, String path, String body) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.http() + path))
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    HttpResponse<String> response =
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return response.body();
+  }
+
+  @Test
+  void theMainProcessReportsReadinessAndExitsAfterItsRemoval() throws Exception {
+    listen("@" + directory);
+    List<Ports> ports = Ports.free(2);
+    String members =
+        "a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
+            .formatted(ports.get(0).akka(), ports.get(1).akka());
+    Process a = start("a", ports.get(0), members);
+    Process b = start("b", ports.get(1), members);
+    assertThat(List.of(receive(), receive()))
+        .containsExactlyInAnyOrder(
+            new Datagram("READY=1", a.pid()), new Datagram("READY=1", b.pid()));
+
+    String status = post(ports.get(1), "/v3/maintenance/status", "{}");
+    String id = new ObjectMapper().readTree(status).at("/header/member_id").asText();
+    post(ports.get(0), "/v3/cluster/member/remove", "{\"ID\":\"" + id + "\"}");
+
+    assertThat(b.waitFor(30, TimeUnit.SECONDS)).as("b has exited").isTrue();
+    assertThat(b.exitValue()).isZero();
+    assertThat(directory.resolve("b.log")).content().contains("has been removed from the cluster");
+    post(ports.get(0), "/v3/kv/put", "{\"key\":\"aw==\"}");
+  }
+}

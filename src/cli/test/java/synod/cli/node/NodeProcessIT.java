@@ -1,0 +1,99 @@
+package synod.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
+import synod.cli.local.NodeLauncher;
+import synod.membership.MembershipEffect;
+import synod.membership.NodeRecord;
+import synod.node.Endpoint;
+import synod.node.Synod;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.config.Ports;
+
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class NodeProcessIT {
+  private final List<Synod> started = new CopyOnWriteArrayList<>();
+
+  @AfterEach
+  void stop() {
+    started.forEach(Synod::close);
+  }
+
+  @Test
+  void aStopDuringTheRestartForARepairStopsTheNewNode(@TempDir Path directory) throws Exception {
+    Config settings = threeNodes(directory);
+    try (Synod n1 = Synod.start("n1", settings, List::of);
+        Synod n2 = Synod.start("n2", settings, List::of)) {
+      try (Synod n3 = Synod.start("n3", settings, List::of)) {
+        assertThat(List.of(n1, n2, n3)).allMatch(Synod::awaitReady);
+      }
+      NodeConfig config = ConfigReader.read(settings, "n3");
+      Config akka = ConfigReader.akkaConfig(settings, config);
+      NodeProcess process = new NodeProcess(config);
+
+      AtomicInteger starts = new AtomicInteger();
+      // Each start of the node asks for its endpoints, after the previous node has ended.
+      Supplier<List<Endpoint>> endpoints =
+          () -> {
+            if (starts.incrementAndGet() == 2) {
+              process.requestStop();
+            }
+            return List.of();
+          };
+
+      process.serve(
+          () -> {
+            started.add(Synod.start(config, akka, endpoints));
+            return started.get(0);
+          },
+          () ->
+              started
+                  .get(0)
+                  .services()
+                  .state()
+                  .stopReasons()
+                  .discard(new MembershipEffect.Discard(NodeRecord.empty("new"), "a test")));
+
+      assertThat(starts).hasValue(2);
+      assertThat(started.get(0).hasEnded()).isTrue();
+    }
+  }
+
+  private static Config threeNodes(Path directory) throws IOException {
+    LocalCluster cluster =
+        LocalCluster.create(
+            directory.resolve("cluster"),
+            Collections.nCopies(3, "127.0.0.1"),
+            Ports.free(3),
+            "",
+            NodeLauncher.REAL);
+    LocalFiles files = new LocalFiles(cluster.directory());
+    return ConfigFactory.parseMap(
+            Map.of(
+                "synod.data-directory",
+                files.data().toString(),
+                "synod.limits.low-space-bytes",
+                0,
+                "synod.timing.drain-time",
+                "1 ms"))
+        .withFallback(new ConfigFiles(files.settings(), files.cluster(), Map.of()).load());
+  }
+}

@@ -1,0 +1,742 @@
+package synod.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.node.config.Ports;
+import synod.testsupport.PackagedNodes;
+
+/** Tests the live page in a real browser, served by a cluster of real processes. */
+@Timeout(120)
+@TestMethodOrder(MethodOrderer.Random.class)
+@Tag("browser")
+class LivePageIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  @TempDir private static Path directory;
+  private static LocalCluster cluster;
+  private static Browser browser;
+
+  @BeforeAll
+  static void start() throws Exception {
+    if (!Browser.isInstalled()) {
+      System.err.println(
+          "\n*** THE LIVE PAGE IS NOT TESTED: there is no Chromium (apt install chromium chromium-driver) ***\n");
+    }
+    Assumptions.assumeTrue(Browser.isInstalled(), "no Chromium");
+    PackagedNodes.use();
+    cluster =
+        LocalCluster.create(directory.resolve("c"), Ports.free(3), "", NodeLauncher.BESIDE_OTHERS);
+    cluster.start(Duration.ofSeconds(100), System.out::println);
+    browser = new Browser(directory.resolve("profile"), 1280, 900);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (browser != null) {
+      browser.close();
+    }
+    if (cluster != null) {
+      cluster.nodes().forEach(LocalNode::kill);
+    }
+  }
+
+  @Test
+  void itLoadsWithoutErrorsAndSaysWhoLeadsAndWhyItIsAvailable() {
+    open("n1");
+    browser.await(
+        "summary",
+        "The cluster is available\\. n[123] leads, and all 3 acceptors are up. The cluster can tolerate 1 failure",
+        TIMEOUT);
+    List<LogEntry> log = browser.driver().manage().logs().get(LogType.BROWSER).getAll();
+    assertThat(log).noneMatch(entry -> entry.getLevel().intValue() >= 1000 && !isOfAnOutage(entry));
+  }
+
+  @Test
+  void itShowsAStoppedAcceptorWithinASecondAndItsReturn() throws Exception {
+    open("n1");
+    send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"3s\"}");
+    browser.await("picture", "n3(Leader, not voting|Acceptor down) .\\d", Duration.ofSeconds(1));
+    browser.await(
+        "summary",
+        "is available.* 1 of 3 acceptors is down .n3.. One more failure will block writes",
+        TIMEOUT);
+    browser.await(role("n3", "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  @Test
+  void aRoleOfAnyNodeIsStoppedFromThePage() {
+    open("n2");
+    show("Members");
+    browser.driver().findElement(By.cssSelector("[aria-label^='learner of n3']")).click();
+    browser.id("downtime").clear();
+    browser.id("downtime").sendKeys("1s");
+    browser.driver().findElement(By.cssSelector("#stop-dialog [value=stop]")).click();
+    browser.await("order-answer", "the learner of n3 is stopped for 1000 ms", TIMEOUT);
+    browser.await(role("n3", "learner") + " === 'up'", TIMEOUT);
+  }
+
+  @Test
+  void theChaosDialogShowsTheScheduleThatRuns() throws Exception {
+    open("n1");
+    String schedule =
+        "{\"roles\":[\"gateway\"],\"meanTimeBetweenFailures\":\"600s\",\"downtimeMin\":\"7ms\",\"downtimeMax\":\"9ms\"}";
+    send("PUT", "n2", "/v1/chaos", schedule);
+    try {
+      browser.id("chaos-open").click();
+      browser.await("chaos-now", "On n2: gateway, each stopped every 600s for 7ms to 9ms", TIMEOUT);
+      assertThat(browser.text("chaos-now")).contains("On n1 and n3: off.");
+      assertThat(browser.id("down-min").getAttribute("value")).isEqualTo("7ms");
+      assertThat(checkedRoles()).isEqualTo("gateway");
+      browser.driver().findElement(By.cssSelector("#chaos-dialog [value=off]")).click();
+      browser.await("order-answer", "n2", TIMEOUT);
+      browser.id("chaos-open").click();
+      browser.await("chaos-now", "On all nodes: off", TIMEOUT);
+      browser.driver().findElement(By.cssSelector("#chaos-dialog [value=cancel]")).click();
+    } finally {
+      send("PUT", "n2", "/v1/chaos", "{\"roles\":[]}");
+    }
+  }
+
+  private static Object checkedRoles() {
+    return browser
+        .driver()
+        .executeScript(
+            "return [...document.querySelectorAll('#chaos-dialog [name=role]:checked')].map(box => box.value).join()");
+  }
+
+  @Test
+  void whatIsPutInThePageIsReadThroughAnotherNodeAndItsMarkupStaysText() throws Exception {
+    open("n1");
+    show("Keys");
+    String key = "<img src=x onerror=alert(1)>";
+    browser.id("put-open").click();
+    browser.id("put-key").sendKeys(key);
+    browser.id("put-value").sendKeys("<b>bold</b> & \"quoted\"");
+    browser.id("put-save").click();
+    browser.await("keys-note", "Put at revision", TIMEOUT);
+
+    String read = get("n3", "/v1/kv/%3Cimg%20src%3Dx%20onerror%3Dalert%281%29%3E");
+    assertThat(read).isEqualTo("<b>bold</b> & \"quoted\"");
+    browser.await("keys", "<b>bold<.b> & \"quoted\"", TIMEOUT);
+    // The table of keys is updated live while it is visible.
+    put("n2", "elsewhere", "seen");
+    browser.await("keys", "elsewhere *seen", TIMEOUT);
+    assertThat(browser.driver().findElements(By.cssSelector("#keys img, #keys b, main img")))
+        .isEmpty();
+    // The write is also shown in the log.
+    show("Paxos");
+    browser.await("document.querySelectorAll('.slot').length > 0", TIMEOUT);
+  }
+
+  @Test
+  void keysAreShownAsFoldersAndWithTheirEarlierValues() throws Exception {
+    put("n1", "shop%2Fopen", "no");
+    put("n1", "shop%2Fopen", "{\"open\":true,\"id\":9007199254740993}");
+    for (int i = 0; i < 60; i++) {
+      put("n1", "shop%2Forders%2F" + i, "x");
+    }
+    put("n1", "shop%2Fowner", "ann");
+    open("n1");
+    show("Keys");
+    browser.await("keys", "shop.", TIMEOUT);
+    browser.clickKey("shop/", TIMEOUT);
+    // The keys "open" and "owner" are both listed, although more than a page of keys lies between
+    // them.
+    browser.await("keys", "open.*orders.owner *ann", TIMEOUT);
+    browser.clickKey("shop/open", TIMEOUT);
+    browser.await(
+        "entry-value", "^{\\n  \"open\": true,\\n  \"id\": 9007199254740993\\n}$", TIMEOUT);
+    browser.await("past", "revision \\d+ no$", TIMEOUT);
+    browser.id("prefix").sendKeys("orders/5");
+    browser.await("keys", "^KeyValue5x50x51x[^]*59x$", TIMEOUT);
+    browser.id("up").click();
+    browser.await("keys", "^KeyValue0x1x10x", TIMEOUT);
+    browser.id("up").click();
+    browser.await("keys", "owner *ann", TIMEOUT);
+  }
+
+  @Test
+  void theUsageOfAFolderIsShownAndOpened() throws Exception {
+    put("n1", "used%2Fa%2F1", "x".repeat(5_000));
+    put("n1", "used%2Fa%2F1", "x");
+    put("n1", "used%2Fb", "x");
+    open("n1");
+    show("Usage");
+    browser.await("usage", "used.216 B14.9 KiB", TIMEOUT);
+    browser.driver().findElement(By.xpath("//*[@id='usage']//button[.='used/']")).click();
+    browser.await("usage", "used.a.19 B14.9 KiB100%used.b17 B00 B0%Total216 B", TIMEOUT);
+    browser.id("usage-up").click();
+    browser.await("usage-note", "All keys at revision", TIMEOUT);
+  }
+
+  @Test
+  void leasesAreShownWithTheirKeysWhileThereAreSome() throws Exception {
+    open("n1");
+    show("Locks");
+    grant("5eed");
+    send("PUT", "n2", "/v1/kv/worker?lease=5eed", "here");
+    browser.await("leases", "5eed\\s*worker\\s*60 min\\s*60 min", TIMEOUT);
+    show("Keys");
+    // Editing a key keeps it attached to its lease.
+    browser.clickKey("worker", TIMEOUT);
+    browser.id("entry-edit").click();
+    browser.id("put-value").sendKeys(" too");
+    browser.id("put-save").click();
+    browser.await("keys", "worker\\s*here too", TIMEOUT);
+    revoke("5eed");
+    browser.await("!document.getElementById('keys').textContent.match(/here too/)", TIMEOUT);
+    show("Locks");
+    browser.await("leases", "^(?![^]*5eed)", TIMEOUT);
+  }
+
+  @Test
+  void theOldestKeyOfAQueueIsShownAsItsHolder() throws Exception {
+    for (String lease : List.of("b2", "a1")) {
+      grant(lease);
+      put("n1", "backup%2F" + lease + "?lease=" + lease, "");
+      put("n1", "primary%2F" + lease + "?lease=" + lease, "host-" + lease + ".");
+    }
+    open("n1");
+    show("Locks");
+    browser.await("locks", "backupLocklease b2[\\d,]+1primaryElectionhost-b2.[\\d,]+1$", TIMEOUT);
+    revoke("b2");
+    browser.await("locks", "backupLocklease a1[\\d,]+0primaryElectionhost-a1.[\\d,]+0$", TIMEOUT);
+  }
+
+  @Test
+  void aClickOnANodeStopsItsAcceptor() {
+    open("n1");
+    browser.driver().findElement(By.cssSelector("[aria-label='Stop the acceptor of n2']")).click();
+    browser.await("summary", "1 of 3 acceptors is down .n2.", TIMEOUT);
+    browser.await(role("n2", "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  @Test
+  void thePictureShowsHeartbeatsAndTheMessagesOfAWrite() {
+    // Heartbeats are not drawn if the user prefers reduced motion, which another test emulates.
+    browser.driver().executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of()));
+    open("n1");
+    browser.await("document.querySelector('.heartbeat')", TIMEOUT);
+    browser.id("write").click();
+    browser.await("document.querySelector('.message.accepted')", TIMEOUT);
+    browser.await("!document.querySelector('.message')", TIMEOUT);
+  }
+
+  @Test
+  void aWriteIsFollowedToEveryLearner() {
+    open("n1");
+    show("Paxos");
+    browser.id("follow").click();
+    browser.await("steps", "is chosen[^]*applies it[^]*applies it", TIMEOUT);
+  }
+
+  @Test
+  void theDiagramNeedsNoScrollingAndAPhoneShowsTheVerdictFirst() {
+    open("n1");
+    show("Paxos");
+    browser.id("follow").click();
+    browser.await("steps", "is chosen", TIMEOUT);
+    assertThat(top("diagram")).isLessThan(600);
+
+    show("Cluster");
+    browser.size(390, 900);
+    try {
+      browser.await("innerWidth < 760 && !document.getElementById('picture').hidden", TIMEOUT);
+      assertThat(List.of(top("verdict"), top("picture"), top("player"))).isSorted();
+    } finally {
+      browser.size(1280, 900);
+    }
+  }
+
+  private static int top(String id) {
+    return browser.id(id).getLocation().getY();
+  }
+
+  @Test
+  void theLogResumesAfterASlotIsSelectedAndThePointerLeaves() throws Exception {
+    open("n1");
+    show("Paxos");
+    browser.id("follow").click();
+    browser.await("steps", "is chosen", TIMEOUT);
+    browser.await("document.querySelectorAll('.slot').length > 0", TIMEOUT);
+    browser.driver().findElement(By.cssSelector(".slot:last-child")).click();
+    browser.await("sampling", "Paused", TIMEOUT);
+    String last = browser.driver().findElement(By.cssSelector(".slot:last-child span")).getText();
+
+    browser.leave();
+
+    put("n2", "later", "seen");
+    browser.await("strip", "PUT\\slater", TIMEOUT);
+    browser.await("document.querySelector('.slot:last-child span').textContent > " + last, TIMEOUT);
+  }
+
+  @Test
+  void progressOfAllNodesIsShownForTheSameMoment() {
+    open("n1");
+    Object shown =
+        browser
+            .driver()
+            .executeAsyncScript(
+                """
+                const done = arguments[0];
+                import('/page/model.js').then(({ Model }) => {
+                  const model = new Model();
+                  const shown = [];
+                  const take = (node, event) => {
+                    model.take({ node, ...event });
+                    shown.push([...model.nodes.values()].map((each) => each.status.slots.chosen).join('/'));
+                  };
+                  const status = (chosen) => ({ kind: 'status', status: { slots: { chosen }, revision: 1 } });
+                  const progress = (moment, chosen) => ({ kind: 'progress', moment, slots: { chosen }, revision: 1 });
+                  take('n1', status(1));
+                  take('n2', status(1));
+                  take('n1', progress(7, 1));
+                  take('n2', progress(7, 1));
+                  take('n2', progress(8, 20));
+                  take('n2', status(29));
+                  take('n2', progress(9, 30));
+                  take('n1', progress(8, 20));
+                  take('n1', progress(9, 30));
+                  done(shown.join(' '));
+                });
+                """);
+    assertThat(shown).isEqualTo("1 1/1 1/1 1/1 1/1 1/1 1/1 20/20 30/30");
+  }
+
+  @Test
+  void slowMotionShowsEachPromiseAndTheAcceptorInBothQuorums() {
+    String steps =
+        withModel(
+            """
+        take('accepted', 'n1', { slot: 7, ballot: '1.n1' });
+        take('accepted', 'n2', { slot: 7, ballot: '1.n1' });
+        take('chosen', 'n1', { slot: 7, ballot: '1.n1', acceptedBy: ['n1', 'n2'], micros: 2 });
+        take('elected', 'n3', { ballot: '2.n3', promisedBy: ['n2', 'n3'], fromSlot: 7, recoverUpTo: 7 });
+        take('accepted', 'n2', { slot: 7, ballot: '2.n3' });
+        take('accepted', 'n3', { slot: 7, ballot: '2.n3' });
+        take('chosen', 'n3', { slot: 7, ballot: '2.n3', acceptedBy: ['n2', 'n3'], micros: 2 });
+        const { stepsOf } = await import('/page/sequence.js');
+        return stepsOf(model, model.slot(7)).map((step) => step.text).join(' ');
+        """);
+    assertThat(steps)
+        .contains(
+            "n2 promises, and reports its vote for slot 7 at ballot 1.n1.",
+            "n3 promises, and has no vote",
+            "the old quorum (n1, n2), which chose slot 7, and the new one (n2, n3) share n2.",
+            "proposes it again");
+  }
+
+  @Test
+  void slowMotionDrawsAPrepareToTheAcceptorsOutsideTheQuorumToo() {
+    String receivers =
+        withModel(
+            """
+        model.config = { acceptors: ['n1', 'n2', 'n3'], nodes: [] };
+        take('elected', 'n3', { ballot: '2.n3', promisedBy: ['n2', 'n3'], fromSlot: 7, recoverUpTo: 6 });
+        take('accepted', 'n2', { slot: 7, ballot: '2.n3' });
+        const { stepsOf } = await import('/page/sequence.js');
+        return `${stepsOf(model, model.slot(7))[0].to} ${[...model.answers.keys()]}`;
+        """);
+    assertThat(receivers).isEqualTo("n1,n2,n3 n1,n2,n3");
+  }
+
+  /** Step 7 is the only step of the tutorial that asks for key presses. */
+  @Test
+  void theTutorialsElectionOfFiveNodesTakesAtMostTenKeyPresses() {
+    String presses =
+        withModel(
+            """
+            const { Player } = await import('/page/player.js');
+            const player = new (class extends Player { listen() {} })(true, () => {});
+            player.addStatus(status);
+            const add = (kind, nodes, rest) => nodes.forEach((node) => player.addEvent({ kind, node, atMicros: ++atMicros, ...rest }));
+            const running = ['n2', 'n3', 'n4', 'n5'];
+            add('status', ['n2'], { status });
+            add('leader-missed', running);
+            add('prepare', ['n2'], { ballot: '2.n2' });
+            add('promised', running, { ballot: '2.n2' });
+            add('elected', ['n2'], { ballot: '2.n2', promisedBy: running });
+            for (let slot = 1; slot <= 8; slot++) {
+              add('accepted', running, { slot, ballot: '2.n2' });
+            }
+            player.goLive();
+            player.rewindToElection();
+            const first = player.step.kind;
+            let presses = 0;
+            for (; player.step.kind !== 'elected' && presses < 100; presses++) {
+              player.stepForward();
+            }
+            return `${presses} from ${first}`;
+            """);
+    assertThat(presses).isEqualTo("9 from leader-missed");
+  }
+
+  @Test
+  void ofSeveralNodesThatClaimToLeadTheHighestBallotIsShown() {
+    String leader =
+        withModel(
+            """
+        for (const [node, round] of [['n1', 10], ['n2', 10], ['n3', 9]]) {
+          const leader = { epoch: 0, round, proposer: node };
+          take('status', node, { status: { node, leader, leading: true, roles: { proposer: { state: 'up' } } } });
+        }
+        return model.leader().node;
+        """);
+    assertThat(leader).isEqualTo("n2");
+  }
+
+  @Test
+  void theWinnerOfADuelLeadsOnTheTimelineThoughTheLoserWasElectedLater() {
+    String bars =
+        withModel(
+            """
+            take('elected', 'n3', { ballot: '4.n3' });
+            take('elected', 'n2', { ballot: '4.n2' });
+            take('stepped-down', 'n2', { ballot: '4.n2' });
+            const { bars } = await import('/page/timeline.js');
+            return bars(model.news, 9).map(({ node, to }) => `${node} until ${to}`).join();
+            """);
+    assertThat(bars).isEqualTo("n3 until 9");
+  }
+
+  /**
+   * Runs a script that can use an empty {@code model} and a function {@code take}, which feeds
+   * events to the model, and the {@code status} of a healthy node.
+   */
+  private static String withModel(String script) {
+    open("n1");
+    browser.leave();
+    String whole =
+        """
+        return import('/page/model.js').then(async ({ Model }) => {
+          const model = new Model();
+          const status = await (await fetch('/v1/status')).json();
+          let atMicros = 0;
+          const take = (kind, node, rest) => model.take({ kind, node, atMicros: ++atMicros, ...rest });
+          %s
+        });
+        """;
+    return (String) browser.driver().executeScript(whole.formatted(script));
+  }
+
+  @Test
+  void thePageKeepsWorkingWhenItsNodeIsKilled() {
+    open("n1");
+    LocalNode first = cluster.node("n1");
+    first.kill();
+    try {
+      browser.await("connection", "live, from n[23]", TIMEOUT);
+      browser.await("summary", "is available.* 1 of 3 acceptors is down .n1.", TIMEOUT);
+      browser.await("members", "n1Down[a-z]*–––––––127", TIMEOUT);
+      show("Paxos");
+      browser.id("follow").click();
+      browser.await("steps", "is chosen", TIMEOUT);
+    } finally {
+      first.start();
+      cluster.awaitServing(List.of(first), Duration.ofSeconds(60), System.out::println);
+    }
+    browser.await(role("n1", "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  @Test
+  void theElectionAfterALeaderFreezesIsRewoundAndSteppedThroughWithTheKeyboard() {
+    LocalNode leader = cluster.leader().orElseThrow();
+    String old = leader.name();
+    open(old.equals("n1") ? "n2" : "n1");
+    browser.await("summary", old + " leads", TIMEOUT);
+    browser.await(TIMERS + ".length === 2 && " + TIMERS + ".every(left => left > 0.5)", TIMEOUT);
+    leader.pause();
+    try {
+      browser.await("summary", "(?!" + old + ")n. leads.* 1 of 3 acceptors is down", TIMEOUT);
+      assertThat(browser.text("picture")).contains("Down");
+
+      browser.id("election").click();
+      browser.await("step", "hears from no leader", TIMEOUT);
+      browser.id("live").click();
+
+      stepUntil(Keys.ARROW_LEFT, "leads at ballot");
+      stepUntil(Keys.ARROW_LEFT, "prepares ballot");
+      assertThat(browser.text("picture")).contains("Candidate", "prepare → " + old);
+      assertThat(browser.text("picture")).doesNotContain("Down");
+      stepUntil(Keys.ARROW_LEFT, "hears from no leader");
+      assertThat(browser.driver().executeScript("return Math.min(..." + TIMERS + ")"))
+          .isEqualTo(0L);
+      stepUntil(Keys.ARROW_RIGHT, "promises to accept nothing below");
+      stepUntil(Keys.ARROW_RIGHT, "leads at ballot");
+      String successor = browser.text("step").substring(0, 2);
+      assertThat(browser.text("summary")).contains(successor + " leads");
+
+      browser.id("position").sendKeys(Keys.END);
+      assertThat(browser.text("moment")).isEqualTo("now");
+      assertThat(browser.text("picture")).contains("Down");
+    } finally {
+      leader.resume();
+    }
+    browser.await(role(old, "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  /** An expression for the share of each visible election timer that remains. */
+  private static final String TIMERS =
+      "[...document.querySelectorAll('.timer:not([hidden])')].map(ring => Number(ring.style.getPropertyValue('--left')))";
+
+  /** Presses a key on the time slider until the page describes the given step. */
+  private static void stepUntil(Keys key, String step) {
+    browser.await(
+        step,
+        () -> {
+          browser.id("position").sendKeys(key);
+          return browser.text("step").contains(step);
+        },
+        TIMEOUT);
+  }
+
+  @Test
+  void aNodeWithoutAReportIsDownOnlyIfNoOtherNodeIsConnectedToIt() {
+    String shown =
+        withModel(
+            """
+            const { summarize } = await import('/page/summary.js');
+            const shown = [];
+            const show = () => shown.push(`${model.standing('n3').text}: ${summarize(model)[1]}`);
+            const progress = (node, ...connected) => take('progress', node, { connected, moment: atMicros });
+            model.configure(status);
+            const report = (node) => take('status', node, { status: { ...status, node, leading: node === 'n1', health: null } });
+            report('n1');
+            progress('n1', 'n2', 'n3');
+            show();
+            report('n2');
+            report('n3');
+            take('silent', 'n3');
+            progress('n1', 'n2');
+            progress('n2', 'n1', 'n3');
+            show();
+            progress('n2', 'n1');
+            show();
+            take('silent', 'n2');
+            progress('n1');
+            show();
+            return shown.join('\\n');
+            """);
+    assertThat(shown.lines())
+        .containsExactly(
+            "No report yet: Waiting for reports.",
+            "No recent report: The cluster is available.",
+            "Down: The cluster is available, but degraded.",
+            "Down: Writes are blocked.");
+  }
+
+  @Test
+  void witnessesUnsettledMembersAndLostWritesAreNamed() {
+    String shown =
+        withModel(
+            """
+            const { summarize } = await import('/page/summary.js');
+            const shown = [];
+            const nodes = status.config.nodes.map((node) => (node.name === 'n2' ? { ...node, kind: 'witness', roles: ['acceptor'] } : node));
+            model.configure({ ...status, config: { ...status.config, nodes } });
+            const report = (node, membership, health) => take('status', node,
+              { status: { ...status, node, leading: node === 'n1', cluster: { ...status.cluster, membership }, health } });
+            const show = (state, ...findings) => {
+              report('n1', 'voting', { verdict: 'degraded', members: [{ name: 'n3', state }], findings });
+              shown.push(`${model.standing('n2').text}, ${model.standing('n3').text}, ${model.acceptors().up.length} vote: ${summarize(model)[1]}`);
+            };
+            report('n2', 'voting');
+            report('n3', 'provisional');
+            show('provisional');
+            take('silent', 'n3');
+            show('fenced');
+            show('diverged', { check: 'lost_writes', member: 'n3' });
+            return shown.join('\\n');
+            """);
+    assertThat(shown.lines())
+        .containsExactly(
+            "Witness, Provisional, 3 vote: The cluster is available, but degraded.",
+            "Witness, Fenced, 2 vote: The cluster is available, but degraded.",
+            "Witness, Diverged, 2 vote: Acknowledged writes were lost.");
+  }
+
+  @Test
+  void aChosenSlotNeverAppearsToLackAQuorumWhicheverReportsAreMissing() {
+    String shown =
+        withModel(
+            """
+            model.configure(status);
+            // Only one vote and a learner's report have arrived.
+            take('accepted', 'n1', { slot: 1001, ballot: '1.n1' });
+            take('applied', 'n1', { slot: 1001 });
+            // Only the leader's report has arrived.
+            take('chosen', 'n1', { slot: 1002, ballot: '1.n1', acceptedBy: ['n1', 'n3'], micros: 2 });
+            // Votes at different ballots are not a quorum, and the older one arrives last.
+            take('accepted', 'n2', { slot: 1003, ballot: '2.n2' });
+            take('accepted', 'n1', { slot: 1003, ballot: '1.n1' });
+            const { Strip } = await import('/page/strip.js');
+            const { stepsOf } = await import('/page/sequence.js');
+            const strip = new Strip(model);
+            strip.draw();
+            const marks = strip.cells.map((cell) => `${cell.button.dataset.state} ${cell.marks.map((mark) => mark.className)}`);
+            return [...marks, stepsOf(model, model.slot(1002)).map((step) => step.label)].join('; ');
+            """);
+    assertThat(shown)
+        .isEqualTo(
+            "chosen on,unreported,unreported; chosen on quorum,,on quorum; accepted ,on,; accept,accepted,accepted,chosen");
+  }
+
+  @Test
+  void thePageKeepsWorkingWhenItsNodeIsFrozen() {
+    open("n2");
+    LocalNode behind = cluster.node("n2");
+    behind.pause();
+    try {
+      browser.await("connection", "live, from n[13]", TIMEOUT);
+      browser.await("summary", "is available.* 1 of 3 acceptors is down .n2.", TIMEOUT);
+    } finally {
+      behind.resume();
+    }
+    browser.await(role("n2", "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  @Test
+  void aHiddenTabClosesItsStreamAndResumesWhereItWas() throws Exception {
+    open("n1");
+    see(false);
+    browser.await(
+        "performance.getEntriesByType('resource').some(one => one.name.endsWith('/v1/events'))",
+        TIMEOUT);
+    send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"2s\"}");
+    see(true);
+    browser.await("connection", "live, from n1", TIMEOUT);
+    browser.await("news", "acceptor of n3 stopped", TIMEOUT);
+    browser.await(role("n3", "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  /** Simulates showing or hiding the browser tab. */
+  private static void see(boolean seen) {
+    browser
+        .driver()
+        .executeScript(
+            "Object.defineProperty(document, 'hidden', { configurable: true, value: "
+                + !seen
+                + " }); document.dispatchEvent(new Event('visibilitychange'))");
+  }
+
+  @Test
+  void everybodyCanUseItInLightAndDarkOnWideAndNarrowScreens() throws Exception {
+    open("n1");
+    for (String scheme : List.of("light", "dark")) {
+      for (int width : new int[] {1280, 390}) {
+        browser.colours(scheme);
+        browser.size(width, 900);
+        for (String view : List.of("Cluster", "Paxos", "Members", "Keys", "Locks", "Usage")) {
+          show(view);
+          String place = view + ", " + scheme + " at " + width;
+          Object violations = browser.driver().executeAsyncScript(axe() + RUN_AXE);
+          assertThat(violations).asString().as(place).isEqualTo("[]");
+          Object overflow =
+              browser
+                  .driver()
+                  .executeScript("return document.documentElement.scrollWidth > innerWidth");
+          assertThat(overflow).as("wider than the screen: " + place).isEqualTo(false);
+        }
+      }
+    }
+    browser.size(1280, 900);
+  }
+
+  private static final String RUN_AXE =
+      """
+      ;const done = arguments[0];
+      axe.run(document).then(found => done(JSON.stringify(found.violations.map(one =>
+          one.id + ': ' + one.nodes.map(node => node.target + ' ' + node.failureSummary).join('; ')))));
+      """;
+
+  private static String axe() throws IOException {
+    try (InputStream script = LivePageIT.class.getResourceAsStream("/axe.min.js")) {
+      return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /**
+   * Whether a browser log entry reports a refused connection. The browser logs such errors
+   * regardless of the page's code.
+   */
+  private static boolean isOfAnOutage(LogEntry entry) {
+    return Stream.of("ERR_CONNECTION", "ERR_INCOMPLETE", "ERR_EMPTY")
+        .anyMatch(entry.getMessage()::contains);
+  }
+
+  private static void open(String node) {
+    browser.driver().get(cluster.node(node).url() + "/");
+    browser.await("connection", "live, from " + node, TIMEOUT);
+    browser.await("summary", "all 3 acceptors are up", TIMEOUT);
+    browser.await(
+        "document.querySelectorAll('.role[data-state=up]:enabled').length === 12", TIMEOUT);
+  }
+
+  private static void show(String view) {
+    browser.driver().findElement(By.linkText(view)).click();
+  }
+
+  private static String role(String node, String role) {
+    return "document.querySelector(\"[aria-label^='" + role + " of " + node + "']\").dataset.state";
+  }
+
+  private static String get(String node, String path) throws Exception {
+    return send(HttpRequest.newBuilder(URI.create(cluster.node(node).url() + path)));
+  }
+
+  private static void put(String node, String key, String value) throws Exception {
+    send(
+        HttpRequest.newBuilder(URI.create(cluster.node(node).url() + "/v1/kv/" + key))
+            .PUT(HttpRequest.BodyPublishers.ofString(value)));
+  }
+
+  private static void grant(String lease) throws Exception {
+    send(
+        "POST", "n2", "/v3/lease/grant", "{\"TTL\":3600,\"ID\":" + Long.parseLong(lease, 16) + "}");
+  }
+
+  private static void revoke(String lease) throws Exception {
+    send("POST", "n2", "/v3/lease/revoke", "{\"ID\":" + Long.parseLong(lease, 16) + "}");
+  }
+
+  private static void send(String method, String node, String path, String json) throws Exception {
+    send(
+        HttpRequest.newBuilder(URI.create(cluster.node(node).url() + path))
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(json)));
+  }
+
+  private static String send(HttpRequest.Builder request) throws Exception {
+    return HttpClient.newHttpClient()
+        .send(request.build(), HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+}

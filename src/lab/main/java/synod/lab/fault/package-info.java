@@ -1,9 +1,0 @@
-/**
- * The faults of a torture run, and their schedule.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.lab.fault;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * The interface between a torture run and the clients of each API.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.lab.load;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package synod.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.javadsl.AskPattern;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.model.internal.Result;
+import synod.model.request.Outcome;
+import synod.node.message.LeaderMessage;
+
+/** Tests leadership transfers in clusters of real nodes. */
+class LeaderClusterIT {
+  /** Long timeouts, so that a busy machine causes no elections. */
+  private static final String LONG_TIMEOUTS =
+      "synod.timing { election-timeout-min = 4 s, election-timeout-max = 5 s }";
+
+  @TempDir Path directory;
+
+  private static LeaderMessage.Moved move(
+      TestCluster cluster, String asked, String to, Duration timeout) {
+    NodeServices services = cluster.node(asked).services();
+    return AskPattern.<LeaderMessage, LeaderMessage.Moved>ask(
+            services.leadership(),
+            replyTo -> new LeaderMessage.Move(to, timeout, replyTo),
+            TestCluster.TIMEOUT,
+            services.system().scheduler())
+        .toCompletableFuture()
+        .join();
+  }
+
+  @RepeatedTest(2)
+  void aNewClusterHoldsOneElection() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, LONG_TIMEOUTS).startAll()) {
+      assertThat(cluster.put("n3", "k", "v")).isInstanceOf(Outcome.Written.class);
+      for (String name : new String[] {"n1", "n2", "n3"}) {
+        assertThat(cluster.status(name).leader().proposer()).isEqualTo("n1");
+        assertThat(cluster.status(name).leader().round()).isEqualTo(1);
+      }
+    }
+  }
+
+  /** Node n4 neither votes nor runs a proposer. */
+  @Test
+  void anyNodeMovesLeadershipToAnyProposer() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 4, 1, LONG_TIMEOUTS).startAll()) {
+      String first = cluster.leader();
+      for (String to : new String[] {"n1", "n2", "n3", first}) {
+        for (String asked : new String[] {"n4", to}) {
+          long before = cluster.status(asked).leader().round();
+          boolean leads = cluster.status(asked).leader().proposer().equals(to);
+
+          LeaderMessage.Moved moved = move(cluster, asked, to, TestCluster.TIMEOUT);
+
+          assertThat(moved.result())
+              .isEqualTo(leads ? LeaderMessage.Result.LED_ALREADY : LeaderMessage.Result.MOVED);
+          assertThat(moved.leader().proposer()).isEqualTo(to);
+          assertThat(moved.leader().round()).isEqualTo(leads ? before : before + 1);
+          assertThat(cluster.leader()).isEqualTo(to);
+          assertThat(cluster.put("n4", to, asked))
+              .isInstanceOfSatisfying(
+                  Outcome.Written.class,
+                  written -> assertThat(written.result()).isInstanceOf(Result.Applied.class));
+          assertThat(cluster.get(first, to)).isEqualTo(asked);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aLeaderKeepsLeadingIfItsSuccessorIsDown() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, LONG_TIMEOUTS).startAll()) {
+      assertThat(move(cluster, "n1", "n1", TestCluster.TIMEOUT).leader().proposer())
+          .isEqualTo("n1");
+      cluster.stop("n3");
+      long round = cluster.status("n1").leader().round();
+
+      LeaderMessage.Moved moved = move(cluster, "n2", "n3", Duration.ofMillis(500));
+
+      assertThat(moved.result()).isEqualTo(LeaderMessage.Result.NOT_IN_TIME);
+      assertThat(cluster.leader()).isEqualTo("n1");
+      assertThat(cluster.status("n1").leader().round()).isEqualTo(round);
+
+      cluster.stop("n2");
+      TestCluster.await(() -> !cluster.status("n1").leadership().isHeard(), "n1 hears no quorum");
+      assertThat(move(cluster, "n1", "n1", TestCluster.TIMEOUT).result())
+          .isEqualTo(LeaderMessage.Result.NO_LEADER);
+    }
+  }
+}

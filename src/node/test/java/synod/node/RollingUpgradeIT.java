@@ -1,0 +1,93 @@
+package synod.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.Finalization.Status;
+import synod.paxos.Role;
+
+/**
+ * Tests raising the format, which {@code scripts/dev/upgrade} cannot do while there is only one.
+ */
+class RollingUpgradeIT {
+  private static final List<String> NAMES = List.of("n1", "n2", "n3");
+
+  /** A version that exists only in tests. */
+  private static final int NEXT = FormatVersion.LATEST + 1;
+
+  @TempDir Path directory;
+
+  @Test
+  void anUpgradeCanBeRolledBackUntilItIsFinalized() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "")) {
+      cluster.start("n1", NEXT);
+      cluster.start("n2", NEXT);
+      cluster.start("n3", NEXT);
+      awaitDue(cluster);
+      write(cluster, "n1", "a");
+
+      cluster.stop("n3");
+      assertThat(finish(cluster).problem()).contains("the voter n3 does not answer");
+      cluster.start("n3");
+      TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves after the rollback");
+      write(cluster, "n3", "b");
+      assertThat(finish(cluster).problem()).contains("the voter n3 supports format 1, but not 2");
+
+      cluster.stop("n3");
+      cluster.start("n3", NEXT);
+      awaitDue(cluster);
+      NAMES.forEach(name -> assertThat(cluster.replica(name).clusterVersion()).isOne());
+      assertThat(finish(cluster)).isEqualTo(new Finalization(Status.RAISED, NEXT, ""));
+      TestCluster.await(
+          () -> NAMES.stream().allMatch(name -> cluster.replica(name).clusterVersion() == NEXT),
+          "all have the raised format");
+      assertThat(finish(cluster)).isEqualTo(new Finalization(Status.UNCHANGED, NEXT, ""));
+
+      cluster.stop("n3");
+      cluster.start("n3");
+      // A role that isn't up yet drops its messages.
+      TestCluster.await(
+          () -> !cluster.status("n3").live() && cluster.status("n3").isUp(Role.GATEWAY),
+          "n3 stops its learner, and has a gateway");
+      assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
+          .contains("format version " + NEXT + "; this program knows versions up to 1");
+      assertThat(cluster.ask("n3", new Operation.StaleRead(new Query.Get(new byte[] {1}), 0)))
+          .isInstanceOfSatisfying(
+              Outcome.Refused.class,
+              refused -> assertThat(refused.detail()).contains("has stopped permanently"));
+      write(cluster, "n1", "c");
+
+      cluster.stop("n3");
+      cluster.start("n3", NEXT);
+      TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves with a new program");
+      assertThat(cluster.get("n3", "c")).isEqualTo("value");
+    }
+  }
+
+  private static void awaitDue(TestCluster cluster) {
+    NAMES.forEach(name -> TestCluster.await(() -> cluster.status(name).ready(), name + " serves"));
+    TestCluster.await(
+        () ->
+            cluster.health("n1").findings().isEmpty() && !cluster.health("n1").notices().isEmpty(),
+        "finalizing is due");
+  }
+
+  private static Finalization finish(TestCluster cluster) {
+    return Finalization.run(cluster.node("n1").services(), Duration.ofSeconds(30))
+        .toCompletableFuture()
+        .join();
+  }
+
+  private static void write(TestCluster cluster, String name, String key) {
+    assertThat(cluster.put(name, key, "value")).isInstanceOf(Outcome.Written.class);
+    assertThat(cluster.get(name, key)).isEqualTo("value");
+  }
+}

@@ -1,0 +1,131 @@
+package synod.node.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import synod.log.LogQueue;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.security.AccessTokens;
+import synod.node.security.Permission;
+import synod.node.security.Tls;
+import synod.testsupport.Certificates;
+
+/** Tests that a running node reloads renewed files and ignores invalid files. */
+class CredentialRenewalIT {
+  private static final String OLD = "old-token-0123456789";
+  private static final String NEW = "new-token-0123456789";
+
+  @TempDir private Path directory;
+  private final Logger logger = (Logger) LoggerFactory.getLogger(CredentialRenewal.class);
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+  @BeforeEach
+  void listen() {
+    LogQueue.SHARED.flush();
+    log.start();
+    logger.addAppender(log);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(log);
+  }
+
+  private List<String> said(Level level) {
+    LogQueue.SHARED.flush();
+    return log.list.stream()
+        .filter(event -> event.getLevel().equals(level))
+        .map(ILoggingEvent::getFormattedMessage)
+        .toList();
+  }
+
+  @Test
+  void changedTokensTakeEffectAndAnInvalidFileIsIgnored() throws IOException {
+    Path file =
+        Files.createFile(
+            directory.resolve("tokens"),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.writeString(file, "read " + OLD);
+    AccessTokens tokens = AccessTokens.read(file);
+    CredentialRenewal renewal =
+        new CredentialRenewal(
+            new NodeConfig.Security(Optional.empty(), Optional.of(tokens), false));
+
+    Files.writeString(file, "write " + NEW);
+    renewal.look(Instant.now());
+    assertThat(tokens.of(OLD)).isEmpty();
+    assertThat(tokens.of(NEW)).contains(Permission.WRITE);
+
+    Files.writeString(file, "wirte " + OLD);
+    renewal.look(Instant.now());
+    renewal.look(Instant.now());
+    assertThat(tokens.of(NEW)).contains(Permission.WRITE);
+    assertThat(said(Level.WARN))
+        .singleElement()
+        .asString()
+        .contains("stays in use", "tokens: line 1");
+  }
+
+  @Test
+  void aRenewedCertificateIsPresentedAndAHalfCopiedPairIsNot() throws IOException {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1", "n2=127.0.0.1");
+    Tls tls = Tls.read(lab.certificate("n1"), lab.key("n1"), lab.ca());
+    X509Certificate before = shown(tls);
+
+    byte[] oldKey = Files.readAllBytes(lab.key("n1"));
+    Files.write(lab.key("n1"), Files.readAllBytes(lab.key("n2")));
+    assertThatIOException().isThrownBy(tls::renew).withMessageContaining("is not the key of");
+    assertThat(shown(tls)).isEqualTo(before);
+
+    Files.write(lab.key("n1"), oldKey);
+    assertThat(tls.renew()).isFalse();
+    assertThat(Certificates.certs(directory, "--renew", "n1=127.0.0.1").exitCode()).isZero();
+    assertThat(tls.renew()).isTrue();
+    assertThat(shown(tls)).isNotEqualTo(before);
+  }
+
+  private static X509Certificate shown(Tls tls) {
+    return tls.own().chain().get(0);
+  }
+
+  @Test
+  void aCertificateThatExpiresSoonIsLoggedOnceADay() throws IOException {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    NodeConfig.Security security =
+        ConfigReader.read(
+                ConfigFactory.parseString(lab.settings()).withFallback(ConfigFiles.DEFAULT.load()),
+                "n1")
+            .security();
+    CredentialRenewal renewal = new CredentialRenewal(security);
+    Instant early = security.certificateExpiry().orElseThrow().minus(Duration.ofDays(31));
+
+    renewal.look(early);
+    assertThat(said(Level.WARN)).isEmpty();
+    renewal.look(early.plus(Duration.ofDays(2)));
+    renewal.look(early.plus(Duration.ofDays(2).plusHours(1)));
+    assertThat(said(Level.WARN)).singleElement().asString().contains("n1.crt expires at");
+    renewal.look(early.plus(Duration.ofDays(4)));
+    assertThat(said(Level.WARN)).hasSize(2);
+  }
+}

@@ -1,0 +1,60 @@
+package synod.node.peer.channel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import synod.node.peer.channel.TurnWatchdog.Finding;
+
+class TurnWatchdogIT {
+  private final TurnWatchdog watchdog = new TurnWatchdog();
+
+  private List<Finding> turn(long since, int samples) {
+    watchdog.busySince = since;
+    return Stream.generate(watchdog::sample)
+        .limit(samples)
+        .filter(finding -> finding != Finding.NOTHING)
+        .toList();
+  }
+
+  @Test
+  void aStartingNodeReportsOnlyAStall() {
+    assertThat(turn(1, TurnWatchdog.STALLED_SAMPLES + 1)).containsExactly(Finding.STALLED);
+  }
+
+  @Test
+  void longTurnsAreReportedAtALimitedRate() {
+    assertThat(turn(TurnWatchdog.IDLE, TurnWatchdog.QUIET_SAMPLES)).isEmpty();
+    assertThat(turn(1, TurnWatchdog.LONG_SAMPLES)).isEmpty();
+    assertThat(turn(2, TurnWatchdog.LONG_SAMPLES + 1)).containsExactly(Finding.LONG);
+    assertThat(turn(3, TurnWatchdog.STALLED_SAMPLES + 1)).containsExactly(Finding.STALLED);
+    assertThat(turn(4, TurnWatchdog.STALLED_SAMPLES + 1)).isEmpty();
+    assertThat(turn(TurnWatchdog.IDLE, TurnWatchdog.QUIET_SAMPLES)).isEmpty();
+    assertThat(turn(5, 2 * TurnWatchdog.QUIET_SAMPLES))
+        .containsExactly(Finding.LONG, Finding.STALLED, Finding.STALLED);
+  }
+
+  @Test
+  void aLoopIsStuckOnlyDuringAVeryLongTurn() {
+    turn(TurnWatchdog.IDLE, 2 * TurnWatchdog.STUCK_SAMPLES);
+    turn(1, TurnWatchdog.STUCK_SAMPLES);
+    assertThat(watchdog.isStuck()).isFalse();
+    turn(1, 1);
+    assertThat(watchdog.isStuck()).isTrue();
+    watchdog.busySince = 2;
+    assertThat(watchdog.isStuck()).isFalse();
+  }
+
+  @Test
+  void aReportNamesSynodsCodeBelowAnyNumberOfLibraryFrames() {
+    StackTraceElement library = new StackTraceElement("java.lang.String", "join", null, -1);
+    StackTraceElement own = new StackTraceElement("synod.http.Routes", "find", "Routes.java", 7);
+    StackTraceElement[] stack =
+        Stream.concat(Stream.generate(() -> library).limit(50), Stream.of(own))
+            .toArray(StackTraceElement[]::new);
+
+    assertThat(TurnWatchdog.describe(stack))
+        .isEqualTo("String.join < ".repeat(4) + "Routes.find:7");
+  }
+}

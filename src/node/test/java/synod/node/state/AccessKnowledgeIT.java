@@ -1,0 +1,97 @@
+package synod.node.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.TestCluster;
+import synod.node.config.FreePorts;
+import synod.node.request.Requests;
+import synod.paxos.Role;
+
+/**
+ * Tests when a node trusts its replica for user data and for stale reads. Node n2 is only an
+ * acceptor.
+ */
+class AccessKnowledgeIT {
+  @TempDir Path directory;
+
+  private TestCluster cluster() throws Exception {
+    String node = "{ name = %s, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }";
+    List<Integer> ports = FreePorts.find(4);
+    return new TestCluster(
+        directory,
+        2,
+        "synod.cluster.nodes = [%s, %s]"
+            .formatted(
+                node.formatted(
+                    "n1", ports.get(0), ports.get(1), "acceptor, proposer, learner, gateway"),
+                node.formatted("n2", ports.get(2), ports.get(3), "acceptor")));
+  }
+
+  private static boolean knows(TestCluster cluster, String name) {
+    return cluster.node(name).services().state().access().isKnown();
+  }
+
+  private static Outcome readStale(TestCluster cluster, Duration timeout) {
+    Requests requests = cluster.node("n1").services().requests();
+    Operation read = new Operation.StaleRead(new Query.Revisions(), 0);
+    return requests.submitAsNode(read, null, timeout).toCompletableFuture().join();
+  }
+
+  @Test
+  void aRestartedNodeServesStaleReadsOnlyOnceItHasCaughtUp() throws Exception {
+    try (TestCluster cluster = cluster()) {
+      cluster.start("n1");
+      cluster.start("n2");
+      TestCluster.await(() -> knows(cluster, "n1") && knows(cluster, "n2"), "both know");
+      assertThat(readStale(cluster, Duration.ofSeconds(20))).isInstanceOf(Outcome.Answered.class);
+      cluster.stop("n2");
+      assertThat(readStale(cluster, Duration.ofSeconds(20))).isInstanceOf(Outcome.Answered.class);
+      cluster.stop("n1");
+
+      cluster.start("n1");
+      TestCluster.await(
+          () -> cluster.status("n1").isUp(Role.LEARNER) && cluster.status("n1").isUp(Role.GATEWAY),
+          "n1 has its replica");
+
+      assertThat(readStale(cluster, Duration.ofMillis(300)).toString()).contains("not caught up");
+    }
+  }
+
+  @Test
+  void aNodeAssumesNoUsersOnlyAfterAQuorumOrAnotherNodeHasConfirmedIt() throws Exception {
+    try (TestCluster cluster = cluster()) {
+      cluster.start("n1");
+      cluster.start("n2");
+      TestCluster.await(() -> knows(cluster, "n1") && knows(cluster, "n2"), "both know");
+      cluster.stop("n2");
+      cluster.stop("n1");
+
+      cluster.start("n1");
+      TestCluster.await(() -> cluster.status("n1").isUp(Role.LEARNER), "n1 has its replica");
+      assertThat(knows(cluster, "n1")).isFalse();
+      cluster.start("n2");
+      TestCluster.await(() -> knows(cluster, "n1") && knows(cluster, "n2"), "both know again");
+
+      AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
+      cluster.send(
+          "n1",
+          new Command.SetAccess(
+              new AccessControl(
+                  1, true, new byte[1], new TreeMap<>(Map.of("root", root)), new TreeMap<>())));
+      TestCluster.await(() -> !knows(cluster, "n2"), "n2 admits no strangers any more");
+    }
+  }
+}

@@ -1,0 +1,277 @@
+package synod;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import java.io.File;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.text.Format;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.Formatter;
+import java.util.Random;
+import java.util.Scanner;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** Checks the dependencies between packages that Maven's modules cannot express. */
+@AnalyzeClasses(packages = "synod", importOptions = ImportOption.DoNotIncludeTests.class)
+class ArchitectureTest {
+  private static final String[] MODEL = {"synod.bytes..", "synod.model.."};
+
+  /**
+   * The Paxos classes must use only the JDK, because the actors, the simulator and the explorer all
+   * run them.
+   */
+  @ArchTest static final ArchRule paxosUsesOnlyTheJdk = usesOnly("synod.paxos..");
+
+  @ArchTest static final ArchRule theModelUsesOnlyTheJdk = usesOnly("synod.model..", MODEL);
+
+  /** The state machine must not depend on the consensus algorithm that orders its log. */
+  @ArchTest static final ArchRule theStoreDoesNotUsePaxos = usesOnly("synod.store..", MODEL);
+
+  @ArchTest
+  static final ArchRule theGatewayUsesOnlyTheOtherCores =
+      usesOnly(
+          "synod.gateway..", "synod.paxos..", "synod.store..", "synod.bytes..", "synod.model..");
+
+  @ArchTest
+  static final ArchRule membershipUsesOnlyTheOtherCores =
+      usesOnly(
+          "synod.membership..", "synod.paxos..", "synod.store..", "synod.bytes..", "synod.model..");
+
+  /** The checker verifies histories of any store, so it must not share code with Synod. */
+  @ArchTest
+  static final ArchRule theCheckerUsesOnlyTheJdkAndJackson =
+      usesOnly("synod.checker..", "com.fasterxml.jackson..");
+
+  /**
+   * The core classes receive time, randomness and stored data as inputs, so that runs are
+   * reproducible. They may use {@link URI}, which only parses text.
+   */
+  @ArchTest
+  static final ArchRule coresReadNoClockAndNoRandomNumber =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "synod.paxos..",
+              "synod.bytes..",
+              "synod.model..",
+              "synod.store..",
+              "synod.gateway..",
+              "synod.membership..")
+          .should()
+          .callMethod(System.class, "currentTimeMillis")
+          .orShould()
+          .callMethod(System.class, "nanoTime")
+          .orShould()
+          .callMethod(Instant.class, "now")
+          .orShould()
+          .callMethod(Math.class, "random")
+          .orShould()
+          .callMethod(UUID.class, "randomUUID")
+          .orShould()
+          .dependOnClassesThat()
+          .belongToAnyOf(Clock.class, Thread.class, Random.class, File.class)
+          .orShould()
+          .dependOnClassesThat(
+              resideInAnyPackage(
+                      "java.util.random..",
+                      "java.util.concurrent..",
+                      "java.nio.file..",
+                      "java.net..")
+                  .and(not(belongToAnyOf(URI.class, URISyntaxException.class))));
+
+  /**
+   * An embedded node runs in the application's locale, which may format numbers with non-ASCII
+   * digits. Such digits would corrupt addresses, files and protocol messages. Only the command line
+   * sets the locale.
+   */
+  @ArchTest
+  static final ArchRule textIsMadeWithoutTheDefaultLocale =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(
+              "synod.cli..", "synod.torture..", "synod.bench..", "synod.testsupport..")
+          .should()
+          .callMethod(String.class, "format", String.class, Object[].class)
+          .orShould()
+          .callMethod(String.class, "formatted", Object[].class)
+          .orShould()
+          .callMethod(String.class, "toLowerCase")
+          .orShould()
+          .callMethod(String.class, "toUpperCase")
+          .orShould()
+          .callMethod(PrintStream.class, "printf", String.class, Object[].class)
+          .orShould()
+          .callMethod(PrintWriter.class, "printf", String.class, Object[].class)
+          .orShould()
+          .callMethod(DateTimeFormatter.class, "ofPattern", String.class)
+          .orShould()
+          .dependOnClassesThat()
+          .areAssignableTo(Format.class)
+          .orShould()
+          .dependOnClassesThat()
+          .belongToAnyOf(Formatter.class, Scanner.class);
+
+  /**
+   * The client and an embedded node share the common pool with the application, which may occupy
+   * all of its threads.
+   */
+  @ArchTest
+  static final ArchRule asynchronousStagesNameTheirExecutor =
+      noClasses()
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "a stage runs in the common pool", ArchitectureTest::usesDefaultExecutor));
+
+  @ArchTest
+  static final ArchRule storageUsesNoActor =
+      usesOnly(
+          "synod.storage..",
+          "synod.paxos..",
+          "synod.store..",
+          "synod.bytes..",
+          "synod.model..",
+          "synod.membership..",
+          "synod.concurrent..",
+          "synod.node.config..",
+          "org.rocksdb..",
+          "synod.log..");
+
+  @ArchTest
+  static final ArchRule theChannelUsesNoActor =
+      usesOnly(
+          "synod.node.peer.channel..",
+          "javax.net.ssl..",
+          "synod.io..",
+          "synod.membership..",
+          "synod.concurrent..",
+          "synod.paxos..",
+          "synod.store..",
+          "synod.bytes..",
+          "synod.model..",
+          "io.netty..",
+          "synod.log..");
+
+  /**
+   * Safety and admission must not depend on what is displayed. The roles may write to the displayed
+   * status and publish events, but may not call anything there that returns a value. The exception
+   * only asks whether anybody listens to an expensive event.
+   */
+  @ArchTest
+  static final ArchRule theRolesNeverReadTheDisplayedStatus =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "synod.node.role..",
+              "synod.node.request..",
+              "synod.node.state..",
+              "synod.node.runtime..")
+          .and()
+          .doNotHaveSimpleName("NodeContext")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "a displayed value is read", ArchitectureTest::readsDisplay));
+
+  /** A request that bypassed the entrance would skip its admission checks. */
+  @ArchTest
+  static final ArchRule theGatewayHasOneEntrance =
+      noClasses()
+          .that()
+          .doNotHaveFullyQualifiedName("synod.node.request.Requests")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.<JavaAccess<?>>describe(
+                  "a request is queued",
+                  access ->
+                      access.getTargetOwner().getName().equals("synod.node.state.RequestQueue")
+                          && access.getName().equals("offer")));
+
+  /** An appender may block, so a node logs only through {@code synod.log}. */
+  @ArchTest
+  static final ArchRule aNodeNeverCallsAnAppender =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "synod.node..", "synod.endpoint..", "synod.etcd..", "synod.http..", "synod.server..")
+          .should()
+          .dependOnClassesThat()
+          .haveFullyQualifiedName("org.slf4j.Logger");
+
+  /** The HTTP server and the client share a protocol, but no code. */
+  @ArchTest
+  static final ArchRule theHttpServerDoesNotUseTheClient =
+      noClasses()
+          .that()
+          .resideInAnyPackage("synod.endpoint..", "synod.http..", "synod.server..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("synod.client..");
+
+  /** The client APIs share code only through {@code synod.server}. */
+  @ArchTest
+  static final ArchRule theHttpApiDoesNotUseTheEtcdApi = doesNotUse("synod.http..", "synod.etcd..");
+
+  @ArchTest
+  static final ArchRule theEtcdApiDoesNotUseTheHttpApi = doesNotUse("synod.etcd..", "synod.http..");
+
+  @ArchTest
+  static final ArchRule theServerUsesNoApi =
+      doesNotUse("synod.server..", "synod.etcd..", "synod.http..", "synod.endpoint..");
+
+  private static boolean usesDefaultExecutor(JavaAccess<?> access) {
+    return access.getTargetOwner().getName().matches("java.util.concurrent.Complet.*")
+        && access.getTarget() instanceof AccessTarget.CodeUnitAccessTarget called
+        && called.getName().matches(".*Async|delayedExecutor")
+        && called.getRawParameterTypes().stream().noneMatch(equivalentTo(Executor.class));
+  }
+
+  private static boolean readsDisplay(JavaAccess<?> access) {
+    return access.getTargetOwner().getPackageName().equals("synod.node.health")
+        && access.getTarget() instanceof AccessTarget.CodeUnitAccessTarget called
+        && !called.getName().equals("<init>")
+        && !called.getName().equals("entriesWanted")
+        && !called.getRawReturnType().isEquivalentTo(void.class);
+  }
+
+  private static ArchRule doesNotUse(String own, String... forbidden) {
+    return noClasses()
+        .that()
+        .resideInAPackage(own)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(forbidden);
+  }
+
+  /** Returns the rule that a package uses only itself, the JDK and the allowed packages. */
+  private static ArchRule usesOnly(String own, String... allowed) {
+    String[] all =
+        Stream.concat(Stream.of(own, "java..", "org.jspecify.annotations"), Stream.of(allowed))
+            .toArray(String[]::new);
+    return classes()
+        .that()
+        .resideInAPackage(own)
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(all);
+  }
+}

@@ -1,0 +1,118 @@
+package synod;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.testsupport.Repository;
+
+/**
+ * Checks that the documents link only to files, headings and methods that exist, that they quote
+ * code verbatim, and that their prose is wrapped.
+ */
+class DocumentLinksTest {
+  /** The maximum length of a line of prose. */
+  static final int WIDTH = 120;
+
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^```.*?^```$");
+  private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```$");
+  private static final Pattern CODE = Pattern.compile("`[^`\n]*`");
+  private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s#]*)(?:#([^)\\s]*))?\\)");
+
+  /** Matches a method name that is linked to its source file. */
+  private static final Pattern METHOD =
+      Pattern.compile("\\[`(\\w+)\\.(?!java`)(\\w+)`\\]\\(([^)]*/(\\w+)\\.java)\\)");
+
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+
+  static List<Path> documents() throws IOException {
+    try (Stream<Path> top = Files.list(Repository.ROOT);
+        Stream<Path> docs = Files.walk(Repository.path("docs"))) {
+      return Stream.concat(top, docs)
+          .filter(file -> file.toString().endsWith(".md"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("documents")
+  void everyLinkLeadsSomewhere(Path document) throws IOException {
+    String text = CODE.matcher(withoutBlocks(document)).replaceAll("");
+    for (MatchResult link : LINK.matcher(text).results().toList()) {
+      String target = link.group(1);
+      if (target.contains(":")) {
+        continue; // external link
+      }
+      Path file = target.isEmpty() ? document : document.resolveSibling(target).normalize();
+      assertThat(file).exists();
+      if (link.group(2) != null) {
+        assertThat(anchors(file)).as("headings of %s", file).contains(link.group(2));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("documents")
+  void everyLinkedMethodIsInItsFile(Path document) throws IOException {
+    for (MatchResult link : METHOD.matcher(withoutBlocks(document)).results().toList()) {
+      assertThat(link.group(1)).isEqualTo(link.group(4));
+      assertThat(Files.readString(document.resolveSibling(link.group(3))))
+          .containsPattern("(?m)^  [\\w@][^=;]* " + link.group(2) + "\\(");
+    }
+  }
+
+  /** Tables, headings, HTML and code blocks are exempt, and so is a single link or code span. */
+  @ParameterizedTest
+  @MethodSource("documents")
+  void proseIsWrapped(Path document) throws IOException {
+    String prose = Files.readString(document).replaceAll("(?ms)^ *```.*?^ *```$", "");
+    assertThat(prose.lines())
+        .as("long lines: run scripts/dev/wrap %s", document)
+        .filteredOn(line -> line.length() > WIDTH && !line.matches(" *[|#<].*"))
+        .map(line -> line.replaceFirst("^ *(- |\\d+\\. )?", ""))
+        .filteredOn(line -> line.replaceAll("\\[[^]]*]\\([^)]*\\)|`[^`]*`", "").contains(" "))
+        .isEmpty();
+  }
+
+  /**
+   * Checks that each code block appears in the source file that the nearest preceding link points
+   * to.
+   */
+  @Test
+  void theRulesOfThePaperAreQuotedAsTheyAppearInTheCode() throws IOException {
+    Path document = Repository.path("docs", "paxos.md");
+    String text = Files.readString(document);
+    List<MatchResult> blocks = CODE_BLOCK.matcher(text).results().toList();
+    assertThat(blocks).isNotEmpty();
+    for (MatchResult block : blocks) {
+      String before = text.substring(0, block.start());
+      String file = before.substring(before.lastIndexOf("](../src/") + 2);
+      assertThat(Files.readString(document.resolveSibling(file.substring(0, file.indexOf(')')))))
+          .contains(block.group(1));
+    }
+  }
+
+  /** The anchors that Markdown renderers generate for the headings. */
+  private static List<String> anchors(Path file) throws IOException {
+    return HEADING
+        .matcher(withoutBlocks(file))
+        .results()
+        .map(heading -> heading.group(1).strip().toLowerCase(Locale.ROOT))
+        .map(heading -> heading.replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-'))
+        .toList();
+  }
+
+  private static String withoutBlocks(Path file) throws IOException {
+    return BLOCK.matcher(Files.readString(file)).replaceAll("");
+  }
+}

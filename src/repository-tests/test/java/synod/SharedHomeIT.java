@@ -1,0 +1,295 @@
+package synod;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.testsupport.Certificates.Ended;
+import synod.testsupport.Repository;
+import synod.torture.machine.Shell;
+
+/**
+ * Tests {@code scripts/deploy} on machines that share one home directory. Each machine has its own
+ * processes and host name. Small scripts take the place of ssh, systemd and the node.
+ */
+@Tag("packaging")
+@Timeout(120)
+class SharedHomeIT {
+  private static final String NODE =
+      """
+      #!/bin/bash
+      [[ $1 == node ]] || exit 0
+      mkdir -p data/$2 && echo "$2" >data/$2/identity
+      echo "$2 serves at http://$(uname -n)"
+      sleep 1000 &
+      trap 'kill $!; exit' TERM
+      wait
+      """;
+
+  private static final String SYSTEMCTL =
+      """
+      #!/bin/bash
+      [[ -e $HOME/has-systemd ]] || exit 1
+      unit=$HOME/.config/systemd/user/${!#}
+      case $2 in
+        start)
+          cd "$(sed -n 's/^WorkingDirectory=//p' "$unit")"
+          log=$(sed -n 's/^StandardOutput=append://p' "$unit")
+          setsid $(sed -n 's/^ExecStart=//p' "$unit") >>"$log" 2>&1 &
+          echo $! >"$HOME/main.pid" ;;
+        show) cat "$HOME/main.pid" ;;
+      esac
+      """;
+
+  @TempDir private Path directory;
+  private final Map<String, Process> machines = new LinkedHashMap<>();
+  private Path home;
+
+  @BeforeEach
+  void makeMachines() throws IOException {
+    assumeTrue(Shell.find("rsync").isPresent(), "rsync is not installed");
+    assumeTrue(run(List.of("unshare", "--pid", "--fork", "true")).exitCode() == 0, "needs root");
+    home = Files.createDirectory(directory.resolve("home"));
+    for (String name : List.of("deploy", "service", "lib.sh", "node.jvmopts")) {
+      script("package/scripts/" + name, Files.readString(Repository.path("scripts", name)));
+    }
+    script("package/scripts/synod", NODE);
+    script("package/scripts/archive", "#!/bin/sh\n");
+    script("bin/systemctl", SYSTEMCTL);
+    script("bin/loginctl", "#!/bin/sh\n");
+    script(
+        "bin/ssh",
+        """
+        #!/bin/bash
+        while [[ $1 == -* ]]; do shift 2; done
+        exec nsenter -t "$(<"%s/$1.init")" -m -p -u bash -c "cd; ${*:2}"
+        """
+            .formatted(directory));
+    for (String name : List.of("lab1", "lab2", "lab3")) {
+      String init = "echo %s >/proc/sys/kernel/hostname; echo; sleep 1000; true".formatted(name);
+      Process machine =
+          new ProcessBuilder(
+                  "unshare", "--pid", "--uts", "--kill-child", "--mount-proc", "bash", "-c", init)
+              .start();
+      machines.put(name, machine);
+      assertThat(machine.inputReader().readLine()).isEmpty();
+      long pid = machine.children().findFirst().orElseThrow().pid();
+      Files.writeString(directory.resolve(name + ".init"), Long.toString(pid));
+    }
+    hosts("n1 lab1", "n2 lab2", "n3 lab3");
+  }
+
+  @AfterEach
+  void removeMachines() {
+    machines.values().forEach(machine -> machine.destroyForcibly().onExit().join());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " dir=together"})
+  void eachNodeIsRunAndPurgedOnItsOwn(String option) throws IOException {
+    hosts("n1 lab1" + option, "n2 lab2" + option, "n3 lab3" + option);
+    succeed("install");
+    succeed("start");
+    assertThat(succeed("status")).contains("http://lab1,", "http://lab2,", "http://lab3,");
+
+    succeed("uninstall", "n3", "--purge");
+
+    assertThat(disks()).containsExactly("n1", "n2");
+    assertThat(running()).containsExactly("lab1", "lab2");
+    hosts("n1 lab1" + option, "n2 lab2" + option);
+    succeed("stop");
+    assertThat(running()).isEmpty();
+    succeed("start");
+    succeed("uninstall", "--all");
+    assertThat(disks()).containsExactly("n1", "n2");
+    succeed("uninstall", "--all", "--purge");
+    assertThat(home).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"status", "stop"})
+  void aNodeOfAnotherMachineIsNotTouched(String lastCommand) throws IOException {
+    hosts("n1 lab1");
+    succeed("install");
+    succeed("start");
+    succeed(lastCommand);
+
+    hosts("n1 lab2");
+    for (String command : List.of("install", "start", "stop", "uninstall n1 --purge")) {
+      Ended refused = deploy(command.split(" "));
+      assertThat(refused.exitCode()).isOne();
+      assertThat(refused.said()).contains("was started on lab1, but this is lab2");
+    }
+    assertThat(disks()).containsExactly("n1");
+
+    hosts("n1 lab1");
+    succeed("stop");
+    Files.delete(home.resolve("synod-n1/n1.host"));
+    hosts("n1 lab2");
+    succeed("start");
+    assertThat(running()).containsExactly("lab2");
+  }
+
+  @Test
+  void nodesThatAnEarlierReleaseInstalledInOneDirectoryStayThere() throws IOException {
+    script("home/synod/app/scripts/synod", NODE);
+    script("home/synod/etc/cluster.conf", "{ name = n1, }\n{ name = n2, }\n");
+    script("home/synod/node.start", "0\n");
+    for (String n : List.of("1", "2")) {
+      String start =
+          "cd synod; setsid app/scripts/synod node n%s --cluster etc/cluster.conf --config"
+              + " etc/node.conf --data data >>node.log 2>&1 </dev/null &"
+              + " until grep -qs 'n%<s serves' node.log; do sleep 0.05; done";
+      run(List.of(directory.resolve("bin/ssh").toString(), "lab" + n, start.formatted(n)));
+    }
+    hosts("n1 lab1", "n2 lab2");
+
+    assertThat(succeed("status")).contains("http://lab1,", "http://lab2,");
+    assertThat(succeed("uninstall", "n2", "--purge")).contains("stay in ", " for n1");
+    assertThat(disks()).containsExactly("n1");
+    hosts("n1 lab1");
+    assertThat(succeed("install")).contains("installed in synod,");
+    assertThat(succeed("restart")).contains("started, serves at ");
+    assertThat(running()).containsExactly("lab1");
+  }
+
+  @Test
+  void aUnitBelongsToOneMachineAndOneDirectory() throws IOException {
+    Files.createFile(home.resolve("has-systemd"));
+    Path unit = home.resolve(".config/systemd/user/synod-n1.service");
+    hosts("n1 lab1");
+    succeed("install");
+    succeed("start");
+    assertThat(Files.readAllLines(unit)).contains("ConditionHost=lab1");
+
+    hosts("n1 lab2 dir=second");
+    succeed("install");
+    assertThat(deploy("start").said()).contains("belongs to another installation");
+    succeed("uninstall", "n1", "--purge");
+    assertThat(unit).exists();
+  }
+
+  @Test
+  void chaosIsAllowedFromTheOptionUntilItsOpposite() throws IOException {
+    Path settings = home.resolve("synod-n1/etc/node.conf");
+    hosts("n1 lab1");
+    succeed("install");
+    assertThat(settings).content().doesNotContain("chaos");
+
+    succeed("install", "--chaos");
+    assertThat(succeed("install", "--config", "/dev/null")).contains("chaos allowed");
+    assertThat(settings).content().contains("synod.chaos.http = on");
+
+    succeed("install", "--no-chaos");
+    assertThat(settings).content().doesNotContain("chaos");
+  }
+
+  @Test
+  void aStartFailsIfPutsAreRefused() throws IOException {
+    script("package/scripts/synod", NODE.replace("exit 0", "{ echo 'the disk is full'; exit 1; }"));
+    hosts("n1 lab1");
+    succeed("install");
+
+    Ended started = deploy("start");
+
+    assertThat(started.exitCode()).isOne();
+    assertThat(started.said()).contains("started, serves at ", "the disk is full");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"app/main.c", "cache/results", "n1.log"})
+  void aDirectoryWithOtherFilesIsNotTakenOver(String file) throws IOException {
+    script("home/project/" + file, "");
+    hosts("n1 lab1 dir=project");
+
+    assertThat(deploy("install").said()).contains("of something else");
+    assertThat(deploy("uninstall", "n1", "--purge").said()).contains("not installed");
+    assertThat(home.resolve("project/" + file)).exists();
+  }
+
+  @Test
+  void aSecondClusterCannotReplaceTheSettingsOfTheFirst() throws IOException {
+    hosts("n1 lab1 dir=together");
+    succeed("install");
+
+    hosts("m1 lab2 dir=together");
+    assertThat(deploy("install").said()).contains("holds another cluster, with n1");
+    assertThat(home.resolve("together/etc/cluster.conf")).content().doesNotContain("m1");
+
+    hosts("n1 lab1 dir=together", "n2 lab2 dir=together");
+    succeed("install");
+  }
+
+  /** The nodes that have data. */
+  private List<String> disks() throws IOException {
+    return run(List.of("find", home.toString(), "-name", "identity", "-exec", "cat", "{}", "+"))
+        .said()
+        .lines()
+        .sorted()
+        .toList();
+  }
+
+  /** The machines on which a node runs. */
+  private List<String> running() {
+    return machines.keySet().stream()
+        .filter(
+            name ->
+                machines
+                    .get(name)
+                    .descendants()
+                    .anyMatch(each -> each.info().commandLine().orElse("").contains("synod node")))
+        .toList();
+  }
+
+  private void hosts(String... lines) throws IOException {
+    Files.write(directory.resolve("hosts.txt"), List.of(lines));
+  }
+
+  private void script(String name, String text) throws IOException {
+    Path file = directory.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private String succeed(String... arguments) throws IOException {
+    Ended ended = deploy(arguments);
+    assertThat(ended.exitCode()).as(ended.said()).isZero();
+    return ended.said();
+  }
+
+  private Ended deploy(String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("package/scripts/deploy", "hosts.txt"));
+    command.addAll(List.of(arguments));
+    return run(command);
+  }
+
+  private Ended run(List<String> command) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+    builder.environment().put("HOME", directory.resolve("home").toString());
+    builder.environment().put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().remove("XDG_CONFIG_HOME");
+    Process process = builder.start();
+    process.getOutputStream().close();
+    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+    return new Ended(process.onExit().join().exitValue(), said);
+  }
+}

@@ -1,0 +1,36 @@
+package synod.etcd.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.http.OneNode;
+import synod.http.ServerFixture;
+import synod.node.NodeServices;
+import synod.node.message.ChaosMessage;
+import synod.paxos.Role;
+
+@Timeout(60)
+class SnapshotCallIT {
+  @Test
+  void aMemberWithoutALeaderSendsItsOwnData(@TempDir Path directory) throws Exception {
+    OneNode node = new OneNode(directory, "synod.timing.request-timeout = 2 s");
+    try {
+      NodeServices services = node.services();
+      services
+          .chaos()
+          .tell(
+              new ChaosMessage.Kill(
+                  Role.PROPOSER, Duration.ofMinutes(1), services.system().ignoreRef()));
+      ServerFixture.await(() -> !node.services().status().view().leadership().isHeard());
+      assertThat(node.send("POST", "/v3/maintenance/snapshot", "{}").body())
+          .contains("\"blob\"")
+          .doesNotContain("no leader");
+    } finally {
+      node.close();
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package synod.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import synod.http.admin.Metrics;
+import synod.http.io.Authorization;
+import synod.model.KeyRange;
+import synod.model.Reason;
+import synod.model.internal.AccessControl;
+import synod.model.internal.AccessControl.Grant;
+import synod.model.internal.AccessControl.Role;
+import synod.model.internal.AccessControl.User;
+import synod.model.internal.Command;
+import synod.model.internal.Principal;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.NodeControls;
+import synod.server.Requirement;
+import synod.server.SharedResources;
+import synod.server.UserTokens;
+
+/** Tests permission checks on a node that does not yet know the current users and roles. */
+class UsersHttpIT {
+  private final ServerFixture server = new ServerFixture();
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private static AccessControl access() {
+    TreeMap<String, User> users = new TreeMap<>();
+    users.put("root", new User("", 1, new TreeSet<>(List.of("root"))));
+    users.put("ann", new User("", 1, new TreeSet<>()));
+    return new AccessControl(1, true, new byte[] {1}, users, new TreeMap<>());
+  }
+
+  private void enableUsers() {
+    NodeControls.access(server.state, access());
+  }
+
+  @Test
+  void anAnonymousSnapshotRequestIsRefusedIfUsersAreEnabledMeanwhile() {
+    assertThat(server.get("/v1/snapshot").status()).isEqualTo(200);
+    server.gateway.answer =
+        request -> {
+          enableUsers();
+          return server.gateway.serve(request);
+        };
+    assertThat(server.get("/v1/snapshot").status()).isEqualTo(401);
+  }
+
+  private String[] tokenOf(String user) {
+    String token =
+        new UserTokens(
+                Duration.ofMinutes(5),
+                System::currentTimeMillis,
+                () -> server.status.view().clusterId())
+            .issue(new Principal(user, 1), access());
+    return new String[] {"Authorization", "Bearer " + token};
+  }
+
+  /** The requirements of all routes, by method and path. */
+  private Map<String, Requirement> routes() {
+    SharedResources shared = server.binding.resources();
+    try (Metrics metrics = new Metrics()) {
+      Map<String, Requirement> routes =
+          new Routes(shared, new Authorization(shared), metrics, null, null, null).requirements();
+      routes.put("GET /v1/kv/*", Requirement.READ_KEYS);
+      routes.put("PUT /v1/kv/*", Requirement.WRITE_KEYS);
+      return routes;
+    }
+  }
+
+  private int status(String route, String... headers) {
+    String[] words = route.replace("*", "1").split(" ");
+    return server.send(words[0], words[1], "", headers).status();
+  }
+
+  /** Any route that is not listed here requires root. */
+  @Test
+  @Timeout(60)
+  void everyRouteIsRefusedUnlessItIsListedForTheCaller() {
+    enableUsers();
+    assertThat(routes()).hasSizeGreaterThan(40);
+    for (String route : routes().keySet()) {
+      if (route.endsWith(" /v1/health")) {
+        assertThat(status(route))
+            .as("public, but this fixture has no members to poll")
+            .isEqualTo(503);
+        continue;
+      }
+      if (route.matches("(GET|HEAD) /(|page/.|health/.*|metrics|openapi.json)")) {
+        assertThat(status(route)).as(route).isIn(200, 404);
+        continue;
+      }
+      assertThat(status(route)).as(route).isEqualTo(401);
+      assertThat(status(route, "Authorization", "Bearer made-up")).as(route).isEqualTo(401);
+      if (!route.matches(
+          ".* /v1/(kv.*|txn|batch|token|watch|leases.*|sessions/.*)|POST /v1/sessions|(GET|HEAD) /v1/members")) {
+        assertThat(status(route, tokenOf("ann"))).as(route).isEqualTo(403);
+      }
+    }
+    assertThat(status("GET /v1/status", tokenOf("root"))).isEqualTo(200);
+  }
+
+  @Test
+  void usageNeedsPermissionToReadTheWholePrefix() {
+    Grant grant = new Grant(KeyRange.withPrefix("app/".getBytes(UTF_8)), true, false);
+    TreeMap<String, User> users = new TreeMap<>(access().users());
+    users.put("ann", new User("", 1, new TreeSet<>(List.of("app"))));
+    TreeMap<String, Role> roles = new TreeMap<>(Map.of("app", new Role(List.of(grant))));
+    NodeControls.access(server.state, new AccessControl(1, true, new byte[] {1}, users, roles));
+
+    assertThat(status("GET /v1/usage?prefix=app/", tokenOf("ann"))).isEqualTo(200);
+    assertThat(status("GET /v1/usage?prefix=app", tokenOf("ann"))).isEqualTo(403);
+    assertThat(status("GET /v1/usage?consistency=stale", tokenOf("ann"))).isEqualTo(403);
+    assertThat(status("GET /v1/usage", tokenOf("root"))).isEqualTo(200);
+  }
+
+  @Test
+  @Timeout(60)
+  void aNodeThatDoesNotKnowWhetherUsersAreEnabledServesOnlyProbes() {
+    NodeControls.access(server.state, null);
+    routes()
+        .forEach(
+            (route, needed) -> {
+              if (needed.level() != Requirement.Level.ANYONE && !needed.isCheckedByStore()) {
+                assertThat(status(route)).as(route).isEqualTo(503);
+              }
+            });
+    server.gateway.answer =
+        request ->
+            request.operation() instanceof Operation.LinearizableRead
+                ? new Outcome.Refused(Reason.UNAVAILABLE, "no quorum")
+                : server.gateway.serve(request);
+    assertThat(server.get("/v1/kv/a?consistency=stale").problem()).isEqualTo("unavailable");
+    assertThat(server.get("/v1/watch?from=1").problem()).isEqualTo("unavailable");
+    assertThat(status("GET /health/live")).isEqualTo(200);
+
+    // A linearizable read shows that the replica is up to date.
+    server.gateway.answer = server.gateway::serve;
+    assertThat(status("GET /v1/kv/a")).isEqualTo(404);
+    assertThat(status("GET /v1/status")).isEqualTo(200);
+  }
+
+  /** A second authorization would use the name of the node. */
+  @Test
+  void aClientsWriteIsNeverSentInTheNodesName() throws Exception {
+    CompletableFuture<Operation> sent = new CompletableFuture<>();
+    server.gateway.answer =
+        request -> {
+          sent.complete(request.operation());
+          return server.gateway.serve(request);
+        };
+    enableUsers();
+    var user = access().users().entrySet().iterator().next();
+    Principal client = new Principal(user.getKey(), user.getValue().since());
+    Operation write = new Operation.Write(new Command.KeepAlive());
+    server.services.requests().submit(client, write, null, Duration.ofSeconds(5));
+    assertThat(sent.get(10, TimeUnit.SECONDS))
+        .isEqualTo(
+            new Operation.Write(new Command.Authorized(client, false, new Command.KeepAlive())));
+  }
+}

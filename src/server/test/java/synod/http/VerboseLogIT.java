@@ -1,0 +1,53 @@
+package synod.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.client.SynodClient;
+import synod.log.Log;
+
+class VerboseLogIT {
+  @Test
+  void everyApiLogsItsRequestsAndTheirStepsButNoValueAndNothingInternal(@TempDir Path directory)
+      throws Exception {
+    OneNode node = new OneNode(directory);
+    try (CapturedLog log = new CapturedLog(Log.VERBOSE, Level.DEBUG);
+        SynodClient client = node.connectClient();
+        SynodClient local = node.localClient()) {
+      node.send("GET", "/health/ready", "");
+      client.put("apple", "secret").block();
+      node.send("GET", "/v1/kv/apple", "");
+      node.send("POST", "/v3/kv/deleterange", "{\"key\": \"YQo=\"}");
+      local.get("apple").block();
+
+      assertThat(log.warnings())
+          // On a slow machine, a write may be sent twice.
+          .filteredOn(line -> !line.getFormattedMessage().contains(" again; "))
+          .map(line -> line.getFormattedMessage().replaceAll("(slot|after) [0-9.]+", "$1 N"))
+          .containsOnly(
+              "n1 receives PUT apple (6 B) from 127.0.0.1 (Java client)",
+              "n1 forwards PUT apple to its own proposer",
+              "n1 proposes PUT apple in slot N at 1.n1",
+              "n1 accepts PUT apple in slot N at 1.n1",
+              "n1 learns that PUT apple is chosen in slot N at 1.n1 by the quorum n1",
+              "n1 applies PUT apple from slot N",
+              "n1 answers PUT apple (6 B) from 127.0.0.1 (Java client) with ok for slot N after N ms",
+              "n1 receives GET apple from 127.0.0.1 (HTTP)",
+              "n1 answers GET apple from 127.0.0.1 (HTTP) with status 200 after N ms",
+              "n1 receives DELETE \"a\\x0a\" from 127.0.0.1 (etcd's API)",
+              "n1 forwards DELETE \"a\\x0a\" to its own proposer",
+              "n1 proposes DELETE \"a\\x0a\" in slot N at 1.n1",
+              "n1 accepts DELETE \"a\\x0a\" in slot N at 1.n1",
+              "n1 learns that DELETE \"a\\x0a\" is chosen in slot N at 1.n1 by the quorum n1",
+              "n1 applies DELETE \"a\\x0a\" from slot N",
+              "n1 answers DELETE \"a\\x0a\" from 127.0.0.1 (etcd's API) with ok after N ms",
+              "n1 receives GET apple from its application",
+              "n1 answers GET apple from its application with the state at slot N after N ms");
+    } finally {
+      node.close();
+    }
+  }
+}

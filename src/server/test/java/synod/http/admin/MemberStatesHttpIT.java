@@ -1,0 +1,303 @@
+package synod.http.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.endpoint.ClientEndpoint;
+import synod.http.OneNode;
+import synod.http.ServerFixture;
+import synod.model.request.ClientCodec;
+import synod.node.Synod;
+import synod.node.config.FreePorts;
+import synod.storage.backup.BackupFile;
+
+/** Checks what clients and operators see of witnesses, restarts, and fenced or diverged members. */
+@Timeout(120)
+class MemberStatesHttpIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
+  private static final List<String> NAMES = List.of("n1", "n2", "n3", "w");
+
+  /** Each line is a method, a target and a body. */
+  private static final String DATA_REQUESTS =
+      """
+      GET /v1/kv/k
+      GET /v1/kv/k?consistency=stale
+      GET /v1/kv?consistency=stale
+      PUT /v1/kv/k v
+      GET /v1/watch?from=1
+      GET /v1/sessions?consistency=stale
+      GET /v1/snapshot
+      POST /v3/kv/range {"key":"aw==","serializable":true}
+      POST /v3/kv/put {"key":"aw=="}
+      POST /v3/kv/txn {"success":[{"requestRange":{"key":"aw==","serializable":true}}]}
+      POST /v3/watch {"createRequest":{"key":"aw==","startRevision":1}}
+      POST /v3/lease/leases {}
+      POST /v3/auth/user/list {}
+      POST /v3/maintenance/hashkv {}
+      POST /v3/maintenance/snapshot {}
+      """;
+
+  @TempDir Path directory;
+  private final List<Integer> ports = FreePorts.find(2 * NAMES.size());
+  private final Map<String, Synod> running = new HashMap<>();
+  private List<String> listed;
+
+  @AfterEach
+  void stopAll() {
+    running.values().forEach(Synod::stop);
+    running.values().forEach(Synod::awaitEnd);
+    running.clear();
+  }
+
+  @Test
+  void aWitnessAnswersProbesButServesNoDataAndIsNotOfferedToClients() throws Exception {
+    listed = List.of("n1", "n2", "w");
+    startAndAwait("data", "n1", "n2", "w");
+
+    for (String probe : List.of("/health/ready", "/health/live", "/readyz", "/livez", "/health")) {
+      await(() -> send("w", "GET " + probe).statusCode() == 200);
+    }
+    assertThat(send("w", "GET /metrics").body())
+        .contains("synod_ready 1", "etcd_server_has_leader 1");
+    assertThat(json("w", "POST /v3/maintenance/status {}").fieldNames())
+        .toIterable()
+        .contains("leader")
+        .doesNotContain("errors", "isLearner");
+    assertThat(json("w", "GET /v1/status").at("/config/nodes/2/kind").asText())
+        .isEqualTo("witness");
+    // etcd's clients try another endpoint only after exactly the error of a learner.
+    assertThat(DATA_REQUESTS.lines())
+        .allSatisfy(
+            line ->
+                assertThat(send("w", line).body())
+                    .as(line)
+                    .contains(
+                        line.contains(" /v3/")
+                            ? "\"etcdserver: rpc not supported for learner\""
+                            : "is a witness"));
+    assertThat(send("w", "GET /v1/snapshot?consistency=stale").body()).contains("is a witness");
+    assertThat(send("w", "GET /v1/digest").body()).contains("is a witness");
+    for (String asked : List.of("n1", "w")) {
+      JsonNode members = json(asked, "POST /v3/cluster/member/list {}").get("members");
+      assertThat(members.findValuesAsText("name")).isEqualTo(listed);
+      assertThat(members.findValues("clientURLs")).hasSize(2);
+      assertThat(members.get(2).has("clientURLs")).isFalse();
+    }
+  }
+
+  @Test
+  void aRestartOfAFollowerBeginsAnEpochButChangesNeitherTheLeaderNorTheList() throws Exception {
+    listed = List.of("n1", "n2", "w");
+    startAndAwait("data", "n1", "n2", "w");
+    ObjectNode before = (ObjectNode) json("n1", "GET /v1/members");
+    String changes = metric("n1", "etcd_server_leader_changes_seen_total");
+    long term = json("n1", "POST /v3/maintenance/status {}").get("raftTerm").asLong();
+
+    running.remove("w").close();
+    startAndAwait("data", "w");
+
+    await(() -> json("n1", "POST /v3/maintenance/status {}").get("raftTerm").asLong() > term);
+    assertThat(json("n1", "GET /v1/members").get("epoch").asLong())
+        .isGreaterThan(before.get("epoch").asLong());
+    assertThat(metric("n1", "etcd_server_leader_changes_seen_total")).isEqualTo(changes);
+    assertThat(replace("n1", before).statusCode()).isEqualTo(200);
+    assertThat(running.get("n1").services().members().get().listedSince()).isZero();
+    before.putArray("acknowledgedLosses").addNull();
+    assertThat(replace("n1", before).statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void aFencedNodeServesOnlyAStaleBackup() throws Exception {
+    listed = List.of("n1", "n2", "n3");
+    startAndAwait("data", "n1", "n2", "n3");
+    stopAll();
+    // While the others are away, n3 forms a cluster of its own on another disk.
+    listed = List.of("n3");
+    startAndAwait("foreign", "n3");
+    send("n3", "PUT /v1/kv/k foreign");
+
+    listed = List.of("n1", "n2", "n3");
+    startAndAwait("data", "n1", "n2");
+
+    await(() -> state("n3").equals("fenced"));
+    assertServesOnlyABackup("n3");
+    await(
+        () -> json("n1", "GET /v1/members").at("/members/2/state/name").asText().equals("fenced"));
+    assertThat(json("n1", "GET /v1/members").at("/members/2/state/votes").asBoolean()).isFalse();
+    // A Java client that saw the foreign ID would give up its locks.
+    assertThat(clusterOfBatch("n1")).isPresent();
+    assertThat(clusterOfBatch("n3")).isEmpty();
+  }
+
+  private Optional<String> clusterOfBatch(String name) {
+    byte[] batch = ClientCodec.encodeRequests(List.of());
+    HttpResponse<String> response =
+        send(request(name, "POST /v1/batch").POST(BodyPublishers.ofByteArray(batch)));
+    assertThat(response.statusCode()).isEqualTo(200);
+    return response.headers().firstValue("Synod-Cluster");
+  }
+
+  @Test
+  void lostWritesAreSavedFromTheDivergedMemberAndReportedUntilTheyAreAcknowledged()
+      throws Exception {
+    listed = List.of("n1", "n2", "n3");
+    startAndAwait("data", "n1", "n2", "n3");
+    stopAll();
+    copy(directory.resolve("data"), directory.resolve("old"));
+    startAndAwait("data", "n1", "n2");
+    assertThat(send("n1", "PUT /v1/kv/k lost").statusCode()).isEqualTo(201);
+    stopAll();
+    startAndAwait("old", "n2", "n3");
+    assertThat(send("n2", "PUT /v1/kv/other later").statusCode()).isEqualTo(201);
+
+    start("data", "n1");
+
+    await(() -> metric("n2", "synod_lost_writes").equals("1.0"));
+    assertThat(state("n1")).isEqualTo("diverged");
+    assertThat(metric("n2", "synod_members{state=\"diverged\"}")).isEqualTo("1.0");
+    assertThat(json("n2", "GET /v1/status").at("/health/findings").findValuesAsText("check"))
+        .contains("lost_writes");
+    assertServesOnlyABackup("n1");
+    ObjectNode members = (ObjectNode) json("n2", "GET /v1/members");
+    members.putArray("acknowledgedLosses").add("n1");
+    assertThat(replace("n2", members).statusCode()).isEqualTo(200);
+    assertThat(running.get("n1").awaitReady(TIMEOUT)).isTrue();
+    await(() -> metric("n2", "synod_lost_writes").equals("0.0"));
+  }
+
+  private void assertServesOnlyABackup(String name) throws Exception {
+    String problem = json(name, "GET /health/live").get("detail").asText();
+    assertRefusesData(name, problem.substring(0, 20));
+    assertThat(send(name, "POST /v3/cluster/member/list {}").statusCode()).isEqualTo(503);
+    assertThat(send(name, "GET /health").body()).contains(problem.substring(0, 20));
+    HttpResponse<Path> backup =
+        OneNode.CLIENT.send(
+            request(name, "GET /v1/snapshot?consistency=stale").build(),
+            BodyHandlers.ofFile(directory.resolve("backup")));
+    assertThat(backup.statusCode()).isEqualTo(200);
+    assertThat(BackupFile.verify(backup.body()).summary().versions()).isEqualTo(1);
+  }
+
+  private void assertRefusesData(String name, String reason) {
+    assertThat(DATA_REQUESTS.lines())
+        .allSatisfy(line -> assertThat(send(name, line).body()).as(line).contains(reason));
+  }
+
+  private void startAndAwait(String data, String... names) throws InterruptedException {
+    for (String name : names) {
+      start(data, name);
+    }
+    for (String name : names) {
+      assertThat(running.get(name).awaitReady(TIMEOUT)).as("%s is ready", name).isTrue();
+    }
+  }
+
+  private void start(String data, String name) {
+    String settings =
+        """
+        synod.data-directory = "%s"
+        synod.limits.low-space-bytes = 0
+        synod.timing.drain-time = 1 ms
+        synod.cluster { nodes = [%s], acceptors = %s, seed-nodes = %<s }
+        synod.cluster { name = synod, quorum { phase1 = majority, phase2 = majority } }
+        """
+            .formatted(
+                directory.resolve(data),
+                listed.stream().map(this::node).collect(Collectors.joining(",")),
+                listed);
+    running.put(
+        name,
+        Synod.start(
+            name, ConfigFactory.parseString(settings), () -> List.of(new ClientEndpoint())));
+  }
+
+  private String node(String name) {
+    return "{ name = %s, host = 127.0.0.1, peer-port = %d, client-port = %d, etcd-port = %<d, roles = [%s] }"
+        .formatted(
+            name,
+            ports.get(2 * NAMES.indexOf(name)),
+            clientPort(name),
+            name.equals("w") ? "acceptor" : "acceptor, proposer, learner, gateway");
+  }
+
+  private int clientPort(String name) {
+    return ports.get(2 * NAMES.indexOf(name) + 1);
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
+
+  private static void await(BooleanSupplier condition) {
+    ServerFixture.await(TIMEOUT, condition);
+  }
+
+  private String state(String name) {
+    return running.get(name).services().status().view().membership().kind().label();
+  }
+
+  private String metric(String name, String series) {
+    return send(name, "GET /metrics")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(series + " "))
+        .map(line -> Double.valueOf(line.substring(series.length())).toString())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private HttpResponse<String> replace(String name, JsonNode members) {
+    return send(
+        request(name, "PUT /v1/members " + members)
+            .header("If-Match", "\"" + members.get("epoch") + "\"")
+            .header("Content-Type", "application/json"));
+  }
+
+  private JsonNode json(String name, String line) {
+    return OneNode.json(send(name, line));
+  }
+
+  private HttpResponse<String> send(String name, String line) {
+    return send(request(name, line));
+  }
+
+  private HttpRequest.Builder request(String name, String line) {
+    String[] parts = line.split(" ", 3);
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + clientPort(name) + parts[1]))
+        .method(parts[0], BodyPublishers.ofString(parts.length > 2 ? parts[2] : ""));
+  }
+
+  private static HttpResponse<String> send(HttpRequest.Builder request) {
+    try {
+      return OneNode.CLIENT.send(request.build(), BodyHandlers.ofString());
+    } catch (IOException | InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package synod.torture.machine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import synod.cli.io.Http;
+import synod.cli.io.HttpNode;
+import synod.cli.local.LocalFiles;
+import synod.membership.Member;
+import synod.paxos.Role;
+import synod.storage.file.DurableFiles;
+
+/** Edits a list of members as an operator does: in {@code cluster.conf}, or through the API. */
+final class MemberEdits {
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
+
+  private MemberEdits() {}
+
+  /** Replaces the {@code cluster.conf} in a cluster's directory. Running nodes read it again. */
+  static void write(Path directory, List<Member> nodes) {
+    String text =
+        """
+        synod.cluster {
+          name = synod
+          nodes = [
+        %s  ]
+          acceptors = [%s]
+          seed-nodes = [%s]
+          quorum { phase1 = majority, phase2 = majority }
+        }
+        """
+            .formatted(
+                nodes.stream().map(MemberEdits::line).collect(Collectors.joining()),
+                names(nodes),
+                names(nodes.stream().limit(2).toList()));
+    Path file = new LocalFiles(directory).cluster();
+    Shell.files(file + " can't be written", () -> DurableFiles.replace(file, text));
+  }
+
+  private static String line(Member node) {
+    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d, etcd-port = %d, roles = %s }%n"
+        .formatted(
+            node.name(),
+            node.host(),
+            node.peerPort(),
+            node.clientPort(),
+            node.etcdPort().number(),
+            node.roles().stream().sorted().map(Role::label).toList());
+  }
+
+  private static String names(List<Member> nodes) {
+    return nodes.stream().map(Member::name).collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Removes members through one node, and returns when the remaining members have a leader.
+   *
+   * @throws IOException if the change is refused or its outcome is unknown; it may be repeated
+   */
+  static void remove(Http http, HttpNode asked, List<String> names) throws IOException {
+    String url = asked.url() + "/v1/members";
+    JsonNode present = http.ask(Http.request(url).timeout(CHANGE_TIMEOUT)).requireOk().json();
+    List<JsonNode> staying =
+        present
+            .path("members")
+            .valueStream()
+            .filter(member -> !names.contains(member.path("name").asText()))
+            .toList();
+    http.ask(
+            Http.request("PUT", Http.withTimeout(url, CHANGE_TIMEOUT), Map.of("members", staying))
+                .header("If-Match", "\"" + present.path("epoch").asLong() + "\"")
+                .timeout(CHANGE_TIMEOUT.plus(Lab.HTTP_TIMEOUT)))
+        .requireOk();
+  }
+}
