@@ -53,6 +53,6 @@ public final class RequestLog {
         request,
         client,
         answer,
-        nanos / 100_000 / 10.0);
+        Math.round(nanos / 1e5) / 10.0);
   }
 }
