@@ -741,6 +741,8 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
         <version>${maven.surefire.plugin.version}</version>
         <configuration>
           <runOrder>alphabetical</runOrder>
+          <!-- A collector or a heap size in these variables would conflict with argLine. -->
+          <excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</excludedEnvironmentVariables>
           <groups>${test.part}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
         </configuration>
@@ -835,7 +837,6 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <failOnWarnings>true</failOnWarnings>
           <additionalJOptions>
             <option>-J-XX:TieredStopAtLevel=1</option>
-            <option>-J-XX:+UseSerialGC</option>
           </additionalJOptions>
           <!-- Use the class path, although the jars have module names. -->
           <legacyMode>true</legacyMode>

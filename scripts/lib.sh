@@ -24,17 +24,15 @@ if [[ "$SYNOD_BUILT" == "$SYNOD_ROOT" || -n "${SYNOD_CACHE:-}" ]]; then
 fi
 
 # A short command ends before an optimizing compiler would pay off, and before most of what it runs is worth compiling at all.
-SHORT_JVM_FLAGS=(-Xms16m -Xmx128m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xshare:auto
-  -XX:-UsePerfData '-Xlog:cds*=off' -Dsynod.log.target=System.err -Dsynod.log.level=WARN
+SHORT_JVM_FLAGS=(-Xms16m -Xmx128m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3
+  -XX:-UsePerfData '-Xlog:cds*=off'
   # See node.jvmopts.
   -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
-read -r -d '' -a NODE_JVM_FLAGS < <(grep '^-' "$SYNOD_ROOT/scripts/node.jvmopts") || true
-# If the user's flags choose a collector, ours is turned off first, because Java refuses two.
-case "${SYNOD_JAVA_OPTS:-}" in
-  *-XX:+UseSerialGC* | *-XX:+UseParallelGC* | *-XX:+UseG1GC* | *-XX:+UseZGC* | *-XX:+UseShenandoahGC*) OTHER_COLLECTOR='-XX:-UseG1GC -XX:-UseSerialGC' ;;
-  *) OTHER_COLLECTOR= ;;
-esac
-read -r -d '' -a USER_JVM_FLAGS <<<"$OTHER_COLLECTOR ${SYNOD_JAVA_OPTS:-}" || true
+NODE_JVM_FLAGS=("@$SYNOD_ROOT/scripts/node.jvmopts")
+LOCAL_JVM_FLAGS=("${NODE_JVM_FLAGS[@]}" "@$SYNOD_ROOT/scripts/local.jvmopts")
+read -r -d '' -a USER_JVM_FLAGS <<<"${SYNOD_JAVA_OPTS:-}" || true
+# Java needs a UTF-8 locale for arguments and paths that are not ASCII. In one that is really installed, these two bytes are one character.
+[[ $'\303\251' == ? ]] || export LC_ALL=C.UTF-8
 # Limits glibc's malloc arenas. With the default, one for every few threads, memory freed by RocksDB stays fragmented over all of them: under
 # load a node used 300 MiB after two and a half minutes and kept growing, with two arenas 265 MiB.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
@@ -75,6 +73,24 @@ find_java() {
   JAVA_COMMAND=("$JAVA")
   # Akka uses sun.misc.Unsafe and RocksDB a native library. JDK 24 and newer warn about both unless they are allowed.
   if [[ "$major" -ge 24 ]]; then JAVA_COMMAND+=(--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED); fi
+}
+
+# choose_flags USER_FLAGS FLAG|@FILE...: sets JVM_FLAGS to those that do not conflict with the user's, including the user's flags that Java
+# itself takes from the environment. Java refuses two collectors, and an initial heap above the maximum.
+choose_flags() {
+  local flag all=() theirs="$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  local collector='[+]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC'
+  for flag in "${@:2}"; do
+    if [[ "$flag" == @* ]]; then while read -r; do all+=("$REPLY"); done <"${flag#@}"; else all+=("$flag"); fi
+  done
+  JVM_FLAGS=()
+  for flag in "${all[@]}"; do
+    case "$flag" in
+      -XX:?Use*GC) [[ "$theirs" =~ $collector ]] || JVM_FLAGS+=("$flag") ;;
+      -Xmx*) [[ "$theirs" == *-Xms* ]] || JVM_FLAGS+=("$flag") ;;
+      -*) JVM_FLAGS+=("$flag") ;;
+    esac
+  done
 }
 
 # Prints what identifies a complete archive for this JDK and these jars. Dates are not enough, because all packages have the same date.
@@ -120,11 +136,6 @@ run_synod() {
   prepare "$@"
   SYNOD_COMMAND="$(command_name)"
   export SYNOD_COMMAND
-  # Java reads arguments as UTF-8 even in an ASCII-only locale.
-  case "${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" in
-    *[Uu][Tt][Ff]*) ;;
-    *) export LC_ALL=C.UTF-8 ;;
-  esac
   # Nodes inherit one of these variables: the archive to start with, or the command that creates it.
   unset SYNOD_ARCHIVE SYNOD_ARCHIVER
   if has_archive; then
@@ -135,6 +146,7 @@ run_synod() {
   fi
   # The data directory keeps other users out. With this, its files also stay private when they are copied elsewhere.
   case "${1-}" in node | etcd | restore | cluster) umask 077 ;; esac
+  choose_flags "${SYNOD_JAVA_OPTS:-}" "${JVM_FLAGS[@]}"
   exec "${JAVA_COMMAND[@]}" "${JVM_FLAGS[@]}" ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} -cp "$CLASS_PATH" synod.cli.Main "$@"
 }
 

@@ -71,3 +71,27 @@ jobs:
             target/fuzz/*/crash-*
             src/*/target/*-reports
           retention-days: 14
+
+  laptop:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./mvnw -B -ntp package
+      - run: java -jar target/synod.jar demo
+      - run: java -jar target/synod.jar cluster start --nodes 3
+      - run: java -jar target/synod.jar cluster kill n1
+      - run: java -jar target/synod.jar cluster restart n1
+      - run: java -jar target/synod.jar cluster stop

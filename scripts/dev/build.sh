@@ -31,7 +31,7 @@ find_build_tools() {
 is_built() {
   local stamp="${1:-$SYNOD_STAMP}"
   [[ -f "$SYNOD_JAR" && -e "$stamp" ]] || return 1
-  [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,LICENSE,NOTICE,scripts/node.jvmopts,src/*/{pom.xml,main}} \
+  [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,LICENSE,NOTICE,scripts/*.jvmopts,src/*/{pom.xml,main}} \
     -newer "$stamp" | head -n 1)" ]]
 }
 
@@ -51,7 +51,9 @@ with_build_lock() {
 SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
 
 run_maven() {
-  MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
+  local JVM_FLAGS
+  choose_flags "${MAVEN_OPTS:-}" "$SHORT_LIVED_FLAGS" -XX:+UseSerialGC
+  MAVEN_OPTS="${JVM_FLAGS[*]} ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
 }
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
@@ -166,10 +168,7 @@ prepare() {
     # Checking long histories needs more memory. Without a common pool, which two cores do not get, the JDK's HTTP client starts a thread for each response.
     torture) JVM_FLAGS+=(-Xmx2g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8) ;;
     # A load generator has to be as fast as what it measures.
-    bench)
-      JVM_FLAGS=(-Xms256m -Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:-UsePerfData '-Xlog:cds*=off' -Dsynod.log.target=System.err
-        -Dsynod.log.level=WARN)
-      ;;
+    bench) JVM_FLAGS=(-Xms256m -Xmx1g -XX:+UseSerialGC -XX:-UsePerfData '-Xlog:cds*=off') ;;
     *)
       if [[ ! -f "$SYNOD_JAR" || "${SYNOD_BUILD:-}" == never ]] || runs_new_code "$@"; then
         ensure_built
@@ -192,7 +191,8 @@ prepare() {
 run_simulation() {
   ensure_tool simulation
   # Scripts read the reports, so numbers must look the same in every locale.
-  exec "${JAVA_COMMAND[@]}" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} \
+  choose_flags "${SYNOD_JAVA_OPTS:-}" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData
+  exec "${JAVA_COMMAND[@]}" "${JVM_FLAGS[@]}" ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} \
     -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{simulation,test-support}/target/classes)$SYNOD_JAR" "$@"
 }
 

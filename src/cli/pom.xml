@@ -114,7 +114,7 @@
         <directory>${project.basedir}/../../scripts</directory>
         <targetPath>synod</targetPath>
         <includes>
-          <include>node.jvmopts</include>
+          <include>*.jvmopts</include>
         </includes>
       </resource>
       <resource>

@@ -116,7 +116,7 @@
                   <pathSeparator>,</pathSeparator>
                 </configuration>
               </execution>
-              <!-- RocksDB's own jar has 92 MB, for 15 platforms. Applications get Linux with glibc and macOS, on x86-64 and arm64. -->
+              <!-- RocksDB's own jar has 92 MB, for 15 platforms. Applications get Linux with glibc and macOS, on x86-64 and arm64, and Windows. -->
               <execution>
                 <id>rocksdb</id>
                 <phase>prepare-package</phase>
@@ -127,7 +127,7 @@
                   <silent>true</silent>
                   <overWriteReleases>true</overWriteReleases>
                   <includeArtifactIds>rocksdbjni</includeArtifactIds>
-                  <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,librocksdbjni-osx-*</includes>
+                  <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,librocksdbjni-osx-*,librocksdbjni-win64.dll</includes>
                   <outputDirectory>${nested.directory}/rocksdb</outputDirectory>
                 </configuration>
               </execution>

@@ -84,7 +84,7 @@
       <outputDirectory>scripts</outputDirectory>
       <includes>
         <include>lib.sh</include>
-        <include>node.jvmopts</include>
+        <include>*.jvmopts</include>
       </includes>
     </fileSet>
   </fileSets>

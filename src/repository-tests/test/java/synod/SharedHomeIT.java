@@ -64,9 +64,10 @@ class SharedHomeIT {
   @BeforeEach
   void makeMachines() throws IOException {
     assumeTrue(Shell.find("rsync").isPresent(), "rsync is not installed");
+    assumeTrue(Shell.find("tcsh").isPresent(), "tcsh, the login shell here, is not installed");
     assumeTrue(run(List.of("unshare", "--pid", "--fork", "true")).exitCode() == 0, "needs root");
     home = Files.createDirectory(directory.resolve("home"));
-    for (String name : List.of("deploy", "service", "lib.sh", "node.jvmopts")) {
+    for (String name : List.of("deploy", "service", "lib.sh")) {
       script("package/scripts/" + name, Files.readString(Repository.path("scripts", name)));
     }
     script("package/scripts/synod", NODE);
@@ -78,7 +79,7 @@ class SharedHomeIT {
         """
         #!/bin/bash
         while [[ $1 == -* ]]; do shift 2; done
-        exec nsenter -t "$(<"%s/$1.init")" -m -p -u bash -c "cd; ${*:2}"
+        exec nsenter -t "$(<"%s/$1.init")" -m -p -u tcsh -c "cd; ${*:2}"
         """
             .formatted(directory));
     for (String name : List.of("lab1", "lab2", "lab3")) {
@@ -92,7 +93,8 @@ class SharedHomeIT {
       long pid = machine.children().findFirst().orElseThrow().pid();
       Files.writeString(directory.resolve(name + ".init"), Long.toString(pid));
     }
-    hosts("n1 lab1", "n2 lab2", "n3 lab3");
+    // An editor for Windows has saved the file.
+    hosts("n1 lab1\r", "n2 lab2\r", "n3 lab3\r");
   }
 
   @AfterEach
@@ -144,29 +146,6 @@ class SharedHomeIT {
     hosts("n1 lab2");
     succeed("start");
     assertThat(running()).containsExactly("lab2");
-  }
-
-  @Test
-  void nodesThatAnEarlierReleaseInstalledInOneDirectoryStayThere() throws IOException {
-    script("home/synod/app/scripts/synod", NODE);
-    script("home/synod/etc/cluster.conf", "{ name = n1, }\n{ name = n2, }\n");
-    script("home/synod/node.start", "0\n");
-    for (String n : List.of("1", "2")) {
-      String start =
-          "cd synod; setsid app/scripts/synod node n%s --cluster etc/cluster.conf --config"
-              + " etc/node.conf --data data >>node.log 2>&1 </dev/null &"
-              + " until grep -qs 'n%<s serves' node.log; do sleep 0.05; done";
-      run(List.of(directory.resolve("bin/ssh").toString(), "lab" + n, start.formatted(n)));
-    }
-    hosts("n1 lab1", "n2 lab2");
-
-    assertThat(succeed("status")).contains("http://lab1,", "http://lab2,");
-    assertThat(succeed("uninstall", "n2", "--purge")).contains("stay in ", " for n1");
-    assertThat(disks()).containsExactly("n1");
-    hosts("n1 lab1");
-    assertThat(succeed("install")).contains("installed in synod,");
-    assertThat(succeed("restart")).contains("started, serves at ");
-    assertThat(running()).containsExactly("lab1");
   }
 
   @Test

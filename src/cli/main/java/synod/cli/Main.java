@@ -169,6 +169,11 @@ public final class Main {
   }
 
   public static void main(String[] args) {
+    if (args.length == 0 || !List.of("node", "etcd", "rehearse").contains(args[0])) {
+      // The standard output of the other commands is for their results.
+      System.getProperties().putIfAbsent("synod.log.target", "System.err");
+      System.getProperties().putIfAbsent("synod.log.level", "WARN");
+    }
     configureProcess();
     if (args.length > 0 && args[0].equals("etcd")) {
       // Bypass picocli, whose classes can't be stored in the class data archive. The etcd command

@@ -35,6 +35,7 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.cli.node.EtcdCommand;
+import synod.concurrent.Causes;
 import synod.endpoint.ClientEndpoint;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.rpc.GrpcFormat;
@@ -89,7 +90,8 @@ final class RehearseCommand implements Runnable {
         DurableFiles.deleteTree(directory);
       }
     } catch (IOException e) {
-      throw new CommandFailedException("can't create or delete a temporary directory: " + e, e);
+      throw new CommandFailedException(
+          "can't create or delete a temporary directory: " + Causes.message(e), e);
     }
   }
 
@@ -192,7 +194,7 @@ final class RehearseCommand implements Runnable {
       }
     } catch (IOException e) {
       throw new CommandFailedException(
-          "the rehearsal failed: a gRPC call got no response: " + e, e);
+          "the rehearsal failed: a gRPC call got no response: " + Causes.message(e), e);
     }
   }
 

@@ -1,7 +1,18 @@
 package synod.concurrent;
 
+import java.io.EOFException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the causes of failures. */
 public final class Causes {
@@ -19,9 +30,53 @@ public final class Causes {
     return cause;
   }
 
-  /** Returns the message of an exception, or the name of its class if it has no message. */
+  /**
+   * Returns why an operation failed, for a person to read. Many I/O exceptions have only the name
+   * of a file or host as their message, or no message, so this method adds the reason that their
+   * class implies.
+   */
   public static String message(Throwable failure) {
-    return Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getName());
+    String message = failure.getMessage();
+    Throwable cause = failure.getCause();
+    if (cause != null && (message == null || message.equals(cause.toString()))) {
+      return message(cause);
+    }
+    if (failure instanceof FileSystemException file && file.getReason() != null) {
+      return String.valueOf(message);
+    }
+    String reason = impliedReason(failure);
+    if (reason == null) {
+      return Objects.requireNonNullElse(message, failure.getClass().getName());
+    }
+    return message == null ? reason : message + ": " + reason;
+  }
+
+  private static @Nullable String impliedReason(Throwable failure) {
+    if (failure instanceof AccessDeniedException) {
+      return "permission denied";
+    } else if (failure instanceof NoSuchFileException) {
+      return "no such file or directory";
+    } else if (failure instanceof FileAlreadyExistsException) {
+      return "a file of that name exists";
+    } else if (failure instanceof NotDirectoryException) {
+      return "not a directory";
+    } else if (failure instanceof DirectoryNotEmptyException) {
+      return "the directory is not empty";
+    } else if (failure instanceof CharacterCodingException) {
+      return "the text is not UTF-8";
+    } else if (failure instanceof EOFException && failure.getMessage() == null) {
+      return "it ends too early";
+    }
+    return isUnknownHost(failure) ? "unknown host" : null;
+  }
+
+  /** Returns why a connection could not be opened, as in "can't be reached (unknown host)". */
+  public static String unreachable(Throwable failure) {
+    return isUnknownHost(root(failure)) ? "can't be reached (unknown host)" : "can't be reached";
+  }
+
+  private static boolean isUnknownHost(Throwable failure) {
+    return failure instanceof UnknownHostException || failure instanceof UnresolvedAddressException;
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.Membership;
 import synod.membership.MembershipEffect;
@@ -343,7 +344,7 @@ public final class Node {
   private static StorageFailure storageFailure(Throwable cause) {
     return cause instanceof StorageFailure failure
         ? failure
-        : new StorageFailure("a write failed: " + cause.getMessage(), cause);
+        : new StorageFailure("a write failed: " + Causes.message(cause), cause);
   }
 
   /**

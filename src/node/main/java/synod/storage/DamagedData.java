@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import synod.concurrent.Causes;
 import synod.membership.NodeRecord;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DurableFiles;
@@ -121,7 +122,7 @@ public final class DamagedData {
       DurableFiles.syncDirectory(directory);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "the data in " + directory + " can't be moved aside: " + e, e);
+          "the data in " + directory + " can't be moved aside: " + Causes.message(e), e);
     }
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.DirectoryLock;
@@ -80,7 +81,7 @@ public final class DataDirectory implements AutoCloseable {
       DurableFiles.createSharedDirectory(parent);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "synod.data-directory: " + parent + " can't be made: " + e, e);
+          "synod.data-directory: " + parent + " can't be made: " + Causes.message(e), e);
     }
   }
 
@@ -119,7 +120,8 @@ public final class DataDirectory implements AutoCloseable {
         DurableFiles.createDirectory(path);
       }
     } catch (IOException e) {
-      throw new StorageRefusedException("data directory " + path + " can't be created: " + e, e);
+      throw new StorageRefusedException(
+          "data directory " + path + " can't be created: " + Causes.message(e), e);
     }
     Identity.requireSupportedFormat(path);
     if (!Files.isReadable(path) || !Files.isWritable(path)) {
@@ -136,7 +138,7 @@ public final class DataDirectory implements AutoCloseable {
       LOG.warn(
           "other users may have access to data directory {}; chmod 700 failed: {}",
           path,
-          e.toString());
+          Causes.message(e));
     }
   }
 
@@ -158,7 +160,8 @@ public final class DataDirectory implements AutoCloseable {
       restrictToOwner(path);
       createLogAndState(path);
     } catch (IOException e) {
-      throw new StorageRefusedException("data directory " + path + " can't be written to: " + e, e);
+      throw new StorageRefusedException(
+          "data directory " + path + " can't be written to: " + Causes.message(e), e);
     }
     return Identity.create(path, cluster, node);
   }
@@ -253,7 +256,10 @@ public final class DataDirectory implements AutoCloseable {
       new DirectorySwap(directory, step -> {}).finish();
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "the replacement of " + directory + ", which was interrupted, can't be finished: " + e,
+          "the replacement of "
+              + directory
+              + ", which was interrupted, can't be finished: "
+              + Causes.message(e),
           e);
     }
   }

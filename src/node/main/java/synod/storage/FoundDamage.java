@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.StorageRefusedException;
@@ -38,7 +39,7 @@ final class FoundDamage {
           ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
           : Optional.empty();
     } catch (IOException e) {
-      throw new StorageRefusedException(file + " can't be read: " + e, e);
+      throw new StorageRefusedException(file + " can't be read: " + Causes.message(e), e);
     }
   }
 
@@ -50,7 +51,7 @@ final class FoundDamage {
     try {
       DurableFiles.replace(file, reason);
     } catch (IOException e) {
-      LOG.warn("{} can't be written: {}", file, e.toString());
+      LOG.warn("{} can't be written: {}", file, Causes.message(e));
     }
     found.complete(reason);
   }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import synod.concurrent.Causes;
 import synod.membership.NodeRecord;
 import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
@@ -159,7 +160,8 @@ public final class Restore {
       DurableFiles.syncDirectory(DurableFiles.parent(data));
       Files.delete(data.resolve(ORIGIN));
     } catch (IOException e) {
-      throw new StorageRefusedException("restored data in " + restored + " can't be used: " + e, e);
+      throw new StorageRefusedException(
+          "restored data in " + restored + " can't be used: " + Causes.message(e), e);
     }
   }
 
@@ -251,7 +253,7 @@ public final class Restore {
           "data directory "
               + data
               + " can't be written to: "
-              + e
+              + Causes.message(e)
               + (DiskSpace.isCauseOf(e, data) ? "; free or add disk space, and restore again" : ""),
           e);
     } finally {

@@ -23,6 +23,7 @@ import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.Snapshot;
+import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
 import synod.storage.file.Sha256;
 import synod.storage.file.StorageFailure;
@@ -194,7 +195,9 @@ class DamagedStorageTest {
 
   /** First leaves work that a successful start would do. */
   private StorageRefusedException assertRefusedUnchanged() throws IOException {
-    Files.setPosixFilePermissions(data(), PosixFilePermissions.fromString("rwxr-xr-x"));
+    if (DurableFiles.isPosix(data())) {
+      Files.setPosixFilePermissions(data(), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
     Files.createDirectories(data().resolve("state.old"));
     Files.createDirectories(data().resolve("checkpoints/next.tmp"));
     if (Files.exists(data().resolve("acceptor/ACKNOWLEDGED"))) {
@@ -214,7 +217,10 @@ class DamagedStorageTest {
       for (Path file : files.toList()) {
         String digest = Files.isDirectory(file) ? "" : Sha256.of(Directories.read(file));
         contents.put(
-            file, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) + digest);
+            file,
+            DurableFiles.isPosix(file)
+                ? PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) + digest
+                : digest);
       }
     }
     return contents;

@@ -19,6 +19,7 @@ import synod.log.Log;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.node.NodeServices;
+import synod.node.config.Addresses;
 import synod.node.security.ClientTls;
 import synod.paxos.Role;
 import synod.server.AuditLog;
@@ -138,7 +139,7 @@ public final class ClientServer {
 
   private CompletionStage<Void> listen(Member self, int port, String setting) {
     return listen(
-        new InetSocketAddress(self.host(), port),
+        new InetSocketAddress(Addresses.bindable(self.host()), port),
         services.config().security().clientTls(),
         Listener.ALL,
         "node "
@@ -152,7 +153,8 @@ public final class ClientServer {
 
   private CompletionStage<Void> listen(Listener listener) {
     return listen(
-        new InetSocketAddress(Hosts.bare(listener.url().getHost()), listener.url().getPort()),
+        new InetSocketAddress(
+            Addresses.bindable(Hosts.bare(listener.url().getHost())), listener.url().getPort()),
         listener.hasTls()
             ? Optional.of(services.config().security().clientTls().orElseThrow())
             : Optional.empty(),
@@ -172,7 +174,7 @@ public final class ClientServer {
                             + ": "
                             + (address.isUnresolved()
                                 ? "the host name is unknown"
-                                : Causes.root(failure).getMessage()))))
+                                : Causes.message(Causes.root(failure))))))
         .thenAccept(
             bound -> {
               if (port == 0) {

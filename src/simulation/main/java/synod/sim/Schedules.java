@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Properties;
 import java.util.function.LongFunction;
+import synod.concurrent.Causes;
 import synod.sim.mutant.Mutant;
 
 /**
@@ -156,7 +157,7 @@ public final class Schedules {
       return sums;
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          file + " holds no sums to go on with: " + e.getMessage(), e);
+          file + " holds no sums to go on with: " + Causes.message(e), e);
     }
     return sums;
   }

@@ -22,6 +22,7 @@ import synod.bench.cluster.Servers.Member;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.Waiting;
+import synod.concurrent.Causes;
 import synod.node.config.Ports;
 import synod.storage.file.DurableFiles;
 
@@ -141,7 +142,7 @@ final class LargeCluster implements AutoCloseable {
           return result;
         }
       } catch (IOException e) {
-        failure = ": " + e;
+        failure = ": " + Causes.message(e);
       }
       requireRunning();
       notes.progress("waiting for " + what + failure);

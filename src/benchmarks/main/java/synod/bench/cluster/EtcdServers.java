@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.bench.cluster.Servers.Member;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 import synod.node.config.Ports;
 import synod.testsupport.ChildProcesses;
 
@@ -118,7 +119,7 @@ public final class EtcdServers implements Servers {
       Retry.await(START_TIMEOUT, "etcd isn't available", this::isHealthy);
       version = "etcd " + leader().get("/version").path("etcdserver").asText();
     } catch (IOException | CommandFailedException e) {
-      throw new CommandFailedException(e.getMessage() + logTails(), e);
+      throw new CommandFailedException(Causes.message(e) + logTails(), e);
     }
   }
 
@@ -139,7 +140,7 @@ public final class EtcdServers implements Servers {
       builder.environment().putAll(environment);
       processes.start(member.name(), builder, directory.resolve(member.name() + ".log"));
     } catch (IOException e) {
-      throw new CommandFailedException("etcd can't be started: " + e.getMessage(), e);
+      throw new CommandFailedException("etcd can't be started: " + Causes.message(e), e);
     }
   }
 

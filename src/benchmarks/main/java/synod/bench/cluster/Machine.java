@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Locale;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Describes the machine that a measurement ran on. Results are comparable only on the same machine.
@@ -40,7 +41,7 @@ public record Machine(
           Files.getFileStore(directory).type(),
           medianSyncNanos(directory) / 1e3);
     } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be used: " + e, e);
+      throw new CommandFailedException(directory + " can't be used: " + Causes.message(e), e);
     }
   }
 

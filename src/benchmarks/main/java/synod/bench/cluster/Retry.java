@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
+import synod.concurrent.Causes;
 
 /** Polls a server until it is in the expected state. */
 public final class Retry {
@@ -36,7 +37,7 @@ public final class Retry {
           return result;
         }
       } catch (IOException e) {
-        failure = ": " + e.getMessage();
+        failure = ": " + Causes.message(e);
       }
       if (System.nanoTime() - deadline > 0) {
         throw new CommandFailedException(

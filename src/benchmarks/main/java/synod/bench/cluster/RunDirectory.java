@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -46,7 +47,8 @@ public final class RunDirectory {
               : Files.createTempDirectory(parent, "synod-bench-");
       return new RunDirectory(directory.toAbsolutePath(), err);
     } catch (IOException e) {
-      throw new CommandFailedException("can't create a directory for the servers: " + e, e);
+      throw new CommandFailedException(
+          "can't create a directory for the servers: " + Causes.message(e), e);
     }
   }
 
@@ -121,7 +123,8 @@ public final class RunDirectory {
     try {
       DurableFiles.deleteTree(directory);
     } catch (IOException e) {
-      throw new CommandFailedException("could not completely delete " + directory + ": " + e, e);
+      throw new CommandFailedException(
+          "could not completely delete " + directory + ": " + Causes.message(e), e);
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
+import synod.concurrent.Causes;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings.Identity;
 import synod.torture.machine.Shell;
@@ -61,7 +62,7 @@ public final class Security {
       }
       return new Security(directory, Tls.trusting(ca, Optional.of(client)), grpc);
     } catch (IOException e) {
-      throw new CommandFailedException("the certificates can't be used: " + e.getMessage(), e);
+      throw new CommandFailedException("the certificates can't be used: " + Causes.message(e), e);
     }
   }
 

@@ -29,6 +29,7 @@ import synod.cli.io.JsonOutput;
 import synod.cli.remote.HttpAddress;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
+import synod.concurrent.Causes;
 import synod.model.Reason;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DurableFiles;
@@ -108,7 +109,7 @@ public final class BackupCommand extends StoreCommand {
       } catch (HttpTimeoutException e) {
         troubles.put(node, node.name() + ": no answer");
       } catch (IOException | SnapshotException e) {
-        troubles.put(node, node.name() + ": " + e.getMessage());
+        troubles.put(node, node.name() + ": " + Causes.message(e));
       } finally {
         delete(part);
       }
@@ -182,7 +183,7 @@ public final class BackupCommand extends StoreCommand {
     try {
       Files.deleteIfExists(part);
     } catch (IOException e) {
-      say(part + " can't be deleted: " + e);
+      say(part + " can't be deleted: " + Causes.message(e));
     }
   }
 

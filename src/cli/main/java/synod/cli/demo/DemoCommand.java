@@ -22,6 +22,7 @@ import synod.cli.io.Http;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
+import synod.concurrent.Causes;
 import synod.node.config.Ports;
 import synod.paxos.Quorums;
 import synod.storage.file.DurableFiles;
@@ -112,7 +113,7 @@ public final class DemoCommand implements AddedCommand {
     try {
       play(cluster, directory, mode);
     } catch (CommandFailedException | IOException e) {
-      fail(cluster, "failed: " + e.getMessage());
+      fail(cluster, "failed: " + Causes.message(e));
       return ExitCode.SOFTWARE;
     } catch (RuntimeException | Error e) {
       fail(cluster, "failed: " + e);
@@ -126,8 +127,7 @@ public final class DemoCommand implements AddedCommand {
   private NodeLauncher launcher(Path directory) {
     return new NodeLauncher(
         DemoNode.class.getName(),
-        NodeLauncher.small(
-            192, "-XX:TieredStopAtLevel=1", "-D" + DemoNode.JOURNALS + "=" + directory));
+        NodeLauncher.small(192, "-D" + DemoNode.JOURNALS + "=" + directory));
   }
 
   private void play(LocalCluster cluster, Path directory, DemoChaos.Mode mode)

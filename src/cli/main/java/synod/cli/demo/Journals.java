@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /** Reads the journals that the {@link DemoNode} processes are writing. Not thread-safe. */
 final class Journals {
@@ -48,7 +49,7 @@ final class Journals {
           }
         }
       } catch (IOException e) {
-        throw new CommandFailedException("can't read " + file + ": " + e, e);
+        throw new CommandFailedException("can't read " + file + ": " + Causes.message(e), e);
       }
     }
   }

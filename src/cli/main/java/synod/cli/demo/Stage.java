@@ -17,6 +17,7 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.Waiting;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
+import synod.concurrent.Causes;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
@@ -155,7 +156,12 @@ final class Stage {
     } catch (IOException e) {
       requireAlive();
       throw new CommandFailedException(
-          "the chaos scheduler of " + node + " took no order: " + e + Waiting.overloadRemark(), e);
+          "the chaos scheduler of "
+              + node
+              + " took no order: "
+              + Causes.message(e)
+              + Waiting.overloadRemark(),
+          e);
     }
   }
 }

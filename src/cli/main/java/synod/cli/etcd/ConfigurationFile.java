@@ -21,6 +21,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import synod.cli.etcd.FlagTable.Flag;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Reads etcd's configuration file, in YAML or JSON, as flags. Only the syntax tree is built, so
@@ -76,7 +77,8 @@ final class ConfigurationFile {
       throw new CommandFailedException(
           file + ":" + (e.getProblemMark().getLine() + 1) + ": " + e.getProblem(), e);
     } catch (IOException | YAMLException e) {
-      throw new CommandFailedException("--config-file " + file + " can't be read: " + e, e);
+      throw new CommandFailedException(
+          "--config-file " + file + " can't be read: " + Causes.message(e), e);
     }
   }
 

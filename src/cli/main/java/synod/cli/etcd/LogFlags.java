@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /** Translates etcd's logging flags into the system properties that configure the log. */
 public final class LogFlags {
@@ -67,7 +68,7 @@ public final class LogFlags {
       new FileOutputStream(file, true).close();
       return file;
     } catch (IOException e) {
-      throw new CommandFailedException("--log-outputs: can't write to " + e.getMessage(), e);
+      throw new CommandFailedException("--log-outputs: can't write to " + Causes.message(e), e);
     }
   }
 }

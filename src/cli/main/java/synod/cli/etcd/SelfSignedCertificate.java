@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 import synod.membership.Hosts;
 import synod.node.maintenance.CredentialRenewal;
 import synod.storage.file.DurableFiles;
@@ -48,7 +49,7 @@ final class SelfSignedCertificate {
         }
       }
     } catch (IOException | GeneralSecurityException e) {
-      throw new CommandFailedException(file + " can't be generated: " + e, e);
+      throw new CommandFailedException(file + " can't be generated: " + Causes.message(e), e);
     }
   }
 

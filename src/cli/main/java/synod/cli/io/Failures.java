@@ -1,10 +1,13 @@
 package synod.cli.io;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
+import synod.concurrent.Causes;
 import synod.node.config.ConfigurationException;
 import synod.node.config.StartException;
 import synod.storage.file.StorageRefusedException;
@@ -30,8 +33,10 @@ public final class Failures implements IExecutionExceptionHandler {
     if (failure instanceof CommandFailedException
         || failure instanceof StartException
         || failure instanceof StorageRefusedException
-        || failure instanceof SnapshotException) {
-      err.println("synod: " + failure.getMessage());
+        || failure instanceof SnapshotException
+        || failure instanceof IOException
+        || failure instanceof UncheckedIOException) {
+      err.println("synod: " + Causes.message(failure));
       return ExitCode.SOFTWARE;
     }
     throw failure;

@@ -48,6 +48,8 @@ public final class Http {
   public Http(Duration timeout, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
+    // The Java client connects directly too, and all commands must reach the same nodes.
+    builder.proxy(HttpClient.Builder.NO_PROXY);
     trust.ifPresentOrElse(builder::sslContext, () -> disableTls(builder));
     this.client = builder.build();
     this.timeout = timeout;

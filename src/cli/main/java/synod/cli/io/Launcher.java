@@ -1,5 +1,6 @@
 package synod.cli.io;
 
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Objects;
@@ -17,7 +18,8 @@ import java.util.regex.Pattern;
 public record Launcher(String name) {
   /** The launcher of this process, whose name the launch script passes in SYNOD_COMMAND. */
   public static final Launcher CURRENT =
-      new Launcher(Objects.requireNonNullElse(System.getenv("SYNOD_COMMAND"), "synod"));
+      new Launcher(
+          Objects.requireNonNullElseGet(System.getenv("SYNOD_COMMAND"), Launcher::withoutScript));
 
   /** Help texts are wrapped, so a line break may follow the first word. */
   private static final Pattern QUOTED = Pattern.compile("(?<=\")synod(?=\\s)");
@@ -35,5 +37,11 @@ public record Launcher(String name) {
         super.write(adapt(text));
       }
     };
+  }
+
+  private static String withoutScript() {
+    String path = System.getProperty("java.class.path");
+    boolean isJar = Installation.jar().isPresent() && !path.contains(File.pathSeparator);
+    return isJar ? "java -jar " + (path.contains(" ") ? '"' + path + '"' : path) : "synod";
   }
 }

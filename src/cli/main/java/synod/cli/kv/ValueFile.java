@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
+import synod.concurrent.Causes;
 import synod.model.internal.RequestLimits;
 
 /** Reads a value from a file or the standard input. */
@@ -42,7 +43,7 @@ final class ValueFile {
     } catch (NoSuchFileException e) {
       throw new CommandFailedException(file + ": no such file", e);
     } catch (IOException e) {
-      throw new CommandFailedException(file + ": can't be read: " + e.getMessage(), e);
+      throw new CommandFailedException(file + ": can't be read: " + Causes.message(e), e);
     }
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Tells a local cluster's nodes from other programs at their ports, such as the nodes of another
@@ -41,7 +42,7 @@ public final class ClusterIdentity {
     try {
       return files.isRunning(node);
     } catch (IOException e) {
-      throw new CommandFailedException(node + ": " + e.getMessage(), e);
+      throw new CommandFailedException(node + ": " + Causes.message(e), e);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -55,7 +56,7 @@ public final class EditedFiles {
     try {
       return Optional.of(Files.readString(file));
     } catch (IOException e) {
-      throw new CommandFailedException("can't read " + file + ": " + e, e);
+      throw new CommandFailedException("can't read " + file + ": " + Causes.message(e), e);
     }
   }
 

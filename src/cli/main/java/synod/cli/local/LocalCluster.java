@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
+import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
@@ -147,14 +148,14 @@ public final class LocalCluster {
     }
     try {
       DurableFiles.createDirectories(files.data());
-      Files.createDirectories(files.run());
+      DurableFiles.createDirectories(files.run());
       // Settings that the user has put into the directory come last, so that they take precedence.
       String own = Files.exists(files.settings()) ? "\n" + Files.readString(files.settings()) : "";
       DurableFiles.replace(files.settings(), CHAOS + settings + own);
       DurableFiles.replace(files.cluster(), clusterConf);
     } catch (IOException e) {
       throw new CommandFailedException(
-          "can't create a cluster in " + files.directory() + ": " + e, e);
+          "can't create a cluster in " + files.directory() + ": " + Causes.message(e), e);
     }
     return open(directory, launcher);
   }
@@ -180,7 +181,8 @@ public final class LocalCluster {
               configured.identity(),
               Optional.of(configured.tokensFile().orElse(files.createTokens())));
     } catch (IOException e) {
-      throw new CommandFailedException("can't write " + files.tokens() + ": " + e, e);
+      throw new CommandFailedException(
+          "can't write " + files.tokens() + ": " + Causes.message(e), e);
     }
 
     return new LocalCluster(
@@ -238,7 +240,8 @@ public final class LocalCluster {
         Files.deleteIfExists(files.verbose());
       }
     } catch (IOException e) {
-      throw new CommandFailedException("can't write " + files.verbose() + ": " + e, e);
+      throw new CommandFailedException(
+          "can't write " + files.verbose() + ": " + Causes.message(e), e);
     }
   }
 
@@ -462,7 +465,7 @@ public final class LocalCluster {
    */
   public void exclusively(Runnable work) {
     try {
-      Files.createDirectories(files.run());
+      DurableFiles.createDirectories(files.run());
       try (FileChannel channel =
           FileChannel.open(files.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         if (tryLock(channel) == null) {
@@ -477,7 +480,7 @@ public final class LocalCluster {
         work.run();
       }
     } catch (IOException e) {
-      throw new CommandFailedException(directory() + " can't be locked: " + e, e);
+      throw new CommandFailedException(directory() + " can't be locked: " + Causes.message(e), e);
     }
   }
 

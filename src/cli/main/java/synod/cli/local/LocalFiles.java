@@ -23,6 +23,7 @@ import synod.storage.file.StorageRefusedException;
  * data/NODE/         the node's durable state
  * logs/NODE.log      the node's output
  * run/NODE.pid       the node's process id
+ * run/NODE.pid.stop  asks the node to stop, on a system without signals
  * run/NODE.host      the machine on which that process id is valid, since others may see the directory
  * run/tokens         the token that commands use for health checks if no tokens are configured
  * run/verbose        exists if the cluster was started with --verbose

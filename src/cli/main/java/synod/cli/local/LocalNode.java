@@ -22,6 +22,7 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Installation;
 import synod.cli.io.Waiting;
+import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
@@ -130,7 +131,7 @@ public final class LocalNode implements HttpNode {
       String recorded = Files.readString(files.host(name())).strip();
       return recorded.equals(StartedProcess.machine()) ? Optional.empty() : Optional.of(recorded);
     } catch (IOException e) {
-      throw new CommandFailedException(name() + ": " + e.getMessage(), e);
+      throw new CommandFailedException(name() + ": " + Causes.message(e), e);
     }
   }
 
@@ -164,40 +165,53 @@ public final class LocalNode implements HttpNode {
     try {
       Files.createDirectories(log().getParent());
       Map<String, String> environment =
-          Map.of("SYNOD_OPERATOR_TOKENS_FILE", files.tokens().toString());
+          Map.of(
+              "SYNOD_OPERATOR_TOKENS_FILE",
+              files.tokens().toString(),
+              PidFile.VARIABLE,
+              files.pid(name()).toString());
+      forget();
       DurableFiles.replace(files.host(name()), StartedProcess.machine() + "\n");
       Process process = launcher.start(name(), files.nodeArguments(), log(), environment);
-      StartedProcess.of(process.toHandle()).write(files.pid(name()));
+      try {
+        StartedProcess.of(process.toHandle()).write(files.pid(name()));
+      } finally {
+        // The node waits for this; see PidFile.
+        process.getOutputStream().close();
+      }
       return true;
     } catch (IOException e) {
-      throw new CommandFailedException(name() + " can't be started: " + e.getMessage(), e);
+      throw new CommandFailedException(name() + " can't be started: " + Causes.message(e), e);
     }
   }
 
   /** Kills the process (SIGKILL), as a power failure would, and waits until it has exited. */
   public synchronized void kill() {
-    signal("KILL");
+    signal(StartedProcess::kill);
     await(() -> !isAlive(), SIGNAL_TIMEOUT);
   }
 
   /** Suspends the process with SIGSTOP, which simulates a long pause of the whole machine. */
   public synchronized void pause() {
-    signal("STOP");
+    signal(process -> process.setPaused(true));
     await(() -> state() != ProcessState.RUNNING, SIGNAL_TIMEOUT);
   }
 
   /** Resumes a paused process with SIGCONT. */
   public synchronized void resume() {
-    signal("CONT");
+    signal(process -> process.setPaused(false));
     await(() -> state() != ProcessState.PAUSED, SIGNAL_TIMEOUT);
   }
 
   /**
-   * Sends SIGTERM, and resumes the process if it is paused. Does not wait for the process to exit.
+   * Requests a clean shutdown, and resumes the process if it is paused. Does not wait for the
+   * process to exit.
    */
   public synchronized void terminate() {
-    signal("TERM");
-    signal("CONT");
+    signal(
+        StartedProcess.IS_UNIX
+            ? StartedProcess::terminate
+            : process -> Files.writeString(PidFile.stopRequest(files.pid(name())), ""));
   }
 
   /**
@@ -224,7 +238,7 @@ public final class LocalNode implements HttpNode {
       List<String> all = new String(tail, StandardCharsets.UTF_8).lines().toList();
       return all.subList(Math.max(0, all.size() - lines), all.size());
     } catch (IOException e) {
-      return List.of("(" + log() + " can't be read: " + e.getMessage() + ")");
+      return List.of("(" + log() + " can't be read: " + Causes.message(e) + ")");
     }
   }
 
@@ -330,7 +344,7 @@ public final class LocalNode implements HttpNode {
       }
       return http;
     } catch (IOException e) {
-      throw new CommandFailedException("can't connect to the nodes: " + e.getMessage(), e);
+      throw new CommandFailedException("can't connect to the nodes: " + Causes.message(e), e);
     }
   }
 
@@ -345,23 +359,28 @@ public final class LocalNode implements HttpNode {
     return true;
   }
 
-  private void signal(String signal) {
+  private interface Signal {
+    void sendTo(StartedProcess process) throws IOException;
+  }
+
+  private void signal(Signal signal) {
     try {
       Optional<StartedProcess> process = process();
       if (process.isPresent()) {
-        process.get().signal(signal);
+        signal.sendTo(process.get());
       }
     } catch (IOException e) {
-      throw new CommandFailedException(name() + ": " + e.getMessage(), e);
+      throw new CommandFailedException(name() + ": " + Causes.message(e), e);
     }
   }
 
   private void forget() {
     try {
       Files.deleteIfExists(files.pid(name()));
+      Files.deleteIfExists(PidFile.stopRequest(files.pid(name())));
       Files.deleteIfExists(files.host(name()));
     } catch (IOException e) {
-      throw new CommandFailedException(name() + ": " + e.getMessage(), e);
+      throw new CommandFailedException(name() + ": " + Causes.message(e), e);
     }
   }
 
@@ -369,7 +388,7 @@ public final class LocalNode implements HttpNode {
     try {
       return StartedProcess.read(files.pid(name()));
     } catch (IOException e) {
-      throw new CommandFailedException(name() + ": " + e.getMessage(), e);
+      throw new CommandFailedException(name() + ": " + Causes.message(e), e);
     }
   }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
+import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
@@ -207,7 +208,7 @@ public final class NewClusterOptions implements AutoCloseable {
     try {
       claim.close();
     } catch (IOException e) {
-      throw new CommandFailedException("can't release a port: " + e, e);
+      throw new CommandFailedException("can't release a port: " + Causes.message(e), e);
     }
   }
 }

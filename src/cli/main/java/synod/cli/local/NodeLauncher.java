@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Starts node processes. They use the Java runtime and the class path of this program, and the JVM
@@ -28,12 +29,14 @@ public record NodeLauncher(
   /** A launcher that starts nodes in the same way as {@code scripts/synod node}. */
   public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 
-  /** A launcher that limits the heap size, for nodes that share one machine. */
-  public static final NodeLauncher BESIDE_OTHERS =
-      new NodeLauncher(REAL.mainClass(), List.of("-Xmx512m"));
+  /** A launcher for nodes that share one machine. */
+  public static final NodeLauncher BESIDE_OTHERS = new NodeLauncher(REAL.mainClass(), small(512));
 
-  private static final String FLAGS = "node.jvmopts";
-  private static final String COLLECTOR = "-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC";
+  /** The variables with the user's JVM flags. Java itself reads all but the first. */
+  private static final List<String> USER_VARIABLES =
+      List.of("SYNOD_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  private static final String COLLECTOR = "Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC";
   private static final Path SETSID = Path.of("/usr/bin/setsid");
 
   public NodeLauncher {
@@ -46,14 +49,14 @@ public record NodeLauncher(
   }
 
   /**
-   * Returns the JVM flags for a node that shares a machine with many other nodes. The flags select
-   * the serial collector, which needs less memory and fewer threads on a small heap.
+   * Returns the JVM flags for a node that shares a machine with other nodes, as {@code
+   * scripts/local.jvmopts} explains.
    *
    * @param more additional flags
    */
   public static List<String> small(int heapMebibytes, String... more) {
-    List<String> flags =
-        new ArrayList<>(List.of("-Xmx" + heapMebibytes + "m", "-XX:-UseG1GC", "-XX:+UseSerialGC"));
+    List<String> flags = new ArrayList<>(flagsFromFile("local.jvmopts"));
+    flags.add("-Xmx" + heapMebibytes + "m");
     flags.addAll(List.of(more));
     return flags;
   }
@@ -70,7 +73,6 @@ public record NodeLauncher(
     ProcessBuilder builder = new ProcessBuilder(command(node, arguments));
     builder.environment().putAll(environment);
     return builder
-        .redirectInput(new File("/dev/null"))
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .redirectErrorStream(true)
         .start();
@@ -78,18 +80,21 @@ public record NodeLauncher(
 
   private List<String> command(String node, List<String> arguments) {
     List<String> command = new ArrayList<>();
-    // Without setsid, Ctrl-C in the terminal would reach the node too.
-    if (Files.isExecutable(SETSID)) {
+    // Without setsid, Ctrl-C in the terminal would reach the node too. On Windows, Java gives the
+    // node a hidden console of its own.
+    if (StartedProcess.IS_UNIX && Files.isExecutable(SETSID)) {
       command.add(SETSID.toString());
-    } else {
+    } else if (StartedProcess.IS_UNIX && Files.isExecutable(StartedProcess.SHELL)) {
       // The JVM does not handle signals that were ignored when it started. macOS has no setsid.
-      command.addAll(List.of("sh", "-c", "trap '' INT HUP TSTP; exec \"$@\"", "sh"));
+      command.addAll(
+          List.of(
+              StartedProcess.SHELL.toString(), "-c", "trap '' INT HUP TSTP; exec \"$@\"", "sh"));
     }
     command.addAll(wrappers.getOrDefault(node, List.of()));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(standardFlags());
-    command.addAll(jvmFlags);
-    command.addAll(userFlags(System.getenv().getOrDefault("SYNOD_JAVA_OPTS", "")));
+    List<String> flags = standardFlags();
+    flags.addAll(jvmFlags);
+    command.addAll(withUserFlags(flags, System.getenv()));
     command.add("-cp");
     command.add(classPath());
     command.add(mainClass);
@@ -104,7 +109,7 @@ public record NodeLauncher(
   }
 
   private List<String> standardFlags() {
-    List<String> flags = new ArrayList<>(flagsFromFile());
+    List<String> flags = new ArrayList<>(flagsFromFile("node.jvmopts"));
     if (Runtime.version().feature() >= 24) {
       flags.add("--sun-misc-unsafe-memory-access=allow");
       flags.add("--enable-native-access=ALL-UNNAMED");
@@ -116,16 +121,27 @@ public record NodeLauncher(
   }
 
   /**
-   * Parses the user's JVM flags. If they select a garbage collector, Synod's default collector is
-   * disabled first, because the JVM refuses to start with two collectors.
+   * Appends the flags of {@code SYNOD_JAVA_OPTS}, and leaves out those of ours that conflict with
+   * the user's: the JVM refuses two collectors, and an initial heap above the maximum.
    */
-  private static List<String> userFlags(String text) {
-    List<String> flags =
-        new ArrayList<>(text.isBlank() ? List.of() : List.of(text.strip().split("\\s+")));
-    if (flags.stream().anyMatch(flag -> flag.matches(COLLECTOR))) {
-      flags.addAll(0, List.of("-XX:-UseG1GC", "-XX:-UseSerialGC"));
+  static List<String> withUserFlags(List<String> ours, Map<String, String> environment) {
+    List<String> flags = new ArrayList<>(ours);
+    for (String variable : USER_VARIABLES) {
+      for (String theirs : words(environment, variable)) {
+        if (theirs.matches("-XX:[+]" + COLLECTOR)) {
+          flags.removeIf(flag -> flag.matches("-XX:." + COLLECTOR));
+        } else if (theirs.startsWith("-Xms")) {
+          flags.removeIf(flag -> flag.startsWith("-Xmx"));
+        }
+      }
     }
+    flags.addAll(words(environment, USER_VARIABLES.get(0)));
     return flags;
+  }
+
+  private static List<String> words(Map<String, String> environment, String variable) {
+    String text = environment.getOrDefault(variable, "").strip();
+    return text.isEmpty() ? List.of() : List.of(text.split("\\s+"));
   }
 
   /**
@@ -141,13 +157,14 @@ public record NodeLauncher(
         Path.of(classPath().split(File.pathSeparator)[0]).resolveSibling("synod.jsa"));
   }
 
-  private List<String> flagsFromFile() {
-    try (InputStream file = NodeLauncher.class.getResourceAsStream("/synod/" + FLAGS);
+  private static List<String> flagsFromFile(String name) {
+    try (InputStream file = NodeLauncher.class.getResourceAsStream("/synod/" + name);
         BufferedReader reader =
             new BufferedReader(new InputStreamReader(file, StandardCharsets.UTF_8))) {
       return reader.lines().filter(line -> line.startsWith("-")).toList();
     } catch (IOException e) {
-      throw new CommandFailedException("this program is not a build of Synod: " + e, e);
+      throw new CommandFailedException(
+          "this program is not a build of Synod: " + Causes.message(e), e);
     }
   }
 }

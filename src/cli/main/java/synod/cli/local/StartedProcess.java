@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -19,6 +20,11 @@ import synod.storage.file.DurableFiles;
  *     process matches
  */
 record StartedProcess(long pid, String birth) {
+  /** Whether this system has signals, which Windows has not. */
+  static final boolean IS_UNIX = ProcessHandle.current().supportsNormalTermination();
+
+  static final Path SHELL = Path.of("/bin/sh");
+
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
   private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
@@ -33,11 +39,13 @@ record StartedProcess(long pid, String birth) {
 
   /** Returns the name of this machine. */
   static String machine() throws IOException {
-    if (Files.isReadable(HOST_NAME)) {
+    if (!IS_UNIX) {
+      return System.getenv().getOrDefault("COMPUTERNAME", "");
+    } else if (Files.isReadable(HOST_NAME)) {
       return Files.readString(HOST_NAME).strip();
     }
     // InetAddress would fail if the name does not resolve.
-    try (InputStream output = new ProcessBuilder("uname", "-n").start().getInputStream()) {
+    try (InputStream output = new ProcessBuilder("/usr/bin/uname", "-n").start().getInputStream()) {
       return new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
     }
   }
@@ -80,13 +88,13 @@ record StartedProcess(long pid, String birth) {
   /** Whether the process is frozen by SIGSTOP. */
   boolean isPaused() {
     List<String> stat = stat(pid);
-    return isAlive() && (stat.isEmpty() ? stateFromPs() : stat.get(0)).startsWith("T");
+    return IS_UNIX && isAlive() && (stat.isEmpty() ? stateFromPs() : stat.get(0)).startsWith("T");
   }
 
   /** Returns the state on a system without /proc, such as macOS, or "" if ps cannot be run. */
   private String stateFromPs() {
     try (InputStream output =
-        new ProcessBuilder("ps", "-o", "stat=", "-p", Long.toString(pid))
+        new ProcessBuilder("/bin/ps", "-o", "stat=", "-p", Long.toString(pid))
             .start()
             .getInputStream()) {
       return new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
@@ -95,17 +103,37 @@ record StartedProcess(long pid, String birth) {
     }
   }
 
-  /**
-   * Sends a signal if the process is still alive.
-   *
-   * @param signal the name of the signal, such as TERM
-   */
-  void signal(String signal) throws IOException {
-    if (!isAlive()) {
+  /** Kills the process if it is still alive. */
+  void kill() throws IOException {
+    end(ProcessHandle::destroyForcibly);
+  }
+
+  /** Sends SIGTERM if the process is still alive. Without {@link #IS_UNIX}, this would kill it. */
+  void terminate() throws IOException {
+    end(ProcessHandle::destroy);
+    if (isPaused()) {
+      setPaused(false);
+    }
+  }
+
+  private void end(Predicate<ProcessHandle> request) throws IOException {
+    if (handle().filter(request.negate()).isPresent() && isAlive()) {
+      throw new IOException("this user may not end the process " + pid);
+    }
+  }
+
+  /** Sends SIGSTOP or SIGCONT if the process is still alive. Java has no method for them. */
+  void setPaused(boolean isPaused) throws IOException {
+    if (!IS_UNIX || !Files.isExecutable(SHELL)) {
+      throw new IOException(
+          "pausing needs Unix signals and /bin/sh; on this system, kill and restart the node instead");
+    } else if (!isAlive()) {
       return;
     }
+    String signal = isPaused ? "STOP" : "CONT";
     Process kill =
-        new ProcessBuilder("sh", "-c", "kill -\"$1\" \"$2\"", "kill", signal, Long.toString(pid))
+        new ProcessBuilder(
+                SHELL.toString(), "-c", "kill -\"$1\" \"$2\"", "kill", signal, Long.toString(pid))
             .redirectErrorStream(true)
             .start();
     String said = new String(kill.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -141,6 +169,9 @@ record StartedProcess(long pid, String birth) {
 
   /** The fields after the command name in /proc/PID/stat; empty if there is no such file. */
   private static List<String> stat(long pid) {
+    if (!IS_UNIX) {
+      return List.of();
+    }
     try {
       String line = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
       return List.of(line.substring(line.lastIndexOf(')') + 1).strip().split(" "));

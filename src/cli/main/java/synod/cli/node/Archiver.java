@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import synod.concurrent.Causes;
 import synod.log.Log;
 
 /**
@@ -53,7 +54,7 @@ final class Archiver {
         LOG.warn("{}", said.replaceFirst("^synod: ", ""));
       }
     } catch (IOException e) {
-      LOG.warn("nodes start more slowly, since {} failed: {}", script, e.getMessage());
+      LOG.warn("nodes start more slowly, since {} failed: {}", script, Causes.message(e));
     }
   }
 }

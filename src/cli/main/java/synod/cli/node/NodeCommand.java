@@ -24,7 +24,10 @@ import synod.node.config.NodeConfig;
     name = "node",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Run one node until Ctrl-C or SIGTERM.",
+    description = {
+      "Run one node until Ctrl-C or SIGTERM.",
+      "The scripts also take --local, for nodes that share a machine: they start sooner, but serve fewer requests per second."
+    },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:stopped by Ctrl-C or SIGTERM",

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 import synod.storage.file.Identity;
 
 /** Finds the data of a stopped node, for the commands that take it as an argument. */
@@ -30,7 +31,7 @@ final class NodeDirectory {
       }
       return nodes.get(0);
     } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be read: " + e, e);
+      throw new CommandFailedException(directory + " can't be read: " + Causes.message(e), e);
     }
   }
 

@@ -8,6 +8,7 @@ import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
+import synod.cli.local.PidFile;
 import synod.endpoint.ClientEndpoint;
 import synod.log.Log;
 import synod.log.LogQueue;
@@ -64,6 +65,8 @@ final class NodeProcess {
             config.dataDirectory(),
             String.join(", ", config.quorums().acceptors()));
     NodeProcess process = new NodeProcess(config);
+    PidFile.awaitOwn()
+        .ifPresent(file -> runAsDaemon("pid-file", () -> process.stopOnRequest(file)));
     process.serve(
         () -> {
           Synod node =
@@ -104,6 +107,12 @@ final class NodeProcess {
     runAsDaemon("heap-growth", HeapGrowth::control);
     Archiver.runIfNeeded();
     StartupHeap.releaseWhenIdle();
+  }
+
+  private void stopOnRequest(PidFile file) {
+    String reason = file.awaitStop();
+    Log.of(NodeProcess.class).info("The node stops, because {}.", reason);
+    stop();
   }
 
   private void stopAfterRemoval() {

@@ -19,6 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.membership.Members;
 import synod.model.internal.Command.SetAccess;
@@ -85,7 +86,11 @@ public final class SaveLostWritesCommand implements Runnable {
               fork == 0 ? ". The cluster may have the first of them too" : "");
     } catch (IOException e) {
       throw new CommandFailedException(
-          file + " can't be written (" + e + "); free some space, or name another file", e);
+          file
+              + " can't be written ("
+              + Causes.message(e)
+              + "); free some space, or name another file",
+          e);
     }
   }
 

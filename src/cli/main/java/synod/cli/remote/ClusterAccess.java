@@ -332,7 +332,7 @@ public final class ClusterAccess implements AutoCloseable {
       try {
         password = SecretFile.read(passwordFile).replaceFirst("\\R$", "");
       } catch (IOException e) {
-        throw new UsageException("--password-file: " + e.getMessage());
+        throw new UsageException("--password-file: " + Causes.message(e));
       }
     } else if (password == null) {
       Console terminal = System.console();
@@ -358,7 +358,7 @@ public final class ClusterAccess implements AutoCloseable {
       }
       return Optional.of(token);
     } catch (IOException e) {
-      throw new UsageException("--token-file: " + e.getMessage());
+      throw new UsageException("--token-file: " + Causes.message(e));
     }
   }
 
@@ -369,7 +369,7 @@ public final class ClusterAccess implements AutoCloseable {
       return ca == null ? Optional.empty() : Optional.of(Tls.trusting(ca, identity));
     } catch (IOException e) {
       throw new UsageException(
-          (identity.isEmpty() ? "--ca: " : "--ca, --cert or --key: ") + e.getMessage());
+          (identity.isEmpty() ? "--ca: " : "--ca, --cert or --key: ") + Causes.message(e));
     }
   }
 

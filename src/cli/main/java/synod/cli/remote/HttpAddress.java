@@ -2,6 +2,7 @@ package synod.cli.remote;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.List;
@@ -80,7 +81,7 @@ public record HttpAddress(String name, String host, int port, boolean tls, boole
    * slow.
    */
   boolean refusesConnections() {
-    try (Socket socket = new Socket()) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(new InetSocketAddress(host, port), PROBE_MILLIS);
       return false;
     } catch (IOException e) {

@@ -29,6 +29,7 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.Waiting;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.concurrent.Causes;
 import synod.model.Reason;
 
 /**
@@ -150,7 +151,7 @@ public final class HttpNodes {
           troubles.put(node, "accepts no connection at " + node.url());
         } catch (ConnectException e) {
           unreachable++;
-          troubles.put(node, "can't be reached at " + node.url());
+          troubles.put(node, Causes.unreachable(e) + " at " + node.url());
         } catch (SSLHandshakeException e) {
           // The request was never sent, so a retry is safe.
           unreachable++;

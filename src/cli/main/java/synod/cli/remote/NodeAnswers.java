@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.Waiting;
+import synod.concurrent.Causes;
 
 /** Sends a request to several nodes in parallel. */
 public final class NodeAnswers {
@@ -71,7 +72,7 @@ public final class NodeAnswers {
           ? new NodeAnswer(node, answer.json(), null)
           : new NodeAnswer(node, answer.problem());
     } catch (ConnectException | HttpConnectTimeoutException e) {
-      return new NodeAnswer(node, "can't be reached");
+      return new NodeAnswer(node, Causes.unreachable(e));
     } catch (SSLHandshakeException e) {
       return new NodeAnswer(node, "is not trusted: " + e.getMessage());
     } catch (IOException e) {

@@ -13,6 +13,7 @@ import synod.checker.HistoryFiles;
 import synod.checker.Verdict;
 import synod.checker.history.HistoryFormatException;
 import synod.cli.io.AddedCommand;
+import synod.concurrent.Causes;
 
 /** {@code synod check-history}: checks recorded histories. */
 @Command(
@@ -55,7 +56,7 @@ public final class CheckHistoryCommand implements AddedCommand {
     } catch (NoSuchFileException e) {
       err.println("synod: there is no file " + file);
     } catch (IOException e) {
-      err.println("synod: " + file + " can't be read: " + e.getMessage());
+      err.println("synod: " + file + " can't be read: " + Causes.message(e));
     }
     return false;
   }

@@ -250,4 +250,44 @@ class RealClusterIT {
       }
     }
   }
+
+  @Test
+  void aNodeWhoseStartWasNotRecordedExits() throws Exception {
+    cluster = create(1);
+    LocalFiles files = new LocalFiles(cluster.directory());
+    Path log = directory.resolve("log");
+    Process process =
+        NodeLauncher.BESIDE_OTHERS.start(
+            "n1", files.nodeArguments(), log, Map.of(PidFile.VARIABLE, files.pid("n1").toString()));
+    try {
+      process.getOutputStream().close();
+
+      assertThat(process.onExit()).succeedsWithin(LocalCluster.START_TIMEOUT);
+      assertThat(log).content().contains("the start was interrupted");
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aNodeStopsWithoutASignalOnRequestOrWhenItsPidFileIsGone() throws Exception {
+    cluster = create(2);
+    cluster.start(cluster.startTimeout(), progress -> {});
+    LocalFiles files = new LocalFiles(cluster.directory());
+    List<ProcessHandle> processes =
+        cluster.nodes().stream()
+            .map(node -> ProcessHandle.of(node.pid().orElseThrow()).orElseThrow())
+            .toList();
+    try {
+      Files.createFile(PidFile.stopRequest(files.pid("n1")));
+      Files.delete(files.pid("n2"));
+
+      processes.forEach(
+          process -> assertThat(process.onExit()).succeedsWithin(LocalCluster.START_TIMEOUT));
+      assertThat(files.log("n1")).content().contains("because a command has requested it");
+      assertThat(files.log("n2")).content().contains("n2.pid is gone");
+    } finally {
+      processes.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
 }

@@ -30,7 +30,7 @@ class StartedProcessIT {
       StartedProcess started = StartedProcess.of(process.toHandle());
       assertThat(process.inputReader().readLine()).isEqualTo("locked");
 
-      started.signal("KILL");
+      started.kill();
       while (started.isAlive()) {
         Thread.onSpinWait();
       }

@@ -21,12 +21,15 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +41,7 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
+import synod.concurrent.Causes;
 import synod.model.Reason;
 
 /**
@@ -205,7 +209,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Closes the connection if the response is overdue. */
   void endIfLate() {
     if (sent != null && System.nanoTime() - deadline > 0) {
-      end(new IOException("no answer in time"));
+      end(new TimeoutException());
     }
   }
 
@@ -371,8 +375,12 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static String describe(@Nullable Throwable cause) {
     if (cause == null) {
       return "it closed the connection";
-    } else if (cause instanceof ConnectException) {
-      return "it can't be reached";
+    } else if (cause instanceof TimeoutException) {
+      return "no answer in time";
+    } else if (cause instanceof ConnectException
+        || cause instanceof NoRouteToHostException
+        || cause instanceof UnknownHostException) {
+      return "it " + Causes.unreachable(cause);
     } else if (cause instanceof SSLHandshakeException) {
       // The JDK reports an alert from the other side only in the message.
       return String.valueOf(cause.getMessage()).contains("Received fatal alert")
@@ -380,6 +388,6 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
               + cause.getMessage()
           : "its certificate is not trusted: " + cause.getMessage();
     }
-    return "the connection broke: " + cause.getMessage();
+    return "the connection broke: " + Causes.message(cause);
   }
 }

@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -137,6 +136,14 @@ public final class Addresses {
     }
   }
 
+  /**
+   * Returns the host to which a socket binds in order to listen on the given one. Java refuses
+   * {@code ::} where IPv6 is off, whereas its {@code 0.0.0.0} includes IPv6 where that is on.
+   */
+  public static String bindable(String host) {
+    return Hosts.bare(host).matches("[0:]*:[0:]*") ? "0.0.0.0" : host;
+  }
+
   private static boolean isKnown(String host) {
     return !new InetSocketAddress(host, 0).isUnresolved();
   }
@@ -145,10 +152,9 @@ public final class Addresses {
   public static Optional<String> whyTaken(String host, int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getByName(host), port));
+      socket.bind(new InetSocketAddress(InetAddress.getByName(bindable(host)), port));
       return Optional.empty();
-    } catch (UnknownHostException e) {
-      return Optional.of("unknown host");
+
     } catch (IOException e) {
       return Optional.of(Causes.message(e));
     }

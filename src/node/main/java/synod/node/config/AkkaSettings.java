@@ -69,7 +69,7 @@ public final class AkkaSettings {
       int listenPort = config.getInt(LISTEN_PORT);
       derived.put(CANONICAL + ".hostname", Hosts.bracketed(self.host()));
       derived.put(CANONICAL + ".port", akkaPort);
-      derived.put(BIND + ".hostname", node.listening().host());
+      derived.put(BIND + ".hostname", Addresses.bindable(node.listening().host()));
       derived.put(BIND + ".port", listenPort == 0 ? akkaPort : listenPort);
       derived.put(ROLES, self.roles().stream().map(Role::label).sorted().toList());
       derived.put(ConfigReader.FINGERPRINT, node.fingerprint());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.MembershipSettings;
 
@@ -82,7 +83,7 @@ public final class ClusterFile {
     try {
       return Files.readString(file);
     } catch (IOException e) {
-      return e.toString(); // The parser reports the problem, once.
+      return Causes.message(e); // The parser reports the problem, once.
     }
   }
 }

@@ -80,7 +80,7 @@ public final class CredentialRenewal {
       problems.remove(file);
     } catch (IOException e) {
       if (!Causes.message(e).equals(problems.put(file, Causes.message(e)))) {
-        LOG.warn("the previous version of a file stays in use: {}", e.getMessage());
+        LOG.warn("the previous version of a file stays in use: {}", Causes.message(e));
       }
     }
   }

@@ -99,7 +99,7 @@ public final class ScheduledBackups {
     } catch (IOException | RuntimeException e) {
       attempted = Optional.of(now);
       if (!state.facts().view().stopping()) {
-        String reason = e.getClass() == IOException.class ? Causes.message(e) : e.toString();
+        String reason = e.getClass() == IOException.class ? Causes.message(e) : Causes.message(e);
         status.backupFailed(reason);
         LOG.warn(
             "{}: the backup to {} failed, and is repeated in {} s: {}",

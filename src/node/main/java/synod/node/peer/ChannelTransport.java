@@ -9,12 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.Address;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
+import synod.node.config.Addresses;
 import synod.node.config.StartException;
 import synod.node.health.NodeEvent;
 import synod.node.message.ActorMessage;
@@ -69,12 +71,12 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     Member at = node.config().listening();
     try {
       transport.port.listen(
-          new InetSocketAddress(at.host(), at.peerPort()),
+          new InetSocketAddress(Addresses.bindable(at.host()), at.peerPort()),
           connection -> transport.channels.accept(connection, transport.reports));
     } catch (IOException e) {
       String address = Hosts.withPort(at.host(), at.peerPort());
       throw new StartException(
-          at.name() + " can't listen on " + address + ": " + e.getMessage(), e);
+          at.name() + " can't listen on " + address + ": " + Causes.message(e), e);
     }
     transport.connectTo(transport.membership.view());
     return transport;

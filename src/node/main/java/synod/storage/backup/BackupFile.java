@@ -99,7 +99,7 @@ public final class BackupFile {
     } catch (NoSuchFileException e) {
       throw unusable("there is no such file", e);
     } catch (IOException e) {
-      throw unusable(e.toString(), e);
+      throw unusable(Causes.message(e), e);
     } catch (SnapshotException | CodecException | UncheckedIOException e) {
       throw unusable(Causes.message(e), e);
     }

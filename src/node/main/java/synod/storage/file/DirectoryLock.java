@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Set;
+import synod.concurrent.Causes;
 
 /**
  * An exclusive lock on a data directory, implemented as an operating system lock on the file {@code
@@ -52,7 +53,8 @@ public final class DirectoryLock implements AutoCloseable {
         HELD.add(directory);
         return lock;
       } catch (IOException e) {
-        throw new StorageRefusedException("data directory " + path + " can't be locked: " + e, e);
+        throw new StorageRefusedException(
+            "data directory " + path + " can't be locked: " + Causes.message(e), e);
       }
     }
   }

@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.membership.NodeRecord;
 import synod.paxos.Invariant;
 
@@ -74,7 +75,7 @@ public final class Identity {
       identity.write(membership);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "data directory " + file.getParent() + " can't be written to: " + e, e);
+          "data directory " + file.getParent() + " can't be written to: " + Causes.message(e), e);
     }
     return identity;
   }
@@ -120,7 +121,8 @@ public final class Identity {
       throw damaged(directory, "it is not text");
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "data directory " + directory + ": its identity file can't be read: " + e, e);
+          "data directory " + directory + ": its identity file can't be read: " + Causes.message(e),
+          e);
     }
     int end = text.lastIndexOf("crc32c=");
     Map<String, String> fields = new LinkedHashMap<>();

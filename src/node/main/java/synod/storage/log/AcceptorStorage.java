@@ -173,7 +173,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
           "the acceptor's log " + directory + " can't be read: " + e.getMessage(), e);
     } catch (IOException | StorageFailure e) {
       throw new StorageRefusedException(
-          "the acceptor's log " + directory + " can't be opened: " + e.getMessage(), e);
+          "the acceptor's log " + directory + " can't be opened: " + Causes.message(e), e);
     }
   }
 
@@ -277,7 +277,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
       }
     } catch (IOException | StorageFailure e) {
       failure = e;
-      throw new StorageFailure("can't write " + directory + ": " + e.getMessage(), e);
+      throw new StorageFailure("can't write " + directory + ": " + Causes.message(e), e);
     }
   }
 
@@ -296,7 +296,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
       writer = SegmentWriter.create(file, spares, firstFrame, frames, segmentBytes, fills);
     } catch (IOException e) {
       throw new TransientStorageFailure(
-          "can't make another file for the log " + directory + ": " + e.getMessage(), e);
+          "can't make another file for the log " + directory + ": " + Causes.message(e), e);
     }
     List<LogSegment> more = new ArrayList<>(segments);
     more.add(writer.segment());
@@ -442,7 +442,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
       } catch (IOException e) {
         if (!isTrimmed(held)) {
           throw reported(
-              TransientStorageFailure.or("can't read " + directory + ": " + e.getMessage(), e));
+              TransientStorageFailure.or("can't read " + directory + ": " + Causes.message(e), e));
         }
       } catch (RuntimeException e) {
         if (!isTrimmed(held)) {

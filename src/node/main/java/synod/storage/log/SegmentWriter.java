@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
+import synod.concurrent.Causes;
 import synod.paxos.DurableRecord;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.TransientStorageFailure;
@@ -173,7 +174,7 @@ final class SegmentWriter implements Closeable {
       channel.truncate(place);
       allocated = place;
       throw new TransientStorageFailure(
-          "can't extend " + segment.file() + ": " + e.getMessage(), e);
+          "can't extend " + segment.file() + ": " + Causes.message(e), e);
     }
     channel.force(false);
     segment.add(index, place, records);

@@ -3,6 +3,7 @@ package synod.storage.log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.storage.file.DurableFiles;
 
@@ -36,7 +37,7 @@ final class SpareFiles {
       LOG.warn(
           "{} is no longer needed and can't be deleted, so its disk space stays in use: {}",
           file,
-          e.toString());
+          Causes.message(e));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
+import synod.concurrent.Causes;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
@@ -143,7 +144,7 @@ final class Database implements AutoCloseable {
     if (e instanceof StorageRefusedException refused) {
       return refused;
     }
-    String message = "database " + directory + " can't be opened: " + e.getMessage();
+    String message = "database " + directory + " can't be opened: " + Causes.message(e);
     return StorageFailure.isDamage(e)
         ? StorageRefusedException.damage(message, e)
         : new StorageRefusedException(message, e);

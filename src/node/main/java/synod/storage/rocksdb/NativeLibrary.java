@@ -13,6 +13,7 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
+import synod.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.StorageRefusedException;
 
@@ -93,7 +94,7 @@ public final class NativeLibrary {
       }
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "RocksDB's library can't be unpacked into " + directory + ": " + e, e);
+          "RocksDB's library can't be unpacked into " + directory + ": " + Causes.message(e), e);
     } catch (UnsatisfiedLinkError e) {
       throw new StorageRefusedException(
           "RocksDB's library can't be run from "

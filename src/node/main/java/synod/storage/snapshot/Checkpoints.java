@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.paxos.Snapshot;
 import synod.storage.file.DurableFiles;
@@ -106,7 +107,8 @@ public final class Checkpoints {
         find();
       }
     } catch (IOException e) {
-      throw new StorageRefusedException("checkpoints " + directory + " can't be read: " + e, e);
+      throw new StorageRefusedException(
+          "checkpoints " + directory + " can't be read: " + Causes.message(e), e);
     }
   }
 
@@ -140,7 +142,7 @@ public final class Checkpoints {
       }
       return Optional.of(contents);
     } catch (SnapshotException | NoSuchFileException e) {
-      LOG.info("deleting the checkpoint {}, which isn't whole: {}", path, e.getMessage());
+      LOG.info("deleting the checkpoint {}, which isn't whole: {}", path, Causes.message(e));
       return Optional.empty();
     }
   }
@@ -169,7 +171,7 @@ public final class Checkpoints {
     } catch (IOException | RuntimeException e) {
       discard(unfinished, e);
       throw new SnapshotException(
-          "can't make a checkpoint of " + pinned + ": " + e.getMessage(), e);
+          "can't make a checkpoint of " + pinned + ": " + Causes.message(e), e);
     }
   }
 
@@ -219,7 +221,9 @@ public final class Checkpoints {
       DurableFiles.deleteTree(old.path);
     } catch (IOException e) {
       LOG.warn(
-          "{} can't be deleted, and takes disk space until a restart: {}", old.path, e.toString());
+          "{} can't be deleted, and takes disk space until a restart: {}",
+          old.path,
+          Causes.message(e));
     }
   }
 
@@ -370,7 +374,7 @@ public final class Checkpoints {
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException e) {
-      throw new SnapshotException("can't read " + snapshot + ": " + e, e);
+      throw new SnapshotException("can't read " + snapshot + ": " + Causes.message(e), e);
     }
   }
 

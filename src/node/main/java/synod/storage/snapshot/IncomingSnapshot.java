@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.paxos.Snapshot;
 import synod.storage.file.DirectorySwap;
 import synod.storage.file.DurableFiles;
@@ -310,7 +311,8 @@ public final class IncomingSnapshot implements AutoCloseable {
     try {
       work.run();
     } catch (IOException | SnapshotException e) {
-      SnapshotException failure = new SnapshotException("can't " + what + ": " + e.getMessage(), e);
+      SnapshotException failure =
+          new SnapshotException("can't " + what + ": " + Causes.message(e), e);
       try {
         discard();
       } catch (StorageFailure | TransientStorageFailure second) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
@@ -37,7 +38,7 @@ final class SnapshotCheck {
         verifyState(opened, contents.slot());
       }
     } catch (IOException e) {
-      throw new SnapshotException("its files can't be read: " + e, e);
+      throw new SnapshotException("its files can't be read: " + Causes.message(e), e);
     } catch (StorageRefusedException
         | StorageFailure
         | TransientStorageFailure

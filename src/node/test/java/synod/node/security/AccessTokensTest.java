@@ -9,8 +9,11 @@ import static synod.node.security.Permission.WRITE;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +28,11 @@ class AccessTokensTest {
   @TempDir private Path directory;
 
   private Path file(String content) throws IOException {
-    Path file = Files.writeString(directory.resolve("tokens"), content);
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    Path file = Files.createTempFile(directory, null, null); // Only its owner can read it.
+    return Files.move(
+        Files.writeString(file, content),
+        directory.resolve("tokens"),
+        StandardCopyOption.REPLACE_EXISTING);
   }
 
   @Test
@@ -95,6 +101,7 @@ class AccessTokensTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rw-r--r--", "rw----r--", "rw-----w-"})
+  @DisabledOnOs(OS.WINDOWS)
   void aFileThatOthersMayOpenIsRefused(String mode) throws IOException {
     Path file = file("read " + A);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
@@ -105,6 +112,7 @@ class AccessTokensTest {
   }
 
   @Test
+  @DisabledOnOs(OS.WINDOWS)
   void aGroupMayReadIt() throws IOException {
     Path file = file("read " + A);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));

@@ -18,8 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.zip.Inflater;
+import synod.concurrent.Causes;
 import synod.model.internal.RequestLimits;
 import synod.server.RequestMemory;
 import synod.server.net.Exchange;
@@ -121,9 +121,7 @@ public final class GrpcFormat implements Format {
       return (Q) parse(bytes, example);
     } catch (IOException e) {
       throw new EtcdError(
-          EtcdError.Code.INTERNAL,
-          "grpc: the request is malformed: "
-              + Objects.requireNonNullElse(e.getMessage(), "it ends too early"));
+          EtcdError.Code.INTERNAL, "grpc: the request is malformed: " + Causes.message(e));
     }
   }
 

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import synod.concurrent.Causes;
 import synod.server.read.ExactBytes;
 
 /**
@@ -73,7 +74,7 @@ public final class Json {
     } catch (JsonProcessingException e) {
       throw Problem.invalid("the body is not the JSON that is expected here: " + explain(e));
     } catch (IOException e) {
-      throw Problem.invalid("the body is not valid text: " + e.getMessage());
+      throw Problem.invalid("the body is not valid text: " + Causes.message(e));
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.IntSupplier;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.node.health.Limit;
 import synod.node.health.LimitUse;
@@ -124,7 +125,7 @@ final class Backlog {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("could not close a connection: {}", e.toString());
+      LOG.debug("could not close a connection: {}", Causes.message(e));
     }
   }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.server.EventLoop;
 
@@ -84,7 +85,7 @@ final class ListeningChannel extends NioServerSocketChannel {
         }
       }
     } catch (IOException e) {
-      LOG.debug("could not accept the last connections: {}", e.toString());
+      LOG.debug("could not accept the last connections: {}", Causes.message(e));
     }
     return rest;
   }

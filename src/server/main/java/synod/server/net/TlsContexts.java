@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.node.security.ClientTls;
 import synod.node.security.OwnCertificate;
@@ -97,7 +98,7 @@ final class TlsContexts {
     try {
       return new Built(own, trustVersion, builder.build());
     } catch (SSLException e) {
-      throw new UncheckedIOException(own + " cannot be used for TLS: " + e.getMessage(), e);
+      throw new UncheckedIOException(own + " cannot be used for TLS: " + Causes.message(e), e);
     }
   }
 

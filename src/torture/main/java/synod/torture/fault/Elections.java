@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Scans the nodes' logs for successful leader elections. This class follows the logs as they grow
@@ -32,7 +33,7 @@ final class Elections {
         positions.merge(log, (long) complete.length(), Long::sum);
         complete.lines().filter(line -> line.contains(WON)).forEach(won::add);
       } catch (IOException e) {
-        throw new CommandFailedException(log + " can't be read: " + e, e);
+        throw new CommandFailedException(log + " can't be read: " + Causes.message(e), e);
       }
     }
     return won;

@@ -23,6 +23,7 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
 import synod.cli.workload.NodeStatuses;
+import synod.concurrent.Causes;
 import synod.torture.machine.Lab;
 
 /**
@@ -119,7 +120,7 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
           return answer;
         }
       } catch (IOException e) {
-        last = "; " + node.name() + ": " + e;
+        last = "; " + node.name() + ": " + Causes.message(e);
       }
       Poll.pause(Poll.INTERVAL_MILLIS);
     }

@@ -17,6 +17,7 @@ import synod.cli.local.LocalNode;
 import synod.cli.workload.Availability;
 import synod.cli.workload.NodeStatuses;
 import synod.cli.workload.RunReport;
+import synod.concurrent.Causes;
 import synod.torture.fault.Fault.Effect;
 import synod.torture.fault.FaultSummary.Event;
 import synod.torture.machine.FaultKind;
@@ -162,7 +163,7 @@ public final class Nemesis {
       try {
         lab.http().ask(Http.request("PUT", node.url() + "/v1/chaos", Map.of("roles", List.of())));
       } catch (IOException e) {
-        throw new CommandFailedException(node.name() + " doesn't answer: " + e, e);
+        throw new CommandFailedException(node.name() + " doesn't answer: " + Causes.message(e), e);
       }
     }
   }

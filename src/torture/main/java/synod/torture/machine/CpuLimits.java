@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Limits the CPU time of running processes as a container runtime does, with one control group
@@ -50,7 +51,7 @@ public final class CpuLimits implements AutoCloseable {
           Integer.toString(percent * PERCENT_MICROS));
       Files.writeString(group.resolve(PROCESSES), Long.toString(pid));
     } catch (IOException e) {
-      throw new CommandFailedException("CPU time can't be limited: " + e, e);
+      throw new CommandFailedException("CPU time can't be limited: " + Causes.message(e), e);
     }
   }
 
@@ -62,7 +63,7 @@ public final class CpuLimits implements AutoCloseable {
           .mapToLong(line -> Long.parseLong(line.substring(THROTTLED.length())))
           .sum();
     } catch (IOException e) {
-      throw new CommandFailedException("CPU statistics can't be read: " + e, e);
+      throw new CommandFailedException("CPU statistics can't be read: " + Causes.message(e), e);
     }
   }
 
@@ -81,7 +82,7 @@ public final class CpuLimits implements AutoCloseable {
         limited.remove(pid);
       }
     } catch (IOException e) {
-      throw new CommandFailedException("a CPU limit can't be removed: " + e, e);
+      throw new CommandFailedException("a CPU limit can't be removed: " + Causes.message(e), e);
     }
   }
 

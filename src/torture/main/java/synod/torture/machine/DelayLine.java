@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Delays the packets that one node sends to selected addresses, including the packets of existing
@@ -63,7 +64,7 @@ public final class DelayLine {
         throw new CommandFailedException("packets can't be delayed: " + line);
       }
     } catch (IOException e) {
-      throw new CommandFailedException("packets can't be delayed: " + e, e);
+      throw new CommandFailedException("packets can't be delayed: " + Causes.message(e), e);
     }
   }
 
@@ -78,7 +79,8 @@ public final class DelayLine {
       process.onExit().join();
       return count;
     } catch (IOException | NumberFormatException e) {
-      throw new CommandFailedException("the process that delays packets has failed: " + e, e);
+      throw new CommandFailedException(
+          "the process that delays packets has failed: " + Causes.message(e), e);
     }
   }
 }

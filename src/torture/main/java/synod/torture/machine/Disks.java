@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Provides a small data disk for each node: a RAM disk, or an ext4 file system if power loss must
@@ -108,7 +109,7 @@ public final class Disks implements AutoCloseable {
     try {
       return Files.getFileStore(directory(node)).getUsableSpace();
     } catch (IOException e) {
-      throw new CommandFailedException("the disk of " + node + ": " + e, e);
+      throw new CommandFailedException("the disk of " + node + ": " + Causes.message(e), e);
     }
   }
 
@@ -132,7 +133,8 @@ public final class Disks implements AutoCloseable {
       }
     } catch (IOException e) {
       if (left > 0) {
-        throw new CommandFailedException("the disk of " + node + " can't be filled: " + e, e);
+        throw new CommandFailedException(
+            "the disk of " + node + " can't be filled: " + Causes.message(e), e);
       }
       // Ignore the write error, because the goal is to fill the disk.
     }

@@ -27,6 +27,7 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.client.config.ClientSettings;
+import synod.concurrent.Causes;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.node.config.Ports;
@@ -160,7 +161,7 @@ public final class Lab implements AutoCloseable {
         break;
       } catch (IOException e) {
         if (System.nanoTime() - start > RECOVERY_TIMEOUT.toNanos()) {
-          throw new CommandFailedException(names + " can't be removed: " + e.getMessage(), e);
+          throw new CommandFailedException(names + " can't be removed: " + Causes.message(e), e);
         }
         Poll.pause(Poll.INTERVAL_MILLIS);
       }

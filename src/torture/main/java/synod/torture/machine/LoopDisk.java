@@ -3,6 +3,7 @@ package synod.torture.machine;
 import java.io.IOException;
 import java.nio.file.Path;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * An ext4 file system that can simulate power loss, stored in a sparse file on a loop device. The
@@ -58,7 +59,7 @@ final class LoopDisk {
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
     } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be prepared: " + e, e);
+      throw new CommandFailedException(directory + " can't be prepared: " + Causes.message(e), e);
     }
     try {
       Shell.run("perl", "-e", "1");

@@ -30,7 +30,7 @@ public final class Machines {
   private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
 
   /** JVM flags for short-lived nodes, like those that the demo uses. */
-  private static final List<String> JVM_FLAGS = NodeLauncher.small(192, "-XX:TieredStopAtLevel=1");
+  private static final List<String> JVM_FLAGS = NodeLauncher.small(192);
 
   /** The faults that also cut the network if they can, but that work without namespaces too. */
   private static final Set<FaultKind> OUTAGES =

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * A virtual network on this machine. Each node has a network namespace with its own address,
@@ -166,7 +167,8 @@ public final class Network implements AutoCloseable {
     } catch (SocketTimeoutException | NoRouteToHostException e) {
       return false;
     } catch (IOException e) {
-      throw new CommandFailedException("can't connect to " + address(node) + ": " + e, e);
+      throw new CommandFailedException(
+          "can't connect to " + address(node) + ": " + Causes.message(e), e);
     }
   }
 

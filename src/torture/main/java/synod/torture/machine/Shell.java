@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 
 /**
  * Runs system commands and file operations, and turns their failures into messages. Thread-safe.
@@ -31,7 +32,7 @@ public final class Shell {
     try {
       operation.run();
     } catch (IOException e) {
-      throw new CommandFailedException(failure + ": " + e, e);
+      throw new CommandFailedException(failure + ": " + Causes.message(e), e);
     }
   }
 
@@ -83,7 +84,7 @@ public final class Shell {
       }
       return output;
     } catch (IOException e) {
-      throw new CommandFailedException(quoted + " can't be run: " + e.getMessage(), e);
+      throw new CommandFailedException(quoted + " can't be run: " + Causes.message(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailedException("interrupted", e);

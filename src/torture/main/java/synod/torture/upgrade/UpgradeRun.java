@@ -19,6 +19,7 @@ import synod.cli.workload.NodeStatuses;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.WorkloadOptions;
 import synod.client.exception.SynodException;
+import synod.concurrent.Causes;
 import synod.torture.upgrade.MixedCluster.Node;
 
 /** The life of one cluster, from its first member on the old build to the finalized upgrade. */
@@ -219,7 +220,7 @@ final class UpgradeRun {
               try {
                 obstacle.set(condition.obstacle());
               } catch (IOException e) {
-                obstacle.set("a node does not answer: " + e);
+                obstacle.set("a node does not answer: " + Causes.message(e));
               }
               return "".equals(obstacle.get());
             });

@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import synod.concurrent.Causes;
 import synod.io.TcpKeepAlive;
 import synod.log.Log;
 import synod.membership.Hosts;
@@ -93,7 +94,7 @@ public final class PeerPort {
             .bind(address)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      throw new IOException(bound.cause().getMessage(), bound.cause());
+      throw new IOException(Causes.message(bound.cause()), bound.cause());
     }
   }
 

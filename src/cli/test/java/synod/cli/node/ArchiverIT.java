@@ -9,7 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ArchiverTest {
+class ArchiverIT {
   @Test
   void theScriptRunsOnlyIfThereIsMemoryToSpare(@TempDir Path directory) throws IOException {
     Path script =
