@@ -88,7 +88,7 @@
     <!-- The version that Jackson's Scala module requires. -->
     <scala.version>2.13.18</scala.version>
     <!-- The newest that needs no annotations of others. -->
-    <spring.security.version>6.5.11</spring.security.version>
+    <spring.security.version>7.2.1</spring.security.version>
     <slf4j.version>2.0.20</slf4j.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- Only for jetcd, in tests and benchmarks. This version works with the Netty above. -->

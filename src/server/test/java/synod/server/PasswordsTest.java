@@ -153,4 +153,13 @@ class PasswordsTest {
     assertThat(AccessControl.isPasswordHash(BY_ETCD.replace("$10$", "$31$"))).isFalse();
     assertThat(AccessControl.isPasswordHash("secret")).isFalse();
   }
+
+  @Test
+  void onlyTheFirst72BytesOfAPasswordCount() {
+    String longest = "p".repeat(Passwords.MAX_BYTES);
+    String hash = BCrypt.hashpw(longest, BCrypt.gensalt(4));
+
+    assertThat(matches(longest.substring(1), hash)).hasValue(false);
+    assertThat(matches(longest + "more", hash)).hasValue(true);
+  }
 }
