@@ -31,10 +31,10 @@ import synod.cli.local.LocalNode.ProcessState;
 import synod.cli.local.NewClusterOptions;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.RollingRestart;
-import synod.cli.node.RestoreCommand;
+import synod.cli.node.RevisionOptions;
 import synod.paxos.Role;
-import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
+import synod.store.Renumbering.Revisions;
 
 /**
  * {@code synod cluster}: runs a cluster of real processes on this machine. Prints progress to
@@ -143,13 +143,15 @@ final class ClusterCommand {
   void restore(
       @Parameters(paramLabel = "FILE", description = "A Synod backup or an etcd snapshot.")
           Path file,
-      @Mixin NewClusterOptions options) {
+      @Mixin NewClusterOptions options,
+      @Mixin RevisionOptions numbering) {
+    Revisions revisions = numbering.revisions();
     BackupFile backup = BackupFile.verify(file);
     try (options) {
       LocalCluster cluster = existingOrNew(options);
-      cluster.exclusively(() -> cluster.restore(backup, this::say));
+      cluster.exclusively(() -> cluster.restore(backup, revisions, this::say));
     }
-    out().println(RestoreCommand.report(backup, Restore.Revisions.RAISE));
+    out().println(numbering.report(backup));
   }
 
   /** Opens the cluster and checks that it matches the options, or creates the cluster. */

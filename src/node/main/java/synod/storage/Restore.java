@@ -27,6 +27,7 @@ import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.SnapshotException;
 import synod.store.Renumbering;
+import synod.store.Renumbering.Revisions;
 
 /**
  * Restores a backup into a node that has never run, in order to start a new cluster. The marker
@@ -52,17 +53,6 @@ public final class Restore {
 
   /** Precedes the ID of the backup's cluster at the end of an origin. */
   private static final String SOURCE = " from cluster ";
-
-  /** How the revisions of a restored store continue. */
-  public enum Revisions {
-    /** They continue above any that the old cluster can have used: see {@link Renumbering}. */
-    RAISE,
-    /**
-     * They continue from the backup, and watches can be resumed. This is safe only if the old
-     * cluster accepted no write after the backup.
-     */
-    KEEP
-  }
 
   /** The step that makes restored data usable. */
   interface Identification {
@@ -217,11 +207,7 @@ public final class Restore {
             step.accept("load");
             slot = backup.loadInto(state);
             step.accept("mark");
-            if (revisions == Revisions.KEEP) {
-              Renumbering.requireForSessions(state);
-            } else {
-              Renumbering.require(state);
-            }
+            Renumbering.require(state, revisions);
           }
           step.accept("trim the acceptor's log");
           try (AcceptorStorage acceptor =
@@ -233,9 +219,16 @@ public final class Restore {
           // Nodes form a cluster only if their origins are equal, and so are their states.
           identification.write(
               backup.summary().fingerprint()
-                  + (revisions == Revisions.KEEP ? " with its revisions" : "")
+                  + describe(revisions)
                   + backup.cluster().map(id -> SOURCE + id).orElse(""));
         });
+  }
+
+  private static String describe(Revisions revisions) {
+    long bump = revisions.bump().orElse(0);
+    return revisions.bump().isEmpty()
+        ? ""
+        : " with its revisions" + (bump == 0 ? "" : " bumped by " + bump);
   }
 
   /** Writes the contents of a new data directory, while it is locked and marked as incomplete. */

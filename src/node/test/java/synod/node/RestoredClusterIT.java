@@ -21,6 +21,7 @@ import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;
 import synod.store.ReadView;
+import synod.store.Renumbering.Revisions;
 
 /**
  * Tests how a cluster restored from a backup handles the session ids and revisions of the original
@@ -50,7 +51,7 @@ class RestoredClusterIT {
         new TestCluster(Files.createDirectory(directory.resolve("new")), 3, "")) {
       for (String name : NAMES) {
         NodeConfig node = restored.config(name);
-        Restore.into(node, BackupFile.verify(file), Restore.Revisions.RAISE);
+        Restore.into(node, BackupFile.verify(file), Revisions.RAISE);
       }
       restored.startAll();
       assertThat(restored.members("n1").epoch()).as("the old members are not restored").isZero();

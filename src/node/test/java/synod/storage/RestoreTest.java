@@ -23,6 +23,7 @@ import synod.storage.rocksdb.StateNode;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.KvStateMachine;
 import synod.store.Renumbering;
+import synod.store.Renumbering.Revisions;
 import synod.store.Replica;
 import synod.store.StoredPosition;
 
@@ -134,7 +135,7 @@ class RestoreTest {
     Restore.restore(
         data,
         BackupFile.verify(backup),
-        Restore.Revisions.RAISE,
+        Revisions.RAISE,
         origin ->
             Identity.create(
                 data.resolve(Identity.FILE),

@@ -1,7 +1,9 @@
 package synod.store;
 
-import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
 import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
@@ -37,22 +39,54 @@ public final class Renumbering {
    */
   static final long LEAST_GAP = 1_000_000_000;
 
-  private static final byte[] REQUIRED = {1};
-  private static final byte[] ONLY_SESSIONS = {2};
+  /** The first byte of a mark, for {@link Revisions#RAISE}, for no bump, and before a bump. */
+  private static final int BY_CLOCK = 1;
+
+  private static final int KEPT = 2;
+  private static final int BUMPED = 3;
+
+  /**
+   * How the revisions of a restored store continue. Session IDs always continue from the clock.
+   *
+   * @param bump the amount that is added to the backup's revision, from 0 to {@link #MAX_BUMP}. It
+   *     is safe only if the old cluster made fewer revisions after the backup. Empty to continue
+   *     from the clock. The history is compacted unless the amount is 0
+   */
+  public record Revisions(OptionalLong bump) {
+    /** Keeps the revisions below the clock, which a later restore may rely on. */
+    public static final long MAX_BUMP = 1_000_000_000_000L;
+
+    /** They continue above any that the old cluster can have used. */
+    public static final Revisions RAISE = new Revisions(OptionalLong.empty());
+
+    /** They continue from the backup, and watches can be resumed. */
+    public static final Revisions KEEP = bumpedBy(0);
+
+    public static Revisions bumpedBy(long amount) {
+      return new Revisions(OptionalLong.of(amount));
+    }
+
+    private byte[] encode() {
+      return bump.orElse(0) > 0
+          ? new ByteWriter(12).oneByte(BUMPED).varint(bump.getAsLong()).toBytes()
+          : new byte[] {(byte) (bump.isEmpty() ? BY_CLOCK : KEPT)};
+    }
+
+    private static Revisions decode(byte[] mark) {
+      ByteReader from = new ByteReader(mark);
+      return switch (from.oneByte()) {
+        case KEPT -> KEEP;
+        case BUMPED -> bumpedBy(from.varint());
+        default -> RAISE;
+      };
+    }
+  }
 
   private Renumbering() {}
 
-  /** Marks a state that was restored from a backup as needing new revisions and session IDs. */
-  public static void require(OrderedStore store) {
-    store.commit(List.of(new OrderedStore.Change(StoreKeys.renumbering(), REQUIRED)));
-  }
-
-  /**
-   * Marks a restored state as needing new session IDs only. Its revisions and history continue,
-   * which is safe only if the old cluster accepted no write after the backup.
-   */
-  public static void requireForSessions(OrderedStore store) {
-    store.commit(List.of(new OrderedStore.Change(StoreKeys.renumbering(), ONLY_SESSIONS)));
+  /** Marks a state that was restored from a backup as needing new numbers. */
+  public static void require(OrderedStore store, Revisions revisions) {
+    store.commit(List.of(new OrderedStore.Change(StoreKeys.renumbering(), revisions.encode())));
   }
 
   /**
@@ -68,23 +102,31 @@ public final class Renumbering {
       return;
     }
     StateRecord state = StateRecord.load(store);
-    long highest = Math.max(state.revision(), Restores.load(store).sessionNumber(state.applied()));
+    OptionalLong bump = Revisions.decode(mark).bump();
+    long bumped = state.revision() + bump.orElse(0);
+    long highest = Math.max(bumped, Restores.load(store).sessionNumber(state.applied()));
     long now = formedAtMillis * 1_000;
     long base = now > highest ? now : highest + LEAST_GAP;
 
     Changes changes = new Changes(store);
     ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), state);
-    boolean keepsRevisions = Arrays.equals(mark, ONLY_SESSIONS);
-    Restores.Restore restore =
-        new Restores.Restore(base, keepsRevisions ? base : state.revision(), state.applied());
-    records.put(StoreKeys.restore(base), null, restore.encode());
+    long revision = bump.isPresent() ? bumped : base;
+    boolean skips = revision > state.revision();
+    if (skips) {
+      add(records, new Restores.Restore(revision, state.revision(), state.applied()));
+    }
+    if (revision < base) {
+      // Session IDs follow the record with the highest base. This one skips no revision.
+      add(records, new Restores.Restore(base, base, state.applied()));
+    }
     changes.put(
         StoreKeys.state(),
-        (keepsRevisions
-                ? state.with(state.revision(), state.compacted(), records)
-                : state.with(base, base, records))
-            .encode());
+        state.with(revision, skips ? revision : state.compacted(), records).encode());
     changes.delete(StoreKeys.renumbering());
     changes.commit();
+  }
+
+  private static void add(ChecksummedStore records, Restores.Restore restore) {
+    records.put(StoreKeys.restore(restore.base()), null, restore.encode());
   }
 }

@@ -17,7 +17,8 @@ public final class Restores {
   private final List<Restore> all = new ArrayList<>();
 
   /**
-   * One restore.
+   * One restore. A restore that bumps the revision has two records, for the revisions and for the
+   * session IDs.
    *
    * @param base the number from which session ids continue, and revisions unless they were kept
    * @param revision the backup's revision; equal to {@code base} if no revisions were skipped

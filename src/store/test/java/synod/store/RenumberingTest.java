@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
+import synod.store.Renumbering.Revisions;
 import synod.store.backend.MemoryStore;
 
 /**
@@ -44,7 +45,7 @@ class RenumberingTest {
 
   private Replica restored(long formedAtMillis) {
     Replica restored = new Replica(backup.copy());
-    Renumbering.require(restored.store);
+    Renumbering.require(restored.store, Revisions.RAISE);
     Renumbering.carryOut(restored.store, formedAtMillis);
     restored.restart();
     return restored;
@@ -162,5 +163,24 @@ class RenumberingTest {
     }
     assertThat(other.machine.digest()).isEqualTo(one.machine.digest());
     assertThat(other.machine.report()).isEqualTo(one.machine.report());
+  }
+
+  @Test
+  void bumpedRevisionsStaySmallThroughTwoRestoresButSessionIdsFollowTheClock() {
+    MemoryStore store = backup;
+    for (long formed : new long[] {FORMED, FORMED + 60_000}) {
+      Replica restored = new Replica(store.copy());
+      long before = restored.machine.revision();
+      Renumbering.require(restored.store, Revisions.bumpedBy(1_000));
+      Renumbering.carryOut(restored.store, formed);
+      restored.restart();
+
+      assertThat(restored.machine.revision()).isEqualTo(before + 1_000);
+      assertThat(restored.page("", before, 10).compacted()).isEqualTo(before + 1_000);
+      assertThat(restored.neverHad(before + 999)).isTrue();
+      assertThat(restored.neverHad(before + 1_001)).isFalse();
+      assertThat(restored.open(TTL).slot()).isGreaterThan(formed * 1_000);
+      store = restored.store;
+    }
   }
 }

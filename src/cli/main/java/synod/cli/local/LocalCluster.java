@@ -38,6 +38,7 @@ import synod.node.security.LocalAccess;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DurableFiles;
+import synod.store.Renumbering.Revisions;
 
 /**
  * A cluster of real processes on this machine, with all its files in one directory ({@link
@@ -198,10 +199,10 @@ public final class LocalCluster {
    * @throws synod.storage.snapshot.SnapshotException if the backup can't be used
    * @throws synod.storage.file.StorageRefusedException if a node has data
    */
-  public void restore(BackupFile backup, Consumer<String> say) {
+  public void restore(BackupFile backup, Revisions revisions, Consumer<String> say) {
     Config config = files.load();
     for (LocalNode node : nodes) {
-      Restore.into(ConfigReader.read(config, node.name()), backup, Restore.Revisions.RAISE);
+      Restore.into(ConfigReader.read(config, node.name()), backup, revisions);
       say.accept(
           node.config().isWitness()
               ? node.name() + " is a witness, and starts without data"

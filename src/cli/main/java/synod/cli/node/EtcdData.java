@@ -23,6 +23,7 @@ import synod.storage.backup.EtcdDirectory;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
+import synod.store.Renumbering.Revisions;
 
 /**
  * The directory that etcd's {@code --data-dir} names. A restore prepares the data without knowing
@@ -146,7 +147,7 @@ record EtcdData(Path directory) {
   }
 
   /** Restores a backup into the directory, which must be missing or empty. Blocks. */
-  void restore(BackupFile backup, Restore.Revisions revisions) {
+  void restore(BackupFile backup, Revisions revisions) {
     create();
     try (Stream<Path> files = Files.list(directory)) {
       if (!files.allMatch(this::mayPrecedeRestore)) {
@@ -280,7 +281,7 @@ record EtcdData(Path directory) {
         DurableFiles.deleteTree(restored());
         // Other members may have acknowledged later revisions, which must not be used again.
         Restore.unassigned(
-            restored(), backup, Restore.Revisions.RAISE, Identity.read(old).membership().ignored());
+            restored(), backup, Revisions.RAISE, Identity.read(old).membership().ignored());
 
         Files.move(old, scratch.resolve("old"));
         DurableFiles.syncDirectory(directory);
@@ -317,7 +318,7 @@ record EtcdData(Path directory) {
     Path imported = unused(member(), ".imported");
     try {
       DurableFiles.deleteTree(restored());
-      Restore.unassigned(restored(), backup, Restore.Revisions.KEEP, List.of());
+      Restore.unassigned(restored(), backup, Revisions.KEEP, List.of());
       Files.move(member(), imported);
       DurableFiles.syncDirectory(directory);
     } catch (IOException e) {

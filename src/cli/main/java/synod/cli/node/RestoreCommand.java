@@ -16,6 +16,7 @@ import synod.node.config.NodeConfig;
 import synod.storage.DataDirectory;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
+import synod.store.Renumbering.Revisions;
 
 /**
  * {@code synod restore}: restores a backup on a node that has never run. Once the same backup has
@@ -57,11 +58,7 @@ public final class RestoreCommand implements Runnable {
       description = "The --data-dir of \"synod etcd\"; must be missing or empty.")
   private @Nullable Path etcdData;
 
-  @Option(
-      names = "--keep-revisions",
-      description =
-          "Continue at the backup's revision, so that watches resume. Use this option only if nothing was written after the backup.")
-  private boolean keepsRevisions;
+  @Mixin private RevisionOptions numbering;
 
   @Override
   public void run() {
@@ -69,7 +66,7 @@ public final class RestoreCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "give either NAME with the node's options, or --data-dir");
     }
-    Restore.Revisions revisions = keepsRevisions ? Restore.Revisions.KEEP : Restore.Revisions.RAISE;
+    Revisions revisions = numbering.revisions();
     NodeConfig config = name == null ? null : ConfigReader.read(options.load(), name);
     BackupFile backup = BackupFile.verify(file);
     if (config == null) {
@@ -82,17 +79,6 @@ public final class RestoreCommand implements Runnable {
     spec.commandLine()
         .getOut()
         .println(
-            isWitness
-                ? name + " is a witness, and starts without data"
-                : report(backup, revisions));
-  }
-
-  /** Describes a completed restore, and the revisions that clients will see. */
-  public static String report(BackupFile backup, Restore.Revisions revisions) {
-    return revisions == Restore.Revisions.KEEP
-        ? "restored " + backup
-        : ("restored %s%nThe new cluster's revision will jump to the current time in microseconds,"
-                + " and all earlier revisions will be compacted.")
-            .formatted(backup);
+            isWitness ? name + " is a witness, and starts without data" : numbering.report(backup));
   }
 }

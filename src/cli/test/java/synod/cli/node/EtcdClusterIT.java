@@ -40,9 +40,9 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
-import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.Identity;
+import synod.store.Renumbering.Revisions;
 import synod.testsupport.Background;
 
 /** Tests nodes started with etcd's flags, including a node that joins a running cluster. */
@@ -261,7 +261,7 @@ class EtcdClusterIT {
     String both = "--initial-cluster=a=http://127.0.0.1:%d,b=http://b:1".formatted(a.akka());
     EtcdSettings settings = settings("a", a, both, "--witnesses=a");
     Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
-    settings.data().restore(BackupFile.verify(backup), Restore.Revisions.KEEP);
+    settings.data().restore(BackupFile.verify(backup), Revisions.KEEP);
 
     settings.data().assignTo(ConfigReader.read(settings.config(), "a"));
 
@@ -352,7 +352,7 @@ class EtcdClusterIT {
     assertThat(node.get().joining().formsCluster()).as("without data").isFalse();
 
     Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
-    settings.data().restore(BackupFile.verify(backup), Restore.Revisions.KEEP);
+    settings.data().restore(BackupFile.verify(backup), Revisions.KEEP);
     assertThat(node.get().joining().formsCluster()).as("at the first start").isTrue();
 
     settings.data().assignTo(node.get());
@@ -363,7 +363,7 @@ class EtcdClusterIT {
   void restoredDataIsProtectedFromEtcdBeforeTheFirstStart() throws Exception {
     EtcdSettings settings = settings("a", a, "--initial-cluster=a=http://127.0.0.1:" + a.akka());
     Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
-    settings.data().restore(BackupFile.verify(backup), Restore.Revisions.KEEP);
+    settings.data().restore(BackupFile.verify(backup), Revisions.KEEP);
     assertThatThrownBy(this::runEtcd).isInstanceOf(IOException.class);
 
     Files.delete(directory.resolve("a/member"));

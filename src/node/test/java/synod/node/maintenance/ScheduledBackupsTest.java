@@ -36,6 +36,7 @@ import synod.storage.backup.BackupWriter;
 import synod.storage.file.Identity;
 import synod.store.KvStateMachine;
 import synod.store.ReadView;
+import synod.store.Renumbering.Revisions;
 import synod.store.backend.MemoryStore;
 
 /** Runs the schedule with a given clock, on a real directory. */
@@ -159,7 +160,7 @@ class ScheduledBackupsTest {
     runAt(0, 60);
     Files.createFile(own().resolve("20260130T000000Z-other.db"));
     BackupFile backup = BackupFile.verify(own().resolve("20260131T010000Z-a.db"));
-    Restore.into(config, backup, Restore.Revisions.RAISE);
+    Restore.into(config, backup, Revisions.RAISE);
     start("b", Identity.read(config.dataDirectory()).membership().origin());
 
     runAt(61);

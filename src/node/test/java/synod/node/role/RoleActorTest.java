@@ -74,6 +74,7 @@ import synod.storage.FakeStorage;
 import synod.storage.file.StorageFailure;
 import synod.store.KvStateMachine;
 import synod.store.Renumbering;
+import synod.store.Renumbering.Revisions;
 import synod.store.backend.MemoryStore;
 
 /**
@@ -692,7 +693,7 @@ public class RoleActorTest {
 
   @Test
   void aRestoredClusterRefusesRevisionsThatAreNotInTheBackup() {
-    Renumbering.require(storage.state());
+    Renumbering.require(storage.state(), Revisions.RAISE);
     startLearner();
 
     List<GatewayMessage> answers =

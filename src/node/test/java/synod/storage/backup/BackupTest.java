@@ -31,6 +31,7 @@ import synod.model.internal.Transaction;
 import synod.storage.file.Sha256;
 import synod.storage.snapshot.SnapshotException;
 import synod.store.Renumbering;
+import synod.store.Renumbering.Revisions;
 import synod.store.Replica;
 import synod.store.backend.MemoryStore;
 
@@ -203,7 +204,7 @@ class BackupTest {
   private static Replica restore(BackupFile backup) {
     MemoryStore store = new MemoryStore();
     backup.loadInto(store);
-    Renumbering.requireForSessions(store);
+    Renumbering.require(store, Revisions.KEEP);
     Renumbering.carryOut(store, 1_000);
     return new Replica(store);
   }

@@ -23,6 +23,7 @@ import synod.model.internal.Transaction.Put;
 import synod.model.internal.Transaction.Relation;
 import synod.model.internal.Transaction.Step;
 import synod.store.Renumbering;
+import synod.store.Renumbering.Revisions;
 import synod.store.Replica;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
@@ -258,7 +259,7 @@ class LeasesTest {
     List<Long> ids = new ArrayList<>(chosen(replica, client));
     for (long formedAtMillis : new long[] {1_800_000_000_000L, 1_800_000_000_001L}) {
       Replica restored = new Replica(replica.store.copy());
-      Renumbering.require(restored.store);
+      Renumbering.require(restored.store, Revisions.RAISE);
       Renumbering.carryOut(restored.store, formedAtMillis);
       restored.restart();
       ids.addAll(chosen(restored, restored.client()));
