@@ -48,6 +48,15 @@ final class FleetCommand extends BenchmarkCommand<FigureReport> {
           "Connect all agents from one address, as behind NAT. Otherwise each has its own loopback address, which needs Linux.")
   private boolean oneAddress;
 
+  @Option(
+      names = "--rolling",
+      description =
+          "Give each agent all members, restart them in turn, and report the worst restart.")
+  private boolean isRolling;
+
+  @Option(names = "--graceful", description = "Stop a member with SIGTERM instead of SIGKILL.")
+  private boolean isGraceful;
+
   FleetCommand() {
     super(new FigureReport(), Map.of("--targets", "grpc,etcd"));
   }
@@ -78,7 +87,12 @@ final class FleetCommand extends BenchmarkCommand<FigureReport> {
     try (Servers servers = stores.servers(name, nodes(), directory)) {
       servers.start();
       report.addVersion(servers.version());
-      new FleetRun(name, servers, new FleetRun.Plan(agents, rate, oneAddress, TTL), report).run();
+      new FleetRun(
+              name,
+              servers,
+              new FleetRun.Plan(agents, rate, oneAddress, TTL, isRolling, isGraceful),
+              report)
+          .run();
     }
   }
 }

@@ -117,6 +117,8 @@ class BenchCommandIT {
     int exitCode =
         run(
             "fleet",
+            "--rolling",
+            "--graceful",
             "--tls",
             "--heap=256MiB",
             "--agents=50",

@@ -9,9 +9,14 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.EquivalentAddressGroup;
 import io.grpc.ManagedChannel;
+import io.grpc.NameResolver;
+import io.grpc.StatusOr;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import java.net.URI;
+import java.util.List;
 import java.util.function.Consumer;
 import synod.bench.cluster.Servers.Member;
 import synod.bench.load.Driver;
@@ -38,9 +43,58 @@ public final class EtcdDriver implements Driver {
 
   /** Prepares the connection that {@link #connect} opens. */
   public static NettyChannelBuilder channel(Member server) {
+    return configure(NettyChannelBuilder.forAddress(server.grpc()), server);
+  }
+
+  /** Like {@link #channel(Member)}, but connects to the first of the servers that accepts. */
+  @SuppressWarnings("deprecation") // The replacement is a registry for the whole JVM.
+  public static NettyChannelBuilder channel(List<Member> servers) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forTarget("members:///")
+            .nameResolverFactory(new MemberResolvers(servers));
+    return configure(builder, servers.get(0));
+  }
+
+  private static final class MemberResolvers extends NameResolver.Factory {
+    private final List<Member> servers;
+
+    MemberResolvers(List<Member> servers) {
+      this.servers = servers;
+    }
+
+    @Override
+    public String getDefaultScheme() {
+      return "members";
+    }
+
+    @Override
+    public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
+      return new NameResolver() {
+        @Override
+        public String getServiceAuthority() {
+          return URI.create(servers.get(0).url()).getAuthority();
+        }
+
+        @Override
+        public void start(Listener2 listener) {
+          List<EquivalentAddressGroup> addresses =
+              servers.stream().map(server -> new EquivalentAddressGroup(server.grpc())).toList();
+          listener.onResult(
+              ResolutionResult.newBuilder()
+                  .setAddressesOrError(StatusOr.fromValue(addresses))
+                  .build());
+        }
+
+        @Override
+        public void shutdown() {}
+      };
+    }
+  }
+
+  private static NettyChannelBuilder configure(NettyChannelBuilder builder, Member server) {
     return server
         .security()
-        .secure(NettyChannelBuilder.forAddress(server.grpc()))
+        .secure(builder)
         .directExecutor()
         .maxInboundMessageSize(Integer.MAX_VALUE);
   }

@@ -27,7 +27,7 @@ public final class Retry {
    *
    * @throws CommandFailedException with the message {@code otherwise} if the timeout elapses
    */
-  static <T> T until(Duration timeout, String otherwise, Attempt<T> attempt) {
+  public static <T> T until(Duration timeout, String otherwise, Attempt<T> attempt) {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       String failure = "";

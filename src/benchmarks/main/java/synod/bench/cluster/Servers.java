@@ -3,6 +3,7 @@ package synod.bench.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -87,6 +88,16 @@ public interface Servers extends AutoCloseable {
 
   /** Kills a member (SIGKILL) and waits until it has exited. */
   void kill(Member member);
+
+  /** Requests a clean shutdown (SIGTERM), and waits until the member has exited. */
+  default void stop(Member member) {
+    ProcessHandle process = ProcessHandle.of(member.pid().orElseThrow()).orElseThrow();
+    process.destroy();
+    Retry.await(
+        Duration.ofMinutes(1),
+        member.name() + " does not stop",
+        () -> !pids().contains(process.pid()));
+  }
 
   List<Member> members();
 

@@ -10,6 +10,7 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateExecutor;
@@ -17,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +29,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import synod.bench.cluster.EtcdDriver;
 import synod.bench.cluster.Processes;
+import synod.bench.cluster.Retry;
 import synod.bench.cluster.Servers;
 import synod.bench.cluster.Servers.Member;
 import synod.bench.load.LostException;
@@ -36,8 +40,9 @@ import synod.concurrent.Causes;
 
 /**
  * Connects a fleet of {@link Agent}s to one follower, kills and restarts that member, and measures
- * how the fleet recovers. The leader stays up, because a new leader would extend every lease. A
- * refused agent or a lost lease is a result, and does not fail the run.
+ * how the fleet recovers. The leader stays up, because a new leader would extend every lease. In a
+ * rolling restart it goes last, for the same reason. A refused agent or a lost lease is a result,
+ * and does not fail the run.
  *
  * @param name the name of the target
  * @param servers a running cluster of at least three nodes
@@ -56,8 +61,16 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
    *
    * @param rate the number of agents that start per second
    * @param oneAddress whether the agents share a source address, as they do behind NAT
+   * @param isRolling whether the agents know all members, and all members restart in turn
+   * @param isGraceful whether a member is shut down instead of killed
    */
-  public record Plan(int agents, int rate, boolean oneAddress, Duration ttl) {}
+  public record Plan(
+      int agents,
+      int rate,
+      boolean oneAddress,
+      Duration ttl,
+      boolean isRolling,
+      boolean isGraceful) {}
 
   /**
    * Runs the scenario once, and adds its figures to the report.
@@ -66,12 +79,14 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
    */
   public void run() {
     Member leader = servers.leader();
-    Member member = servers.without(leader).get(0);
-    ManagedChannel operator = EtcdDriver.connect(leader);
+    List<Member> all = new ArrayList<>(servers.without(leader));
+    all.add(leader);
+    Member member = all.get(0);
+    List<Member> used = plan.isRolling() ? all : List.of(member);
     List<Agent> started = new ArrayList<>();
     try {
       double cpu = Processes.cpuNanos(pid(member));
-      List<Agent> registered = register(member, started);
+      List<Agent> registered = register(used, started);
       add(
           Map.of(
               Figure.REGISTERED,
@@ -80,24 +95,36 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
               (Processes.cpuNanos(pid(member)) - cpu) / 1e9));
       servers.requireRunning();
       if (!registered.isEmpty()) {
-        restart(member, registered, operator);
+        Map<Figure, Double> worst = new EnumMap<>(Figure.class);
+        for (Member next : used) {
+          ManagedChannel operator = EtcdDriver.connect(next.equals(leader) ? member : leader);
+          try {
+            restart(next, registered, operator)
+                .forEach(
+                    (figure, value) ->
+                        worst.merge(
+                            figure, value, figure == Figure.RESUMED ? Math::min : Math::max));
+          } finally {
+            operator.shutdownNow();
+          }
+        }
+        add(worst);
       }
     } catch (StatusRuntimeException e) {
-      throw new LostException("a request to the leader failed: " + e.getMessage());
+      throw new LostException("a request to a running member failed: " + e.getMessage());
     } finally {
       started.forEach(Agent::close);
-      operator.shutdownNow();
     }
   }
 
   /** Starts all agents, adds them to {@code started}, and returns the agents that registered. */
-  private List<Agent> register(Member member, List<Agent> started) {
+  private List<Agent> register(List<Member> members, List<Agent> started) {
     List<CompletableFuture<Void>> outcomes = new ArrayList<>();
     long start = System.nanoTime();
     for (int i = 0; i < plan.agents(); i++) {
       long due = start + SECONDS.toNanos(i) / plan.rate();
       Waiting.pause(Duration.ofNanos(Math.max(0, due - System.nanoTime())));
-      Agent agent = new Agent(connect(member, i), ByteString.copyFromUtf8(PREFIX + i), plan.ttl());
+      Agent agent = new Agent(connect(members, i), ByteString.copyFromUtf8(PREFIX + i), plan.ttl());
       started.add(agent);
       outcomes.add(agent.register());
     }
@@ -120,10 +147,12 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
     return registered;
   }
 
-  private ManagedChannel connect(Member member, int agent) {
+  private ManagedChannel connect(List<Member> members, int agent) {
+    List<Member> order = new ArrayList<>(members);
+    Collections.shuffle(order);
     // By default, gRPC starts a thread for each TLS handshake that is in progress.
     NettyChannelBuilder channel =
-        EtcdDriver.channel(member).offloadExecutor(ImmediateExecutor.INSTANCE);
+        EtcdDriver.channel(order).offloadExecutor(ImmediateExecutor.INSTANCE);
     if (!plan.oneAddress()) {
       String address = "127.1." + agent / 250 + "." + (1 + agent % 250);
       channel.localSocketPicker(
@@ -137,31 +166,35 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
     return channel.build();
   }
 
-  private void restart(Member member, List<Agent> agents, ManagedChannel operator) {
+  private Map<Figure, Double> restart(Member member, List<Agent> agents, ManagedChannel operator) {
     double peak = Processes.peakResidentBytes(pid(member));
-    servers.kill(member);
+    if (plan.isGraceful()) {
+      servers.stop(member);
+    } else {
+      servers.kill(member);
+    }
     long killed = System.nanoTime();
-    // No agent is connected now, so only a resumed watch can deliver this change.
+    // No agent is connected to this member now, so only a resumed watch can deliver this change.
     PutRequest put = PutRequest.newBuilder().setKey(Agent.CONFIGURATION).build();
-    long change = store(operator).put(put).getHeader().getRevision();
+    long change = Retry.until(TIMEOUT, "no leader takes over", () -> revisionOf(put, operator));
     servers.launch();
     long resumed = await(agents, agent -> agent.hasSeen(change), killed);
     double seconds = resumed == agents.size() ? (System.nanoTime() - killed) / 1e9 : Double.NaN;
     double cpu = Processes.cpuNanos(pid(member));
     await(agents, agent -> agent.isLeaseSettledSince(killed), killed);
+    servers.recover();
     peak = Math.max(peak, Processes.peakResidentBytes(pid(member)));
-    add(
-        Map.of(
-            Figure.RESUMED,
-            (double) resumed,
-            Figure.RESUME_TIME,
-            seconds,
-            Figure.LOST_LEASES,
-            (double) withoutKey(agents, operator),
-            Figure.RESTART_CPU,
-            cpu / 1e9,
-            Figure.PEAK_RESIDENT,
-            peak / MEBIBYTE));
+    return Map.of(
+        Figure.RESUMED,
+        (double) resumed,
+        Figure.RESUME_TIME,
+        seconds,
+        Figure.LOST_LEASES,
+        (double) withoutKey(agents, operator),
+        Figure.RESTART_CPU,
+        cpu / 1e9,
+        Figure.PEAK_RESIDENT,
+        peak / MEBIBYTE);
   }
 
   /** Waits until all agents meet a condition or the time is up, and returns how many meet it. */
@@ -199,5 +232,17 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
 
   private void add(Map<Figure, Double> figures) {
     report.add(plan.agents() + " agents", name, figures);
+  }
+
+  /** Returns null if the put was lost together with the leader. */
+  private static Long revisionOf(PutRequest put, ManagedChannel operator) {
+    try {
+      return store(operator).put(put).getHeader().getRevision();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+        return null;
+      }
+      throw e;
+    }
   }
 }

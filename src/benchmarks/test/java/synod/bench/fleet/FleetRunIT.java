@@ -56,7 +56,11 @@ class FleetRunIT {
 
   private JsonNode run(Duration ttl, Runnable whileDown) throws Exception {
     FigureReport report = new FigureReport();
-    new FleetRun("grpc", new Nodes(whileDown), new FleetRun.Plan(AGENTS, 200, true, ttl), report)
+    new FleetRun(
+            "grpc",
+            new Nodes(whileDown),
+            new FleetRun.Plan(AGENTS, 200, true, ttl, false, false),
+            report)
         .run();
     Path file = directory.resolve("r.json");
     report.writeJson(file);
