@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.bytes.ByteReader;
+import synod.concurrent.Causes;
 import synod.model.internal.Command;
 import synod.node.LongLog;
 import synod.storage.file.TransientStorageFailure;
@@ -33,7 +32,7 @@ class FullFileTableStateIT {
   @TempDir Path temporary;
 
   @Test
-  void theStateIsSoundHoweverOftenItWasOpenedAnew() throws Exception {
+  void theStateIsSoundHoweverOftenItWasReopened() throws Exception {
     Process process = Programs.startWithOpenFiles(MOST, Writer.class, temporary.toString());
     try {
       List<String> lines = process.inputReader().lines().toList();
@@ -52,7 +51,8 @@ class FullFileTableStateIT {
     private static KvStateMachine machine;
 
     public static void main(String[] arguments) throws Exception {
-      loadClasses();
+      Programs.loadPackagesOf(
+          KvStateMachine.class, Command.class, ByteReader.class, Causes.class, DiskStorage.class);
       storage = DiskStorageTest.opened(Path.of(arguments[0]), "a");
       Random random = new Random(1);
       for (int round = 0; round < ROUNDS; round++) {
@@ -105,24 +105,6 @@ class FullFileTableStateIT {
     private static void requireSound() {
       if (!LongLog.isSound(machine)) {
         throw new IllegalStateException("unsound at slot " + machine.applied());
-      }
-    }
-
-    /** Loads the classes in advance, because loading one needs a file descriptor. */
-    private static void loadClasses() throws Exception {
-      for (Class<?> known :
-          List.of(KvStateMachine.class, Command.class, ByteReader.class, DiskStorage.class)) {
-        Path root = Path.of(known.getProtectionDomain().getCodeSource().getLocation().toURI());
-        try (Stream<Path> files =
-            Files.walk(root.resolve(known.getPackageName().replace('.', '/')))) {
-          for (Path file : files.toList()) {
-            String name = root.relativize(file).toString().replace('/', '.');
-            if (name.endsWith(".class")) {
-              Class.forName(
-                  name.substring(0, name.lastIndexOf('.')), false, Writer.class.getClassLoader());
-            }
-          }
-        }
       }
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.concurrent.Causes;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord.Accepted;
 import synod.paxos.DurableRecord.Promised;
@@ -46,6 +47,7 @@ class FullFileTableIT {
     private static long written;
 
     public static void main(String[] arguments) throws Exception {
+      Programs.loadPackagesOf(Causes.class, TransientStorageFailure.class);
       // Use files so small that a new file is needed every few writes.
       AcceptorStorage log = AcceptorStorage.open(Path.of(arguments[0]).resolve("log"), 1 << 16);
       log.write(List.of(new Promised(BALLOT)));
