@@ -74,6 +74,7 @@
                 <artifactItem>
                   <groupId>${project.groupId}</groupId>
                   <artifactId>${project.artifactId}</artifactId>
+                  <version>${project.version}</version>
                   <destFileName>synod-benchmarks.jar</destFileName>
                 </artifactItem>
               </artifactItems>

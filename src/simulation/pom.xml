@@ -18,6 +18,8 @@
   <properties>
     <module.name>synod.simulation</module.name>
     <nullaway.unchecked>synod</nullaway.unchecked>
+    <!-- These tests compute for long enough to gain from the optimizing compiler. -->
+    <short.lived.flags/>
     <!-- This module is never published. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

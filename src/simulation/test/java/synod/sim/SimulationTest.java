@@ -15,8 +15,8 @@ import synod.testseeds.Seeds;
 import synod.testsupport.Programs;
 
 /**
- * Simulates whole clusters under faults, with new {@link Seeds} for each version of the code. Use
- * scripts/dev/simulate to run more seeds or to trace a single seed.
+ * Simulates whole clusters under faults, with fixed {@link Seeds}. Use scripts/dev/simulate to run
+ * more seeds or to trace a single seed.
  */
 class SimulationTest {
   @Test
