@@ -64,7 +64,7 @@ class StuckLoopsIT {
             send(0, "GET", "/v1/health").body().contains("\"healthy\"")
                 && IntStream.range(0, 3)
                     .allMatch(node -> send(node, "PUT", "/v1/kv/k").statusCode() < 300));
-    return Integer.parseInt(view(0).leader().proposer().substring(1));
+    return Integer.parseInt(view(0).leader().proposer().substring(1)) - 1;
   }
 
   private static HttpResponse<String> send(int node, String method, String target) {
@@ -82,7 +82,7 @@ class StuckLoopsIT {
     int leader = leader();
     int other = (leader + 1) % 3;
     Ballot before = view(leader).leader();
-    String thread = "clients-n" + leader;
+    String thread = "clients-n" + (leader + 1);
 
     try (CapturedLog log = new CapturedLog("synod.node.peer.channel.TurnWatchdog")) {
       ENDPOINTS.get(leader).server().resources().loop().execute(resumed::join);
@@ -109,7 +109,8 @@ class StuckLoopsIT {
 
       assertThat(send(node, "PUT", "/v1/kv/k?timeout=100ms").body()).contains("outcome-unknown");
       ServerFixture.await(TIMEOUT, () -> send(node, "GET", "/livez").statusCode() == 503);
-      assertThat(send(node, "GET", "/health/live").body()).contains("synod-n" + node + " is stuck");
+      assertThat(send(node, "GET", "/health/live").body())
+          .contains("synod-n" + (node + 1) + " is stuck");
       assertThat(send(node, "GET", "/readyz").statusCode()).isEqualTo(503);
       assertThat(send(node, "PUT", "/v1/kv/k").statusCode()).isEqualTo(503);
     } finally {

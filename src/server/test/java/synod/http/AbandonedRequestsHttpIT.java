@@ -82,6 +82,7 @@ class AbandonedRequestsHttpIT {
       resumed.complete(null);
     }
     ServerFixture.await(() -> status(invalid) == 400);
+    resources.loop().execute(() -> open.count(-open.limit(OpenPool.Purpose.BURST)));
   }
 
   @ParameterizedTest

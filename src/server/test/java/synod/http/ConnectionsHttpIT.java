@@ -33,6 +33,7 @@ class ConnectionsHttpIT {
             "synod_client_refusals_total{limit=\"open\",reason=\"connection\"} 1",
             "synod_client_limit_used{limit=\"open\"} " + (double) full,
             "synod_client_limit_size{limit=\"open\"} " + (double) full);
+    server.binding.resources().loop().execute(() -> pool.count(-full));
   }
 
   @Test

@@ -298,6 +298,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   public void close() {
     end();
     cancelWatch();
+    lastTaken.complete(null); // The watch stays counted until its last batch is taken.
     keepAliveTimer.cancel();
 
     resume.run(); // A closed connection gets no more turns.

@@ -509,7 +509,8 @@ public abstract class Exchange {
   /** Writes part of a large response, or several small responses at once. */
   void writeNow() {
     if (connection.isClosed()) {
-      return; // This exchange is closed as well, or will be in a later turn.
+      closed(); // A refused request is not among those that its connection has closed.
+      return;
     }
     if (isBefore(Stage.ENDED)) {
       handler.beforeWrite();

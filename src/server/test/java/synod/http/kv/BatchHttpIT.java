@@ -121,11 +121,7 @@ class BatchHttpIT {
 
     SharedResources shared = server.binding.resources();
     MemoryBudget budget = shared.answers();
-    assertThat(
-            get(
-                CompletableFuture.supplyAsync(
-                    () -> budget.tryReserve(budget.size()), shared.loop())))
-        .isNotNull();
+    assertThat(get(CompletableFuture.supplyAsync(budget::used, shared.loop()))).isZero();
   }
 
   @Test
