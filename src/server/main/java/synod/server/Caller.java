@@ -103,7 +103,10 @@ public final class Caller {
       boolean mayBeUser = !isKnown && !token.isEmpty();
       return mayBeUser ? Decision.NOT_KNOWN : Decision.INVALID_TOKEN;
     }
-    return isKnown || (needed.isCheckedByStore() && token.isEmpty())
+    // A node without a cluster has nobody from whom it could learn about users.
+    return isKnown
+            || needed == Requirement.BOOTSTRAP
+            || (needed.isCheckedByStore() && token.isEmpty())
         ? Decision.ALLOWED
         : Decision.NOT_KNOWN;
   }

@@ -25,7 +25,7 @@ public enum Requirement {
   ADMIN(Level.ROOT, Permission.ADMIN),
   MEMBERS(Level.ROOT, Permission.MEMBERS),
   /** Forms a new cluster, which has no users yet. A node that has a cluster always refuses. */
-  BOOTSTRAP(Level.ANYONE, Permission.MEMBERS),
+  BOOTSTRAP(Level.ROOT, Permission.MEMBERS),
   CHAOS(Level.ROOT, Permission.CHAOS),
   BACKUP(Level.ROOT, Permission.BACKUP),
   /**
