@@ -7,6 +7,7 @@ import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleMessage;
@@ -46,6 +47,7 @@ public final class AkkaRoutes implements Tickets {
   private final NodeContext node;
   private final PeerChannels channels;
   private final Map<String, Route> routes = new ConcurrentHashMap<>();
+  private final Set<String> used = ConcurrentHashMap.newKeySet();
 
   AkkaRoutes(NodeContext node, PeerChannels channels) {
     this.node = node;
@@ -64,6 +66,7 @@ public final class AkkaRoutes implements Tickets {
     if (actor != null) {
       actor.tell(new RoleMessage.FromAkka(route.ticket(), message));
       traffic.countSentThroughAkka(size);
+      used.add(to);
     }
     return true;
   }
@@ -89,6 +92,19 @@ public final class AkkaRoutes implements Tickets {
             && route.ticket() == traffic.ticket()
             && node.now() - route.validUntil() < 0;
     return works ? route : null;
+  }
+
+  /** Returns whether a message has taken the route to a peer since the last call. */
+  boolean takeUse(String peer) {
+    return used.remove(peer);
+  }
+
+  /** Lets the route to a peer lapse at the given time at the latest, unless it is confirmed. */
+  void expireBy(String peer, long time) {
+    routes.computeIfPresent(
+        peer,
+        (name, route) ->
+            route.validUntil() - time < 0 ? route : new Route(route.roles(), route.ticket(), time));
   }
 
   void confirm(String peer, Route route) {

@@ -37,6 +37,9 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
   /** How long a peer may be without a route before its directory is asked at its path. */
   static final Duration LISTING_TIMEOUT = Duration.ofSeconds(10);
 
+  /** The intervals between questions on a route without messages, as between two followers. */
+  private static final int IDLE_INTERVALS = 10;
+
   private static final Log LOG = Log.of(RoleDirectory.class);
   private static final String PATH = "/user/" + AkkaClusterActor.NAME + "/" + NAME;
   private static final ServiceKey<Command> KEY = ServiceKey.create(Command.class, "synod-roles");
@@ -66,6 +69,7 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
   private final LocalRoles roles;
   private final AkkaRoutes routes;
   private Set<ActorRef<Command>> directories = Set.of();
+  private long ticks;
 
   /** Since when each peer has had no route, by its ticket, which a restart changes. */
   private final Map<Long, Long> missingSince = new HashMap<>();
@@ -94,7 +98,10 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
     context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
   }
 
-  /** A route lasts for two intervals, so that a broken one is abandoned before an election. */
+  /**
+   * A message is followed by a question within one interval, whose answer is due within another. A
+   * broken route is therefore abandoned before an election.
+   */
   private static Duration interval(NodeContext node) {
     return node.config().timing().electionTimeoutMin().dividedBy(3);
   }
@@ -120,8 +127,14 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
     List<Long> tickets = peers.stream().map(AkkaPeer::ticket).toList();
     missingSince.keySet().retainAll(tickets);
     unlisted.keySet().retainAll(tickets);
+    boolean asksAll = ++ticks % IDLE_INTERVALS == 0;
     for (AkkaPeer peer : peers) {
-      for (ActorRef<Command> directory : directoriesOf(peer)) {
+      List<ActorRef<Command>> asked = directoriesOf(peer);
+      if (!routes.takeUse(peer.name()) && !asksAll && routes.routeTo(peer.name()) != null) {
+        continue;
+      }
+      routes.expireBy(peer.name(), node.now() + interval(node).toNanos());
+      for (ActorRef<Command> directory : asked) {
         directory.tell(new GetRoles(peer.ticket(), node.now(), getContext().getSelf()));
       }
     }
@@ -167,7 +180,10 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
   }
 
   private Behavior<Command> onRoles(Roles answer) {
-    long validUntil = answer.askedAt() + 2 * interval(node).toNanos();
+    long interval = interval(node).toNanos();
+    long age = node.now() - answer.askedAt();
+    // A late answer must not cancel the deadline of the next question.
+    long validUntil = answer.askedAt() + 2 * interval * (age < interval ? IDLE_INTERVALS : 1);
     routes
         .channels()
         .traffic()
