@@ -78,13 +78,13 @@ find_java() {
 # choose_flags USER_FLAGS FLAG|@FILE...: sets JVM_FLAGS to those that do not conflict with the user's, including the user's flags that Java
 # itself takes from the environment. Java refuses two collectors, and an initial heap above the maximum.
 choose_flags() {
-  local flag all=() theirs="$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  local flag ours=() theirs="$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
   local collector='[+]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC'
   for flag in "${@:2}"; do
-    if [[ "$flag" == @* ]]; then while read -r; do all+=("$REPLY"); done <"${flag#@}"; else all+=("$flag"); fi
+    if [[ "$flag" == @* ]]; then while read -r; do ours+=("$REPLY"); done <"${flag#@}"; else ours+=("$flag"); fi
   done
   JVM_FLAGS=()
-  for flag in "${all[@]}"; do
+  for flag in "${ours[@]}"; do
     case "$flag" in
       -XX:?Use*GC) [[ "$theirs" =~ $collector ]] || JVM_FLAGS+=("$flag") ;;
       -Xmx*) [[ "$theirs" == *-Xms* ]] || JVM_FLAGS+=("$flag") ;;

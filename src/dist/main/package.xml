@@ -84,7 +84,8 @@
       <outputDirectory>scripts</outputDirectory>
       <includes>
         <include>lib.sh</include>
-        <include>*.jvmopts</include>
+        <include>local.jvmopts</include>
+        <include>node.jvmopts</include>
       </includes>
     </fileSet>
   </fileSets>

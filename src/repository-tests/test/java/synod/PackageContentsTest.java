@@ -50,7 +50,7 @@ class PackageContentsTest {
     files.addAll(below("src/dist/main"));
     files.addAll(below("src/dist/helm"));
     scripts().forEach(script -> files.add(Repository.path("scripts", script)));
-    included().filter(name -> name.endsWith(".conf")).map(Path::of).forEach(files::add);
+    included().filter(name -> name.endsWith(".conf")).map(Repository::path).forEach(files::add);
 
     assertThat(find(files, SCRIPT, isMissing())).isEmpty();
   }

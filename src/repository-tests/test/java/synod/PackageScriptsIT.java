@@ -177,7 +177,8 @@ class PackageScriptsIT {
   @Test
   void theUsersCollectorReplacesTheDefaultOne() throws Exception {
     assertThat(run("etcd", home(), "--help", "-Xmx1g -XX:+UseZGC").lines())
-        .containsSubsequence("-XX:+UseG1GC", "-XX:-UseG1GC", "-XX:+UseZGC");
+        .contains("-XX:+UseZGC")
+        .doesNotContain("-XX:+UseG1GC");
   }
 
   @Test
@@ -225,7 +226,8 @@ class PackageScriptsIT {
     assumeTrue(
         new ProcessBuilder("sh", "-c", "command -v shellcheck").start().waitFor() == 0,
         "ShellCheck is not installed");
-    List<String> command = new ArrayList<>(List.of("shellcheck", "-x", "-P", "scripts"));
+    List<String> command =
+        new ArrayList<>(List.of("shellcheck", "-x", "-P", Repository.path("scripts").toString()));
     PORTABLE.forEach(script -> command.add(Repository.path("scripts/" + script).toString()));
 
     assertThat(run(new ProcessBuilder(command))).isEmpty();

@@ -44,7 +44,8 @@ public final class DamagedData {
     return free(directory).isPresent()
         ? ""
         : "This disk has been repaired before, and probably keeps failing. Replace it, or delete the directories "
-            + directory.resolve(PREFIX + "*")
+            + directory.resolve(PREFIX)
+            + "*"
             + " to allow another repair";
   }
 

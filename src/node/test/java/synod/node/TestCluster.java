@@ -7,6 +7,7 @@ import akka.remote.RemoteActorRefProvider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -122,7 +123,7 @@ public final class TestCluster implements AutoCloseable {
             .collect(Collectors.joining(", "));
     String text =
         """
-        synod.data-directory = "%s"
+        synod.data-directory = %s
         synod.limits.low-space-bytes = 0
         synod.transport = direct
         # There are no clients that would have to go elsewhere.
@@ -133,7 +134,8 @@ public final class TestCluster implements AutoCloseable {
           seed-nodes = [ n1 ]
         }
         """
-            .formatted(directory, String.join(", ", nodes), acceptors);
+            .formatted(
+                ConfigUtil.quoteString(directory.toString()), String.join(", ", nodes), acceptors);
     config =
         ConfigFactory.parseString(overrides)
             .withFallback(ConfigFactory.parseString(text))

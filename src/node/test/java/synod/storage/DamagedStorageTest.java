@@ -61,7 +61,7 @@ class DamagedStorageTest {
     written().close();
     try (Stream<Path> files = Files.walk(data())) {
       files
-          .filter(file -> data().relativize(file).toString().matches(lost))
+          .filter(file -> data().relativize(file).toString().replace('\\', '/').matches(lost))
           .toList()
           .forEach(Directories::delete);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -213,7 +214,7 @@ class DiskStorageTest {
     Files.createDirectories(directory.resolve(data));
     String text =
         """
-        synod.data-directory = "%s"
+        synod.data-directory = %s
         synod.cluster {
           nodes = [
             { name = n1, host = 127.0.0.1, peer-port = 1, client-port = 2,
@@ -223,7 +224,7 @@ class DiskStorageTest {
           seed-nodes = [ n1 ]
         }
         """
-            .formatted(directory.resolve(data));
+            .formatted(ConfigUtil.quoteString(directory.resolve(data).toString()));
     DiskStorage storage =
         new DiskStorage(
             ConfigReader.read(

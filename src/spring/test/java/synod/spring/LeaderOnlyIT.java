@@ -49,7 +49,10 @@ class LeaderOnlyIT {
               AutoConfigurations.of(SynodAutoConfiguration.class, LifecycleAutoConfiguration.class))
           .withPropertyValues("management.health.synod.enabled=false")
           .withUserConfiguration(Scheduling.class)
-          .withBean("synodClient", SynodClient.class, cluster::client);
+          .withBean(
+              "synodClient",
+              SynodClient.class,
+              () -> SynodClient.connect(cluster.clientSettings()));
   private final ApplicationContextRunner application =
       withoutElection.withPropertyValues("synod.election.name=" + name, "synod.election.ttl=5m");
 

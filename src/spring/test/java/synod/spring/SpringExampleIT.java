@@ -76,7 +76,7 @@ class SpringExampleIT {
           jar.stream()
               .filter(entry -> entry.getName().matches(".*/(synod-|rocksdb).*jar"))
               .toList();
-      assertThat(added.stream().mapToLong(ZipEntry::getSize).sum()).isLessThan(50_000_000);
+      assertThat(added.stream().mapToLong(ZipEntry::getSize).sum()).isLessThan(55_000_000);
       ZipEntry embedded =
           added.stream()
               .filter(entry -> entry.getName().contains("embedded"))
@@ -86,7 +86,12 @@ class SpringExampleIT {
       Files.copy(jar.getInputStream(embedded), copy);
       try (ZipFile nested = new ZipFile(copy.toFile())) {
         assertThat(
-                List.of("linux64.so", "linux-aarch64.so", "osx-arm64.jnilib", "osx-x86_64.jnilib"))
+                List.of(
+                    "linux64.so",
+                    "linux-aarch64.so",
+                    "osx-arm64.jnilib",
+                    "osx-x86_64.jnilib",
+                    "win64.dll"))
             .allMatch(
                 name -> nested.getEntry("META-INF/synod/rocksdb/librocksdbjni-" + name) != null);
         assertThat(nested.stream().map(ZipEntry::getName))

@@ -12,6 +12,7 @@ import java.security.cert.CertificateFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.testsupport.Certificates;
+import synod.testsupport.Repository;
 
 /** The JDK caches every certificate that it parses, even if the handshake then refuses it. */
 class CertificateCacheIT {
@@ -24,7 +25,7 @@ class CertificateCacheIT {
     Process jvm =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@scripts/node.jvmopts",
+                "@" + Repository.path("scripts/node.jvmopts"),
                 "-Xmx128m",
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -49,7 +49,8 @@ class ConfigCommandTest {
     assertThat(err.toString()).isEmpty();
     // The table may wrap a long path.
     assertThat(check("n2", "--config", file.toString(), "--json")).isZero();
-    assertThat(out.toString()).contains("\"from\":\"" + file + ": 2\"");
+    assertThat(out.toString())
+        .contains("\"from\":\"" + file.toString().replace("\\", "\\\\") + ": 2\"");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import synod.testsupport.Repository;
 
 class HeapGrowthIT {
   private static final long SMALL_MEBIBYTES = 200;
@@ -15,7 +16,7 @@ class HeapGrowthIT {
     Process jvm =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@scripts/node.jvmopts",
+                "@" + Repository.path("scripts/node.jvmopts"),
                 "-Xmx2g",
                 "-XX:InitialHeapSize=1g",
                 "-cp",

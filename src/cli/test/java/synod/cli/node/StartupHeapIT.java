@@ -7,6 +7,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import synod.testsupport.Repository;
 
 class StartupHeapIT {
   @Test
@@ -14,7 +15,7 @@ class StartupHeapIT {
     Process jvm =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@scripts/node.jvmopts",
+                "@" + Repository.path("scripts/node.jvmopts"),
                 "-cp",
                 System.getProperty("java.class.path"),
                 getClass().getName())

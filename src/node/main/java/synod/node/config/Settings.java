@@ -256,7 +256,11 @@ final class Settings {
 
   /** The file that defines a setting; empty if the setting comes from somewhere else. */
   Optional<Path> file(String path) {
-    return value(path).map(found -> found.origin().filename()).map(Path::of);
+    return value(path)
+        .map(ConfigValue::origin)
+        .filter(origin -> origin.resource() == null)
+        .map(ConfigOrigin::filename)
+        .map(Path::of);
   }
 
   /**

@@ -23,7 +23,7 @@ public final class TransientStorageFailure extends RuntimeException {
    */
   private static final Pattern OPENING =
       Pattern.compile(
-          "(?i)(^|IO error: )while (re)?open.*|Direct I/O is not supported by the specified DB.*");
+          "Failed to create a NewWritableFile|(?i)(^|IO error: )while (re)?open.*|Direct I/O is not supported by the specified DB.*");
 
   public TransientStorageFailure(String message, @Nullable Throwable cause) {
     super(message, cause);

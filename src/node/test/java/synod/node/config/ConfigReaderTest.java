@@ -159,7 +159,7 @@ class ConfigReaderTest {
         "synod.chaos.seed = x | synod.chaos.seed: `x` is not a whole number",
         // Security
         "synod.chaos.http = maybe | synod.chaos.http: `maybe` is not on or off",
-        "synod.security.tokens-file = nowhere/tokens | synod.security.tokens-file: nowhere/tokens: no such file",
+        "synod.security.tokens-file = nowhere | synod.security.tokens-file: nowhere: no such file",
         "synod.security.allow-insecure = perhaps | synod.security.allow-insecure: `perhaps` is not on or off",
         "synod.security.tls.key = k | synod.security.tls: needs all of certificate, key and ca",
         "synod.security.tls { certificate = `{node}.crt`, key = k, ca = c } | synod.security.tls: n1.crt: no such file",

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import synod.cli.io.CommandFailedException;
 import synod.concurrent.Causes;
+import synod.testsupport.Repository;
 
 /**
  * Runs system commands and file operations, and turns their failures into messages. Thread-safe.
@@ -47,8 +48,12 @@ public final class Shell {
 
   /** The path of one of the project's scripts. */
   public static String script(String name) {
-    // The launch scripts set SYNOD_ROOT. Tests run with the repository as their working directory.
-    return Path.of(System.getenv().getOrDefault("SYNOD_ROOT", ""), "scripts", name).toString();
+    // The launch scripts set SYNOD_ROOT. Tests run somewhere in the source tree.
+    String root = System.getenv("SYNOD_ROOT");
+    return (root == null ? Repository.ROOT : Path.of(root))
+        .resolve("scripts")
+        .resolve(name)
+        .toString();
   }
 
   /** Like {@link #run(List)}. */
