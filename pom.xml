@@ -141,8 +141,6 @@
     <!-- Set by the coverage profile. -->
     <test.jvm.agent/>
     <argLine>-Xmx1g -XX:+UseSerialGC ${short.lived.flags} ${test.jvm.flags} ${test.jvm.agent} -Djqwik.database= -Djqwik.reporting.onlyfailures=true</argLine>
-    <!-- The JVMs for the unit tests of one module. -->
-    <test.forks>1</test.forks>
     <!-- CONTRIBUTING.md explains the tags. -->
     <test.excluded>slow,nightly</test.excluded>
     <!-- A tag expression that all tests must match. .ci/run sets it to run one part of the tests. -->
@@ -745,7 +743,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <runOrder>alphabetical</runOrder>
           <!-- A collector or a heap size in these variables would conflict with argLine. -->
           <excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</excludedEnvironmentVariables>
-          <forkCount>${test.forks}</forkCount>
+          <forkCount>2</forkCount>
           <groups>${test.part}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
         </configuration>
