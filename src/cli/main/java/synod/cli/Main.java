@@ -1,6 +1,8 @@
 package synod.cli;
 
 import java.io.PrintWriter;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;
@@ -158,7 +160,26 @@ public final class Main {
     System.exit(withHandlers(synod).execute(args));
   }
 
+  /** Java would otherwise replace the characters, and write into a directory of another name. */
+  private static void requireUsableDirectory() {
+    try {
+      Path unused = Path.of(System.getProperty("user.dir"));
+    } catch (InvalidPathException e) {
+      System.err.println(
+          "synod: Java cannot read the name of the current directory in this locale; set LC_ALL=C.UTF-8");
+      System.exit(ExitCode.USAGE);
+    }
+  }
+
   private static void configureProcess() {
+    requireUsableDirectory();
+    // The other threads of a node whose start has failed would keep the process alive.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (thread, error) -> {
+              error.printStackTrace();
+              System.exit(ExitCode.SOFTWARE);
+            });
     // A node may restart with a new IP address. By default, the JVM would cache the old address for
     // 30 s.
     Security.setProperty("networkaddress.cache.ttl", "1");

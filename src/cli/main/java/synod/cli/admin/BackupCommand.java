@@ -99,7 +99,7 @@ public final class BackupCommand extends StoreCommand {
         }
         return ExitCode.OK;
       } catch (ConnectException e) {
-        troubles.put(node, node.name() + ": can't be reached at " + node.url());
+        troubles.put(node, node.name() + ": " + Causes.unreachable(e) + " at " + node.url());
       } catch (HttpConnectTimeoutException e) {
         troubles.put(node, node.name() + ": accepts no connection at " + node.url());
         // On a busy machine, the first TLS handshake of a JVM can outlast the connect timeout.

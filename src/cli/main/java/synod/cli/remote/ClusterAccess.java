@@ -215,7 +215,7 @@ public final class ClusterAccess implements AutoCloseable {
     if (client == null) {
       List<HttpAddress> addresses = addresses();
       if (addresses.stream().allMatch(HttpAddress::refusesConnections)) {
-        List<String> urls = addresses.stream().map(HttpAddress::url).toList();
+        List<String> urls = addresses.stream().map(HttpAddress::describe).toList();
         throw HttpNodes.unreachable("at " + String.join(", ", urls));
       }
       client = connect(timeout);

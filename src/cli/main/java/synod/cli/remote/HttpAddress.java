@@ -93,4 +93,9 @@ public record HttpAddress(String name, String host, int port, boolean tls, boole
   public String url() {
     return (tls ? "https://" : "http://") + Hosts.withPort(host, port);
   }
+
+  /** Returns the URL, with a remark if its host name does not resolve. Blocks. */
+  String describe() {
+    return url() + (new InetSocketAddress(host, port).isUnresolved() ? " (unknown host)" : "");
+  }
 }
