@@ -2,6 +2,7 @@ package synod.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.node.TestCluster;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
@@ -30,6 +32,7 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.store.KvStateMachine;
 import synod.store.Replica;
+import synod.store.backend.OrderedStore;
 import synod.store.backend.OrderedStore.Change;
 
 /** Tests that lost and corrupt files are found, at a start and while a node runs. */
@@ -149,7 +152,10 @@ class DamagedStorageTest {
       storage.state().write();
     }
     assertThat(reported(storage)).contains("compaction");
-    assertThatThrownBy(storage::close).isInstanceOf(RuntimeException.class);
+    // RocksDB reports the error before it stops accepting writes.
+    OrderedStore state = storage.state();
+    TestCluster.await(() -> catchThrowable(state::flush) != null, "the state refuses writes");
+    storage.close();
     assertThat(FoundDamage.recordedIn(data())).isPresent();
   }
 
