@@ -50,8 +50,6 @@ final class NodeSelector {
   /** The reason to report when another node replaces the {@link #served} node. */
   private String reason = NOT_LISTED;
 
-  /** Description of the most recent node failure. */
-
   /** The latest failure of each node since a request was last served, by node name. */
   private final Map<String, String> troubles = new TreeMap<>();
 
