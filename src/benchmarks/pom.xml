@@ -68,7 +68,7 @@
             </goals>
             <configuration>
               <silent>true</silent>
-              <includeScope>compile</includeScope>
+              <includeScope>runtime</includeScope>
               <includeGroupIds>${project.groupId},io.etcd,io.grpc,io.perfmark,com.google.code.gson,com.google.guava</includeGroupIds>
               <artifactItems>
                 <artifactItem>
