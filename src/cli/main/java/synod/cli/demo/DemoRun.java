@@ -100,7 +100,9 @@ final class DemoRun {
     this.options = options;
     this.nodes = nodes;
     this.http = http;
-    NodeStatuses begin = NodeStatuses.read(nodes, http);
+    // The first status of a cold node can take longer than a request may.
+    NodeStatuses begin =
+        NodeStatuses.await(nodes, http, statuses -> statuses.isWhole(nodes.size()));
     this.gateways = nodes.stream().filter(node -> begin.runs(node.name(), "gateway")).toList();
     this.quorums = begin.quorums();
     this.chaos = new DemoChaos(mode, nodes, quorums, http, options.seed());
