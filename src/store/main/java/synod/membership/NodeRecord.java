@@ -146,7 +146,7 @@ public record NodeRecord(
 
   /**
    * Encodes this record. The data directory's format version covers the encoding. The caller must
-   * store {@link #isRolledBack} separately, because release 0.11.0 refuses further fields.
+   * store {@link #isRolledBack} separately, because release 1.0.0 refuses further fields.
    */
   public byte[] encode() {
     ByteWriter to = new ByteWriter().oneByte(stage.ordinal()).string(disk).string(origin);

@@ -22,7 +22,7 @@ public record PeerObservations(
     List<String> silent,
     @Nullable WaitNotice waiting) {
 
-  /** Stands in for the observations that release 0.11.0 does not send. */
+  /** The observations of a node that belongs to no cluster yet. */
   public static final PeerObservations NONE =
       new PeerObservations(0, false, List.of(), List.of(), null);
 

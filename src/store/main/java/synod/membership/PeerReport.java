@@ -167,6 +167,6 @@ public record PeerReport(
         from.list(
             in -> new Echo(in.varint(), in.varint(), in.bool(), in.optional(ByteReader::varint))),
         from.bytes(),
-        from.remaining() == 0 ? PeerObservations.NONE : PeerObservations.read(from));
+        PeerObservations.read(from));
   }
 }

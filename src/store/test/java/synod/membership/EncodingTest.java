@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -145,21 +144,6 @@ class EncodingTest {
         .isInstanceOf(CodecException.class);
   }
 
-  @Test
-  void aReportOfThePreviousReleaseHasNoObservations() {
-    PeerReport read = PeerReport.decode(withoutObservations());
-
-    assertThat(read.observations()).isEqualTo(PeerObservations.NONE);
-    assertThat(read).usingRecursiveComparison().ignoringFields("observations").isEqualTo(REPORT);
-  }
-
-  private static byte[] withoutObservations() {
-    ByteWriter end = new ByteWriter();
-    REPORT.observations().write(end);
-    byte[] whole = REPORT.encode();
-    return Arrays.copyOf(whole, whole.length - end.toBytes().length);
-  }
-
   private static byte[] extended(byte[] whole) {
     return Arrays.copyOf(whole, whole.length + 1);
   }
@@ -180,7 +164,6 @@ class EncodingTest {
   @MethodSource("encodings")
   void missingBytesAreRefused(byte[] whole, Consumer<byte[]> decode) {
     IntStream.range(0, whole.length)
-        .filter(length -> !Arrays.equals(Arrays.copyOf(whole, length), withoutObservations()))
         .forEach(
             length ->
                 assertThatThrownBy(() -> decode.accept(Arrays.copyOf(whole, length)))

@@ -44,7 +44,7 @@ public record NodeCondition(
    * @param dataBytes the size that counts against the quota
    * @param quotaBytes 0 for no quota
    * @param lowBytes the free space below which the acceptor refuses all values; 0 if there is no
-   *     such limit, or if the node runs release 0.11.0
+   *     such limit
    */
   public record Space(
       boolean nearlyFull,
@@ -85,7 +85,7 @@ public record NodeCondition(
    * @param hasJoined whether the node is in an Akka cluster, or is founding one
    * @param fallback which peers the node has not reached through Akka for a long time, and why, as
    *     the predicate of a sentence; empty if there are none
-   * @param nomination null if the node is starting, or runs release 0.11
+   * @param nomination null if the node is starting
    */
   public record Akka(
       int port,
@@ -151,8 +151,11 @@ public record NodeCondition(
     ByteReader from = new ByteReader(report.condition());
     String failure = from.string();
     String trouble = from.string();
-    Space space =
-        new Space(from.bool(), from.bool(), from.varint(), from.varint(), from.varint(), 0);
+    boolean nearlyFull = from.bool();
+    boolean overQuota = from.bool();
+    long freeBytes = from.varint();
+    long dataBytes = from.varint();
+    long quotaBytes = from.varint();
     Memory memory = new Memory(from.varint(), from.varint(), from.intVarint());
     Software software = new Software(from.string(), from.intVarint(), from.intVarint());
     List<String> differing = from.list(ByteReader::string);
@@ -163,19 +166,8 @@ public record NodeCondition(
     Akka akka =
         from.optional(
             in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
-    List<Refusing> refusing = List.of();
-    // The reports of 0.11.0 end here.
-    if (from.remaining() > 0) {
-      refusing = from.list(in -> new Refusing(in.string(), in.string()));
-      space =
-          new Space(
-              space.nearlyFull,
-              space.overQuota,
-              space.freeBytes,
-              space.dataBytes,
-              space.quotaBytes,
-              from.varint());
-    }
+    List<Refusing> refusing = from.list(in -> new Refusing(in.string(), in.string()));
+    Space space = new Space(nearlyFull, overQuota, freeBytes, dataBytes, quotaBytes, from.varint());
     return new NodeCondition(
         failure,
         trouble,
@@ -190,10 +182,7 @@ public record NodeCondition(
         refusing);
   }
 
-  /** The condition of release 0.11 ends before this field. */
   private static @Nullable Nomination nomination(ByteReader from) {
-    return from.remaining() == 0
-        ? null
-        : from.optional(in -> new Nomination(in.intVarint(), in.string()));
+    return from.optional(in -> new Nomination(in.intVarint(), in.string()));
   }
 }

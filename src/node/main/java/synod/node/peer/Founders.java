@@ -56,15 +56,10 @@ final class Founders {
   /** Whether a node may found the cluster, provided that the members include a quorum. */
   static boolean mayFound(String self, SortedMap<String, Akka> members) {
     return members.values().stream()
-        .allMatch(member -> !member.hasJoined() && (nominates(member, self) || isOld(member)));
+        .allMatch(member -> !member.hasJoined() && nominates(member, self));
   }
 
   private static boolean nominates(Akka member, String name) {
     return member.nomination() != null && member.nomination().founder().equals(name);
-  }
-
-  /** A node of release 0.11 nominates nobody, and follows the order of its seed nodes. */
-  private static boolean isOld(Akka member) {
-    return member.nomination() == null && !member.equals(Akka.STARTING);
   }
 }

@@ -37,7 +37,7 @@ public final class Identity {
   public static final String FILE = "identity";
   private static final String HEADER = "synod-format";
 
-  /** The line for {@link NodeRecord#isRolledBack}. Earlier releases ignore unknown lines. */
+  /** The line for {@link NodeRecord#isRolledBack}. */
   private static final String ROLLED_BACK = "rolled-back";
 
   private static final Pattern FORMAT_LINE = Pattern.compile(HEADER + "=([0-9]{1,9})\n");

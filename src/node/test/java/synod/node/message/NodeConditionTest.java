@@ -42,15 +42,6 @@ class NodeConditionTest {
           "", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null, null, List.of());
 
   @Test
-  void theConditionOfThePreviousReleaseIsRead() {
-    byte[] whole = BARE.encode();
-    NodeCondition read = decode(Arrays.copyOf(whole, whole.length - 2));
-
-    assertThat(read.space().lowBytes()).isZero();
-    assertThat(read).usingRecursiveComparison().ignoringFields("space.lowBytes").isEqualTo(BARE);
-  }
-
-  @Test
   void aConditionArrivesAsItWasSent() {
 
     assertThat(decode(FULL.encode())).isEqualTo(FULL);
@@ -65,18 +56,10 @@ class NodeConditionTest {
   @Test
   void aTruncatedConditionIsRefused() {
     byte[] whole = BARE.encode();
-    for (int length = 0; length < whole.length - 2; length++) {
+    for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);
     }
-  }
-
-  @Test
-  void aConditionOfTheEarlierReleaseHasNoNomination() {
-    byte[] whole = FULL.encode();
-    // The nomination takes 5 bytes, and the fields after it take 15.
-    assertThat(decode(Arrays.copyOf(whole, whole.length - 20)).akka())
-        .isEqualTo(new NodeCondition.Akka(11, false, true, "fallback", null));
   }
 
   private static NodeCondition decode(byte[] condition) {

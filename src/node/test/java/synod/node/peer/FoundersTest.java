@@ -12,7 +12,6 @@ import synod.node.message.NodeCondition.Nomination;
 
 class FoundersTest {
   private static final List<String> SEEDS = List.of("n1", "n2");
-  private static final Akka OLD = new Akka(2551, true, false, "", null);
 
   /** The latest report of each running node. */
   private final SortedMap<String, Akka> reports = new TreeMap<>();
@@ -82,14 +81,6 @@ class FoundersTest {
   void aNodeThatAkkaHasRemovedIsNotNominated() {
     reports.put("n1", outside(Founders.REMOVED, "n3"));
     assertThat(check("n3", SEEDS, "n1")).isTrue();
-  }
-
-  @Test
-  void nodesOfAnEarlierReleaseAreRankedByTheSeedsAndNeedNotAgree() {
-    reports.put("n1", OLD);
-    reports.put("n3", OLD);
-    assertThat(check("n2", SEEDS, "n1", "n3")).isFalse();
-    assertThat(check("n2", SEEDS, "n3")).isTrue();
   }
 
   @Test
