@@ -28,11 +28,11 @@
     <module>src/test-support</module>
     <module>src/checker</module>
     <module>src/client</module>
+    <module>src/etcd-messages</module>
     <module>src/node</module>
     <module>src/client-akka</module>
     <module>src/actor-testkit</module>
     <module>src/simulation</module>
-    <module>src/etcd-messages</module>
     <module>src/server</module>
     <module>src/embedded</module>
     <module>src/junit</module>

@@ -24,6 +24,11 @@
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-store</artifactId>
     </dependency>
+    <!-- Backups have the format of etcd's snapshots. -->
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-etcd-messages</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-typed_${scala.binary.version}</artifactId>

@@ -1,8 +1,14 @@
 package synod.storage.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static synod.etcd.messages.Permission.Type.READ;
+import static synod.etcd.messages.Permission.Type.READWRITE;
+import static synod.etcd.messages.Permission.Type.WRITE;
 import static synod.storage.backup.BoltReader.require;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -14,7 +20,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import synod.bytes.ByteWriter;
+import synod.etcd.messages.EtcdFiles.StoredRole;
+import synod.etcd.messages.EtcdFiles.StoredUser;
+import synod.etcd.messages.Permission;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Grant;
@@ -29,8 +37,8 @@ import synod.storage.snapshot.SnapshotException;
  *
  * <pre>
  * auth       authEnabled = 0 or 1; authRevision = number:8
- * authUsers  name = {1 name, 2 bcrypt hash, 3 roles, 4 {1 has no password}}
- * authRoles  name = {1 name, 2 permissions {1 type, 2 key, 3 range end}}
+ * authUsers  name = {@link StoredUser}
+ * authRoles  name = {@link StoredRole}
  * </pre>
  */
 final class EtcdAccess {
@@ -41,10 +49,6 @@ final class EtcdAccess {
   private static final String ENABLED = "authEnabled";
   private static final String REVISION = "authRevision";
   static final Set<String> SETTING_NAMES = Set.of(ENABLED, REVISION);
-
-  private static final int READ = 0;
-  private static final int WRITE = 1;
-  private static final int READ_WRITE = 2;
 
   private final SortedMap<String, User> users = new TreeMap<>();
   private final SortedMap<String, Role> roles = new TreeMap<>();
@@ -67,38 +71,37 @@ final class EtcdAccess {
   }
 
   private static <T> List<Entry> entries(
-      Map<String, T> byName, BiFunction<ByteWriter, T, ByteWriter> write) {
+      Map<String, T> byName, BiFunction<ByteString, T, Message> write) {
     List<Entry> entries = new ArrayList<>();
     byName.forEach(
         (name, value) -> {
-          ByteWriter named = Protobuf.bytes(new ByteWriter(), 1, name.getBytes(UTF_8));
-          entries.add(EtcdSchema.entry(name, write.apply(named, value).toBytes()));
+          Message record = write.apply(ByteString.copyFromUtf8(name), value);
+          entries.add(EtcdSchema.entry(name, record.toByteArray()));
         });
     entries.sort(Comparator.comparing(Entry::key, Arrays::compareUnsigned));
     return entries;
   }
 
-  private static ByteWriter write(ByteWriter to, User user) {
-    Protobuf.bytes(to, 2, user.passwordHash().getBytes(UTF_8));
+  private static Message write(ByteString name, User user) {
+    StoredUser.Builder to = StoredUser.newBuilder().setName(name);
+    to.setPasswordHash(ByteString.copyFromUtf8(user.passwordHash()));
     user.roles().stream()
-        .map(role -> role.getBytes(UTF_8))
-        .sorted(Arrays::compareUnsigned)
-        .forEach(role -> Protobuf.bytes(to, 3, role));
-    int hasNoPassword = user.passwordHash().isEmpty() ? 1 : 0;
-    return Protobuf.bytes(to, 4, Protobuf.number(new ByteWriter(), 1, hasNoPassword).toBytes());
+        .map(ByteString::copyFromUtf8)
+        .sorted(ByteString.unsignedLexicographicalComparator())
+        .forEach(to::addRoles);
+    to.getOptionsBuilder().setNoPassword(user.passwordHash().isEmpty());
+    return to.build();
   }
 
-  private static ByteWriter write(ByteWriter to, Role role) {
+  private static Message write(ByteString name, Role role) {
+    StoredRole.Builder to = StoredRole.newBuilder().setName(name);
     for (Grant grant : role.grants()) {
-      int type = !grant.mayWrite() ? READ : grant.mayRead() ? READ_WRITE : WRITE;
-      ByteWriter permission = Protobuf.number(new ByteWriter(), 1, type);
-      Protobuf.bytes(permission, 2, grant.range().key());
-      if (!grant.range().isOneKey()) {
-        Protobuf.bytes(permission, 3, grant.range().end());
-      }
-      Protobuf.bytes(to, 2, permission.toBytes());
+      to.addPermissionsBuilder()
+          .setPermType(!grant.mayWrite() ? READ : grant.mayRead() ? READWRITE : WRITE)
+          .setKey(ByteString.copyFrom(grant.range().key()))
+          .setRangeEnd(ByteString.copyFrom(grant.range().end()));
     }
-    return to;
+    return to.build();
   }
 
   void readSetting(byte[] key, byte[] value) {
@@ -113,12 +116,11 @@ final class EtcdAccess {
 
   void readRole(byte[] key, byte[] value) {
     List<Grant> grants = new ArrayList<>();
-    for (byte[] encoded : parse(key, value).repeated(2)) {
-      Protobuf permission = new Protobuf(encoded);
-      long type = permission.number(1);
-      require(type >= READ && type <= READ_WRITE, "a permission has an unknown type");
-      byte[] from = permission.bytes(2);
-      byte[] end = permission.bytes(3);
+    for (Permission permission : parse(StoredRole.parser(), key, value).getPermissionsList()) {
+      Permission.Type type = EtcdSchema.wellTyped(permission).getPermType();
+      require(type != Permission.Type.UNRECOGNIZED, "a permission has an unknown type");
+      byte[] from = permission.getKey().toByteArray();
+      byte[] end = permission.getRangeEnd().toByteArray();
       // The empty key cannot exist, so a range from the empty key starts at the lowest valid key.
       if (from.length > 0 || end.length > 0) {
         KeyRange range = new KeyRange(from.length == 0 ? new byte[1] : from, end);
@@ -130,9 +132,9 @@ final class EtcdAccess {
 
   /** Reads a user. The authentication settings and the roles must be read first. */
   void readUser(byte[] key, byte[] value, Map<String, Long> since) {
-    Protobuf user = parse(key, value);
-    boolean hasPassword = new Protobuf(user.bytes(4)).number(1) == 0;
-    String hash = hasPassword ? new String(user.bytes(2), UTF_8) : "";
+    StoredUser user = parse(StoredUser.parser(), key, value);
+    boolean hasPassword = !EtcdSchema.wellTyped(user.getOptions()).getNoPassword();
+    String hash = hasPassword ? user.getPasswordHash().toStringUtf8() : "";
     if (!hash.isEmpty() && !AccessControl.isPasswordHash(hash)) {
       throw new SnapshotException(
           "the password of user "
@@ -140,18 +142,18 @@ final class EtcdAccess {
               + " is not a bcrypt hash with a cost of at most 14; set it again and take a new snapshot");
     }
     SortedSet<String> granted = new TreeSet<>();
-    user.repeated(3).forEach(role -> granted.add(name(role)));
+    user.getRolesList().forEach(role -> granted.add(name(role.toByteArray())));
     // A role that does not exist grants nothing.
     granted.removeIf(role -> !role.equals(AccessControl.ROOT) && !roles.containsKey(role));
     users.put(
         name(key), new User(hash, since.getOrDefault(name(key), Math.max(1, revision)), granted));
   }
 
-  private Protobuf parse(byte[] key, byte[] value) {
+  private <M extends Message> M parse(Parser<M> parser, byte[] key, byte[] value) {
     bytesRead += key.length + value.length;
     // etcd's encoding repeats each name, so it may be larger than Synod's encoding.
     requireAtMost(bytesRead, 3L * AccessControl.MAX_BYTES);
-    return new Protobuf(value);
+    return EtcdSchema.parse(parser, value);
   }
 
   private static void requireAtMost(long bytes, long limit) {

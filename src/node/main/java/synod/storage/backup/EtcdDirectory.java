@@ -1,5 +1,7 @@
 package synod.storage.backup;
 
+import static synod.storage.backup.EtcdSchema.parse;
+
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -8,6 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import synod.etcd.messages.EtcdFiles.ConfChange;
+import synod.etcd.messages.EtcdFiles.RaftEntry;
+import synod.etcd.messages.EtcdFiles.WalRecord;
 import synod.storage.snapshot.SnapshotException;
 
 /**
@@ -82,15 +87,16 @@ public final class EtcdDirectory {
       } else if (length > MAX_RECORD_BYTES || members.size() > MAX_MEMBERS) {
         return List.of();
       }
-      Protobuf record = new Protobuf(log.readNBytes((int) length));
+      WalRecord record = parse(WalRecord.parser(), log.readNBytes((int) length));
       log.skipNBytes(frame < 0 ? (frame >>> 56) & 7 : 0);
-      type = record.number(1);
+      type = record.getType();
       if (type == ENTRY_RECORD) {
-        Protobuf entry = new Protobuf(record.bytes(3));
-        if (entry.number(1) != MEMBERSHIP_ENTRY) {
+        RaftEntry entry = parse(RaftEntry.parser(), record.getData().toByteArray());
+        if (entry.getType() != MEMBERSHIP_ENTRY) {
           return List.of();
         }
-        members.add(new Protobuf(entry.bytes(4)).bytes(4));
+        ConfChange change = parse(ConfChange.parser(), entry.getData().toByteArray());
+        members.add(change.getContext().toByteArray());
       }
     }
     return type == SNAPSHOT_RECORD ? members : List.of();

@@ -3,11 +3,19 @@ package synod.storage.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static synod.storage.backup.BoltReader.require;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import com.google.protobuf.WireFormat;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteWriter;
+import synod.etcd.messages.EtcdFiles.StoredLease;
+import synod.etcd.messages.KeyValue;
 import synod.model.KeyChange;
 import synod.storage.backup.BoltWriter.Entry;
+import synod.storage.snapshot.SnapshotException;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.ValueReader;
 
@@ -17,8 +25,8 @@ import synod.store.mvcc.ValueReader;
  *
  * <pre>
  * key    revision:8 '_' position:8, and 't' for a delete
- *          = {1 key, 2 create revision, 3 mod revision, 4 version, 5 value, 6 lease}
- * lease  id:8 = {1 id, 2 TTL in seconds}
+ *          = {@link KeyValue}
+ * lease  id:8 = {@link StoredLease}
  * meta   finishedCompactRev, scheduledCompactRev = the oldest readable revision, encoded as in key
  * synod  position = {@link Extras}, then the store's records of sessions; etcd ignores them
  * </pre>
@@ -75,7 +83,7 @@ final class EtcdSchema {
   /** Encodes a version of a key. The value is loaded only when the entry is written. */
   static Entry change(KeyVersion version, ValueReader values) {
     byte[] key = revision(version.modRevision(), version.position(), version.isDeleted());
-    byte[] start = withoutValue(version).toBytes();
+    byte[] start = withoutValue(version);
     return version.isDeleted()
         ? Entry.of(key, start)
         : new Entry(
@@ -85,16 +93,18 @@ final class EtcdSchema {
   }
 
   /** Encodes a key version except for the bytes of its value, which is the last field. */
-  private static ByteWriter withoutValue(KeyVersion version) {
-    ByteWriter to = Protobuf.bytes(new ByteWriter(version.key().length + 64), 1, version.key());
+  private static byte[] withoutValue(KeyVersion version) {
+    KeyValue.Builder record = KeyValue.newBuilder().setKey(ByteString.copyFrom(version.key()));
     if (version.isDeleted()) {
-      return to;
+      return record.build().toByteArray();
     }
-    Protobuf.number(to, 2, version.createRevision());
-    Protobuf.number(to, 3, version.modRevision());
-    Protobuf.number(to, 4, version.version());
-    Protobuf.number(to, 6, version.lease());
-    return Protobuf.length(to, 5, version.valueBytes());
+    record.setCreateRevision(version.createRevision()).setModRevision(version.modRevision());
+    record.setVersion(version.version()).setLease(version.lease());
+    return new ByteWriter()
+        .raw(record.build().toByteArray())
+        .varint(KeyValue.VALUE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED)
+        .varint(version.valueBytes())
+        .toBytes();
   }
 
   /**
@@ -103,32 +113,52 @@ final class EtcdSchema {
    */
   static @Nullable KeyChange change(byte[] key, byte[] value) {
     long revision = revision(key);
-    Protobuf record = new Protobuf(value);
-    byte[] name = record.bytes(1);
+    KeyValue record = parse(KeyValue.parser(), value);
+    byte[] name = record.getKey().toByteArray();
     if (name.length == 0) {
       return null;
     }
     if (key.length > REVISION_BYTES) {
       return KeyChange.deletion(revision, name);
     }
-    long created = record.number(2);
-    long version = record.number(4);
+    long created = record.getCreateRevision();
+    long version = record.getVersion();
     require(
-        record.number(3) == revision && created > 0 && created <= revision,
+        record.getModRevision() == revision && created > 0 && created <= revision,
         "a key has inconsistent revisions");
     require(version > 0 && version < MAX_NUMBER, "a key has an invalid version");
-    return new KeyChange(revision, name, record.bytes(5), created, version, record.number(6));
+    return new KeyChange(
+        revision, name, record.getValue().toByteArray(), created, version, record.getLease());
   }
 
   /** Encodes a lease. The TTL is rounded up to whole seconds. */
   static Entry lease(long id, long ttlMillis) {
-    ByteWriter to = Protobuf.number(new ByteWriter(), 1, id);
-    return Entry.of(number(id), Protobuf.number(to, 2, (ttlMillis + 999) / 1_000).toBytes());
+    StoredLease.Builder lease =
+        StoredLease.newBuilder().setId(id).setTtlSeconds((ttlMillis + 999) / 1_000);
+    return Entry.of(number(id), lease.build().toByteArray());
   }
 
   static long leaseTtlMillis(byte[] value) {
-    long seconds = new Protobuf(value).number(2);
+    long seconds = parse(StoredLease.parser(), value).getTtlSeconds();
     require(seconds >= 0 && seconds < Long.MAX_VALUE / 1_000, "a lease has an invalid TTL");
     return seconds * 1_000;
+  }
+
+  /** Parses a record, and throws {@link SnapshotException} if it is malformed. */
+  static <M extends Message> M parse(Parser<M> parser, byte[] encoded) {
+    try {
+      return wellTyped(parser.parseFrom(encoded));
+    } catch (InvalidProtocolBufferException e) {
+      throw new SnapshotException("it is damaged: a record is malformed", e);
+    }
+  }
+
+  /** Refuses a field of the wrong type, which the parser skips like an unknown one. */
+  static <M extends Message> M wellTyped(M message) {
+    for (int field : message.getUnknownFields().asMap().keySet()) {
+      require(
+          message.getDescriptorForType().findFieldByNumber(field) == null, "a record is malformed");
+    }
+    return message;
   }
 }

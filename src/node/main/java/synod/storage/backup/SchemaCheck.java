@@ -1,9 +1,16 @@
 package synod.storage.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static synod.storage.backup.EtcdSchema.parse;
 
+import com.google.protobuf.Message;
+import java.util.Collections;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import synod.etcd.messages.EtcdFiles.StoredLease;
+import synod.etcd.messages.EtcdFiles.StoredRole;
+import synod.etcd.messages.EtcdFiles.StoredUser;
+import synod.etcd.messages.KeyValue;
 import synod.storage.snapshot.SnapshotException;
 
 /**
@@ -59,14 +66,16 @@ final class SchemaCheck {
     return switch (bucket) {
       case EtcdSchema.META -> (key, value) -> setting(bucket, key, META);
       case EtcdAccess.SETTINGS -> (key, value) -> setting(bucket, key, EtcdAccess.SETTING_NAMES);
-      case EtcdSchema.KEYS -> (key, value) -> message(bucket, value, 6);
-      // The third field is the remaining TTL, which a restore does not need.
-      case EtcdSchema.LEASES -> (key, value) -> message(bucket, value, 3);
+      case EtcdSchema.KEYS -> (key, value) -> known(bucket, parse(KeyValue.parser(), value));
+      case EtcdSchema.LEASES -> (key, value) -> known(bucket, parse(StoredLease.parser(), value));
       case EtcdAccess.USERS ->
-          (key, value) -> message(bucket, message(bucket, value, 4).bytes(4), 1);
+          (key, value) ->
+              known(bucket, known(bucket, parse(StoredUser.parser(), value)).getOptions());
       case EtcdAccess.ROLES ->
           (key, value) ->
-              message(bucket, value, 2).repeated(2).forEach(grant -> message(bucket, grant, 3));
+              known(bucket, parse(StoredRole.parser(), value))
+                  .getPermissionsList()
+                  .forEach(grant -> known(bucket, grant));
       default ->
           (key, value) -> {
             throw unknown("its bucket " + printable(bucket));
@@ -81,11 +90,10 @@ final class SchemaCheck {
     }
   }
 
-  private Protobuf message(String bucket, byte[] encoded, int knownFields) {
-    Protobuf message = new Protobuf(encoded);
-    long field = message.highestField();
-    if (field > knownFields) {
-      throw unknown("field " + field + " of a record in its bucket " + bucket);
+  private <M extends Message> M known(String bucket, M message) {
+    Set<Integer> fields = message.getUnknownFields().asMap().keySet();
+    if (!fields.isEmpty()) {
+      throw unknown("field " + Collections.max(fields) + " of a record in its bucket " + bucket);
     }
     return message;
   }
