@@ -121,7 +121,7 @@ final class Explore implements Callable<Integer> {
   private boolean reportMutants() {
     boolean fine = true;
     for (Mutants mistake : Mutants.ALL) {
-      System.out.printf("%d: %s%n", mistake.row(), mistake.name());
+      System.out.println(mistake.name());
       fine &= reportMutant(mistake, mistake.world());
       if (mistake.stepsToHarm() > 0) {
         System.out.println("and until two values are chosen:");

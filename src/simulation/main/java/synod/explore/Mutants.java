@@ -16,15 +16,13 @@ import synod.paxos.ValueInspector;
 /**
  * The classic Paxos bugs that the model checker must find.
  *
- * @param row the bug's number in the table in docs/bug-catalog.md
  * @param world a small model that exposes the bug
  * @param steps the length of the shortest path that violates any rule
  * @param rule the rule that this path violates
  * @param stepsToHarm the length of the shortest path on which two values are chosen for one slot; 0
  *     if the cores' own invariant checks prevent this outcome in the given world
  */
-record Mutants(
-    int row, String name, World world, Mutant mutant, int steps, String rule, int stepsToHarm) {
+record Mutants(String name, World world, Mutant mutant, int steps, String rule, int stepsToHarm) {
   private static final World DUEL = World.of("duel", 1, 2, 1);
   private static final World SLOW =
       World.of("slow-disks", 1, 1, 1, Option.SLOW_WRITES).crashes(1, 0);
@@ -42,11 +40,10 @@ record Mutants(
 
   static final List<Mutants> ALL =
       List.of(
-          new Mutants(1, "replies before they are durable", SLOW, new EarlyReplies(), 3, AHEAD, 19),
-          new Mutants(3, "a forgotten round", DUEL, new ForgottenRound(), 3, BACK, 17),
-          new Mutants(4, "the value of the lowest ballot", DUEL, new LowestBallot(), 17, ONE, 17),
+          new Mutants("replies before they are durable", SLOW, new EarlyReplies(), 3, AHEAD, 19),
+          new Mutants("a forgotten round", DUEL, new ForgottenRound(), 3, BACK, 17),
+          new Mutants("the value of the lowest ballot", DUEL, new LowestBallot(), 17, ONE, 17),
           new Mutants(
-              5,
               "an accept that doesn't raise the promise",
               DUEL,
               new AcceptWithoutPromise(),
@@ -54,25 +51,13 @@ record Mutants(
               BACK,
               0),
           new Mutants(
-              6,
-              "promises counted twice",
-              DUEL,
-              new CountsTwice(Message.Promise.class),
-              3,
-              LEADS,
-              10),
+              "promises counted twice", DUEL, new CountsTwice(Message.Promise.class), 3, LEADS, 10),
           new Mutants(
-              6,
-              "votes counted twice",
-              VOTES,
-              new CountsTwice(Message.Accepted.class),
-              6,
-              CALLS,
-              0),
+              "votes counted twice", VOTES, new CountsTwice(Message.Accepted.class), 6, CALLS, 0),
           new Mutants(
-              8, "a part of a promise for the whole", PARTS, new PartForTheWhole(), 10, LEADS, 13),
-          new Mutants(24, "a promise of an earlier ballot", DUEL, new MixesBallots(), 5, LEADS, 12),
-          new Mutants(30, "a proposal after a change", MOVED, new NoEnd(), 13, ONE, 13));
+              "a part of a promise for the whole", PARTS, new PartForTheWhole(), 10, LEADS, 13),
+          new Mutants("a promise of an earlier ballot", DUEL, new MixesBallots(), 5, LEADS, 12),
+          new Mutants("a proposal after a change", MOVED, new NoEnd(), 13, ONE, 13));
 
   @Override
   public String toString() {

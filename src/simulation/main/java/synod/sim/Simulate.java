@@ -220,8 +220,8 @@ final class Simulate implements Callable<Integer> {
   private int reportMutants() {
     int times = small ? 10 : 1;
     int missed = 0;
-    out.println("| row | mistake | caught in | median | most | rule that shows it first |");
-    out.println("| ---: | --- | ---: | ---: | ---: | --- |");
+    out.println("| mutant | caught in | median | most | rule that shows it first |");
+    out.println("| --- | ---: | ---: | ---: | --- |");
     for (Mistake mistake : Mistake.ALL) {
       List<Integer> needed = new ArrayList<>();
       List<String> rules = new ArrayList<>();
@@ -236,9 +236,8 @@ final class Simulate implements Callable<Integer> {
       missed += rounds - needed.size();
       Collections.sort(needed);
       out.printf(
-          "| %d | %s | %d of %d | %s | %s | %s |%n",
-          mistake.row(),
-          mistake.name(),
+          "| %s | %d of %d | %s | %s | %s |%n",
+          mistake,
           needed.size(),
           rounds,
           needed.isEmpty() ? "-" : needed.get(needed.size() / 2),

@@ -10,7 +10,11 @@ import synod.sim.mutant.Mistake;
 class ShrinkerTest {
   @Test
   void theShrunkScheduleBreaksTheSameRule() {
-    Mistake mistake = Mistake.ALL.stream().filter(any -> any.row() == 21).findFirst().orElseThrow();
+    Mistake mistake =
+        Mistake.ALL.stream()
+            .filter(any -> any.toString().equals("IgnoresFailedWrites"))
+            .findFirst()
+            .orElseThrow();
     long seed = 1;
     SimulationFailure failure = null;
     while (failure == null) {

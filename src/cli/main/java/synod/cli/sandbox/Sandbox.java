@@ -26,15 +26,7 @@ import synod.paxos.Quorums;
  * this log is considered lost.
  */
 final class Sandbox {
-  static final PaxosSettings SETTINGS =
-      new PaxosSettings(
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(10),
-          Duration.ofSeconds(20),
-          Duration.ofSeconds(5),
-          Integer.MAX_VALUE,
-          1,
-          Integer.MAX_VALUE);
+  static final PaxosSettings SETTINGS = settings(Integer.MAX_VALUE);
 
   private static final String READER = "r";
 
@@ -98,6 +90,17 @@ final class Sandbox {
     Step.ACCEPTORS.forEach(
         name -> acceptors.put(name, new SandboxAcceptor(name, configuration, broken)));
     Step.PROPOSERS.forEach(name -> proposers.put(name, new SandboxProposer(name, configuration)));
+  }
+
+  static PaxosSettings settings(int pipelineDepth) {
+    return new PaxosSettings(
+        Duration.ofSeconds(1),
+        Duration.ofSeconds(10),
+        Duration.ofSeconds(20),
+        Duration.ofSeconds(5),
+        pipelineDepth,
+        1,
+        Integer.MAX_VALUE);
   }
 
   private static Configuration configuration(Quorums quorums) {
@@ -188,7 +191,7 @@ final class Sandbox {
   /** Delivers requests and responses until the proposer sends no more messages. */
   private void exchange(SandboxProposer proposer, List<String> reached) {
     boolean led = proposer.leads();
-    List<Effect.Send> sent = proposer.takeSent();
+    List<Effect.Send> sent = proposer.takeSent(Message.Prepare.class, Message.Accept.class);
     while (!sent.isEmpty()) {
       String asks = proposer.name() + " asks " + String.join(", ", reached) + ": ";
       sent.stream().map(send -> asks + question(send.message())).distinct().forEach(this::narrate);
@@ -207,7 +210,7 @@ final class Sandbox {
         narrate(proposer.name() + " leads");
         led = true;
       }
-      sent = proposer.takeSent();
+      sent = proposer.takeSent(Message.Prepare.class, Message.Accept.class);
     }
   }
 

@@ -5,19 +5,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
+import synod.paxos.DurableRecord;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
+import synod.paxos.acceptor.MemoryAcceptorLog;
 
 /** Wraps the production acceptor with an in-memory disk, and optionally makes it break a rule. */
 final class SandboxAcceptor {
   private final String name;
-  private final Configuration configuration;
+  private Configuration configuration;
   private final @Nullable Rule broken;
-  private MemoryLog disk = new MemoryLog();
+  private MemoryAcceptorLog disk = new MemoryAcceptorLog();
   private Acceptor core;
   private boolean hasVote = true;
 
@@ -26,8 +28,12 @@ final class SandboxAcceptor {
    */
   SandboxAcceptor(String name, Configuration configuration, @Nullable Rule broken) {
     this.name = name;
-    this.configuration = configuration;
     this.broken = broken;
+    enter(configuration);
+  }
+
+  void enter(Configuration epoch) {
+    configuration = epoch;
     begin();
   }
 
@@ -38,14 +44,14 @@ final class SandboxAcceptor {
 
   void restart() {
     if (broken == Rule.MEMORY) {
-      disk = new MemoryLog();
+      disk = new MemoryAcceptorLog();
     }
     begin();
   }
 
   /** Restarts with an empty disk, which has no vote unless the rule of memory is broken. */
   void wipe() {
-    disk = new MemoryLog();
+    disk = new MemoryAcceptorLog();
     hasVote = broken == Rule.MEMORY;
     begin();
   }
@@ -83,7 +89,7 @@ final class SandboxAcceptor {
         && message instanceof Message.Accept accept
         && accept.ballot().isBelow(promised())
         && disk.entry(accept.slot()).isEmpty()) {
-      disk.forgetPromise();
+      disk.write(List.of(new DurableRecord.Promised(Ballot.NONE)));
       begin();
     }
     List<Message> answers = new ArrayList<>();
@@ -94,7 +100,7 @@ final class SandboxAcceptor {
   private void execute(List<? extends Effect> effects, List<Message> answers) {
     for (Effect effect : effects) {
       if (effect instanceof Effect.Persist write) {
-        write.records().forEach(disk::write);
+        disk.write(write.records());
         core.persisted(write.id());
         execute(write.release(), answers);
       } else if (effect instanceof Effect.Send send && send.role() == Role.PROPOSER) {

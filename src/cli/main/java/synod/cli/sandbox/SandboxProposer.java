@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Message;
-import synod.paxos.Role;
+import synod.paxos.PaxosSettings;
+import synod.paxos.ValueInspector;
 import synod.paxos.proposer.Proposer;
 
 /**
@@ -28,6 +30,11 @@ final class SandboxProposer {
   private long writes;
 
   SandboxProposer(String name, Configuration configuration) {
+    this(name, configuration, Sandbox.SETTINGS, (value, epoch) -> false);
+  }
+
+  SandboxProposer(
+      String name, Configuration configuration, PaxosSettings settings, ValueInspector values) {
     this.name = name;
     this.configuration = configuration;
     this.core =
@@ -36,9 +43,9 @@ final class SandboxProposer {
             0,
             0,
             configuration,
-            Sandbox.SETTINGS,
+            settings,
             () -> batch -> batch.get(0),
-            (value, epoch) -> false,
+            values,
             bound -> 0,
             0);
   }
@@ -73,9 +80,19 @@ final class SandboxProposer {
     while (core.phase() != Proposer.Phase.FOLLOWING) {
       core.tick(core.wakeUpAt()); // Advance time until the proposer steps down.
     }
-    receive(SOMEBODY, new Message.PreCampaignReply(-1, true, highest));
-    receive(name, new Message.Progress(log().size() + 1, 0, configuration));
-    receive(SOMEBODY, new Message.Handover(core.leader()));
+    hearOf(highest);
+    campaign(log().size() + 1, configuration);
+  }
+
+  /** Makes a follower prepare a ballot for the slots of an epoch, from the given slot on. */
+  void campaign(long from, Configuration epoch) {
+    receive(name, new Message.Progress(from, 0, epoch));
+    receive(SOMEBODY, new Message.Handover(core.leader(), epoch.epoch()));
+  }
+
+  /** Makes the next campaign use a higher ballot than the given one. */
+  void hearOf(Ballot ballot) {
+    receive(SOMEBODY, new Message.PreCampaignReply(-1, true, ballot));
   }
 
   void submit(String write) {
@@ -97,17 +114,18 @@ final class SandboxProposer {
       } else if (effect instanceof Effect.Send send
           && send.message() instanceof Message.ChosenHere here) {
         chosen.put(here.slot(), new String(here.value(), UTF_8));
-      } else if (effect instanceof Effect.Send send
-          && send.role() == Role.ACCEPTOR
-          && !(send.message() instanceof Message.Heartbeat)) {
+      } else if (effect instanceof Effect.Send send) {
         sent.add(send);
       }
     }
   }
 
-  /** Returns the prepares and accepts sent since the last call. */
-  List<Effect.Send> takeSent() {
-    List<Effect.Send> taken = List.copyOf(sent);
+  /** Returns the messages of the given types that were sent since the last call. */
+  List<Effect.Send> takeSent(Class<?>... types) {
+    List<Effect.Send> taken =
+        sent.stream()
+            .filter(send -> Stream.of(types).anyMatch(type -> type.isInstance(send.message())))
+            .toList();
     sent.clear();
     return taken;
   }

@@ -10,10 +10,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import synod.membership.MembershipView;
 import synod.model.internal.Command;
-import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
-import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
@@ -27,7 +25,7 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 /** Bugs in membership changes, one class each. */
-public final class EpochMutants {
+final class EpochMutants {
   private EpochMutants() {}
 
   /**
@@ -58,55 +56,6 @@ public final class EpochMutants {
       for (String name : leader.configuration().quorums().acceptors()) {
         leader.here(() -> leader.proposer().ifPresent(life -> life.deliver(name, nothing)));
       }
-    }
-  }
-
-  /** Base class of mutants that alter the ballots of the entries in promises. */
-  private abstract static class Reranks implements Mutant {
-    abstract Ballot ballot(Entry entry, Ballot mine);
-
-    @Override
-    public void deliver(
-        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
-      if (!(message instanceof Message.Promise promise)) {
-        core.accept(from, message);
-        return;
-      }
-      List<Entry> entries = new ArrayList<>();
-      for (Entry entry : promise.entries()) {
-        entries.add(new Entry(entry.slot(), ballot(entry, promise.ballot()), entry.value()));
-      }
-      core.accept(
-          from,
-          new Message.Promise(
-              promise.ballot(), promise.from(), entries, promise.next(), promise.trimmedBelow()));
-    }
-  }
-
-  /**
-   * When promises report two entries for a slot, the leader picks the entry with the higher round
-   * and ignores the epochs.
-   */
-  public static final class RoundBeforeEpoch extends Reranks {
-    @Override
-    Ballot ballot(Entry entry, Ballot mine) {
-      Ballot was = entry.ballot();
-      return mine.epoch() == 0
-          ? was
-          : new Ballot(was.round() * 1_000 + was.epoch(), was.proposer(), was.incarnation());
-    }
-  }
-
-  /**
-   * A membership change is proposed again although a later leader has already proposed values in
-   * later slots.
-   */
-  public static final class KeepsOvertakenChanges extends Reranks {
-    @Override
-    Ballot ballot(Entry entry, Ballot mine) {
-      return EntryCodec.endsEpoch(entry.value(), mine.epoch())
-          ? new Ballot(mine.epoch(), mine.round(), mine.proposer(), mine.incarnation() - 1)
-          : entry.ballot();
     }
   }
 

@@ -281,10 +281,15 @@ final class MembershipMutants {
 
   /** One role of an intact node helps to reuse slots that the node has heard to be applied. */
   static final class GuardsNothing implements Mutant {
-    private final Set<Role> careless;
+    private final List<Role> careless;
 
     GuardsNothing(Role... careless) {
-      this.careless = Set.of(careless);
+      this.careless = List.of(careless);
+    }
+
+    @Override
+    public String name() {
+      return Mutant.super.name() + careless;
     }
 
     @Override

@@ -41,6 +41,11 @@ public interface Mutant {
   /** The mutant that injects no bug. */
   Mutant NONE = new Mutant() {};
 
+  /** The name in reports. */
+  default String name() {
+    return getClass().getSimpleName();
+  }
+
   /** Transforms the effects that a role is about to execute. */
   default List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
     return effects;
