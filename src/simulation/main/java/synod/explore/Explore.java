@@ -10,6 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import synod.explore.world.Mutant;
 import synod.explore.world.World;
 import synod.explore.world.Worlds;
 

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import synod.explore.world.Cast;
 import synod.explore.world.Move;
+import synod.explore.world.Mutant;
+import synod.explore.world.Packing;
 import synod.explore.world.Situation;
 import synod.explore.world.Successors;
 import synod.explore.world.World;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import synod.explore.world.Messages;
+import synod.explore.world.Mutant;
 import synod.explore.world.World;
 import synod.explore.world.World.Option;
 import synod.paxos.Ballot;

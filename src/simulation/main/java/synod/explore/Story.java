@@ -154,18 +154,6 @@ final class Story {
   }
 
   private static String entry(Entry entry) {
-    return entry.slot() + "@" + entry.ballot() + "=" + value(entry.value());
-  }
-
-  /** Names a command after the ballot and slot of its first proposal. */
-  static String value(byte[] value) {
-    if (value.length == 0) {
-      return "no-op";
-    }
-    int round = value[0] / 2 % Messages.ROUNDS;
-    String epoch = Messages.epoch(value[0]) > 0 ? "1:" : "";
-    String ballot = epoch + round + "." + World.PROPOSERS.get(value[0] % 2);
-    String change = World.endsEpoch(value, 0) ? "change " : "";
-    return "\"" + change + ballot + "'".repeat(value[2]) + " slot " + value[1] + "\"";
+    return entry.slot() + "@" + entry.ballot() + "=" + Messages.describe(entry.value());
   }
 }

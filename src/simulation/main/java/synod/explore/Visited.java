@@ -1,6 +1,7 @@
 package synod.explore;
 
 import java.util.Arrays;
+import synod.explore.world.LongMap;
 
 /**
  * The states visited so far, in visiting order. Each state is stored with the predecessor from

@@ -13,6 +13,8 @@ import synod.membership.BootstrapResult;
 import synod.membership.BootstrapResult.Status;
 import synod.membership.MemberState;
 import synod.membership.NodeRecord;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 
@@ -82,7 +84,7 @@ final class BootstrapPlot {
   /** Commands arrive at any node, while links fail and nodes crash in the middle of them. */
   void competingCommands() {
     SplittableRandom random = sim.random();
-    for (int round = 0; round < 12 && !sim.watch().epochs().isFormed(); round++) {
+    for (int round = 0; round < 12 && !sim.epochs().isFormed(); round++) {
       connect((from, to) -> random.nextInt(4) > 0 && !(from == e && to == a));
       script.pass(SILENCE);
       for (int step = 0; step < 20; step++) {

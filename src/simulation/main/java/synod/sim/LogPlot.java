@@ -1,7 +1,7 @@
 package synod.sim;
 
 import static synod.sim.Script.FOREVER;
-import static synod.sim.Swarm.MILLI;
+import static synod.sim.base.Swarm.MILLI;
 
 import java.util.Comparator;
 import java.util.List;
@@ -13,7 +13,7 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
-import synod.sim.client.Operator;
+import synod.sim.node.Operator;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import synod.membership.NodeRecord;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.MemoryAcceptorLog;
+import synod.sim.base.Swarm;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.backend.MemoryStore;

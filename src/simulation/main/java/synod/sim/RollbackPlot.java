@@ -11,6 +11,7 @@ import synod.membership.MembershipSettings;
 import synod.membership.WaitNotice;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.sim.base.Swarm;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 

@@ -2,8 +2,6 @@ package synod.sim;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,18 +19,19 @@ import synod.membership.Members;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
-import synod.model.request.Request;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
+import synod.sim.base.Lines;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.sim.client.Client;
-import synod.sim.client.Operator;
-import synod.sim.client.Watchers;
 import synod.sim.client.Workload;
-import synod.sim.mutant.Mutant;
+import synod.sim.fault.Limits;
+import synod.sim.fault.Nemesis;
 import synod.sim.node.Computer;
-import synod.sim.node.SimNetwork;
-import synod.sim.rule.Epochs;
+import synod.sim.node.World;
+import synod.sim.rule.Watchers;
 
 /**
  * One deterministic run of a whole cluster and its clients, on one thread in virtual time. The
@@ -40,7 +39,7 @@ import synod.sim.rule.Epochs;
  * and all pending work must finish within ten maximum election timeouts. The same seed gives the
  * same run. Subclasses define how nodes are built.
  */
-public abstract class Schedule {
+public abstract class Schedule extends World implements Client.Harness {
   /** Maximum duration of the fault phase. */
   private static final long FAULTS_FOR = 8_000 * Swarm.MILLI;
 
@@ -48,23 +47,15 @@ public abstract class Schedule {
   private static final long MAX_EVENTS = 3_000_000;
   private static final Budget BUDGET = new Budget(3_000_000, 100_000);
 
-  private final SplittableRandom random;
-  private final Swarm swarm;
-  private final EventQueue queue = new EventQueue();
-  private final Trace trace;
   private final OperationHistory history = new OperationHistory();
   private final Watchers watchers;
-  private final SimNetwork network;
-  private final List<Computer> nodes = new ArrayList<>();
-  private final Map<String, Computer> byName = new HashMap<>();
+
   private final Map<String, Client> clients = new LinkedHashMap<>();
   private final Workload workload;
   private final Nemesis nemesis;
-  private final Operator operator;
+
   private final Limits limits;
-  private final MachineFaults machines;
-  private Swarm.Disk disk;
-  private boolean healed;
+
   private int elections;
   private int installed;
 
@@ -96,65 +87,46 @@ public abstract class Schedule {
    */
   protected Schedule(
       SplittableRandom random, Swarm swarm, boolean raisesVersion, boolean readable) {
-    this.random = random;
-    this.swarm = swarm;
-    trace = new Trace(queue, readable);
-    watchers = new Watchers();
-    disk = swarm.disk();
-    network = new SimNetwork(this, swarm.nodes().size());
+    super(random, swarm, readable);
+    watchers = new Watchers(epochs());
     workload = new Workload(random, swarm.keys(), swarm.operations(), raisesVersion);
-    nemesis = new Nemesis(this);
-    operator = new Operator(this);
-    limits = new Limits(this);
-    machines = new MachineFaults(this);
+    limits = new Limits(this, watchers);
+    nemesis = new Nemesis(this, limits);
   }
-
-  protected final void add(Computer node) {
-    nodes.add(node);
-    byName.put(node.host(), node);
-  }
-
-  /**
-   * Sends a client's request to a node. Responses are passed to {@link Client#answered}.
-   *
-   * @return whether a second node also receives the request, in which case the request may take
-   *     effect even if one node refuses it
-   */
-  public abstract boolean ask(Client client, Computer gateway, Request request);
 
   /**
    * @throws SimulationFailure if a rule was broken
    */
   protected RunStatistics run() {
-    trace.say("%s", swarm);
-    nodes.forEach(node -> queue.after(random.nextLong(20 * Swarm.MILLI), node::start));
-    boolean disturbsFormation = random.nextInt(4) == 0;
+    trace().say("%s", swarm());
+    nodes().forEach(node -> queue().after(random().nextLong(20 * Swarm.MILLI), node::start));
+    boolean disturbsFormation = random().nextInt(4) == 0;
     if (disturbsFormation) {
-      nemesis.start();
+      nemesis.start(rarityOfEnds());
     }
-    long formedBy = queue.now() + FAULTS_FOR;
-    while (!watchers.epochs().isFormed() && queue.now() < formedBy) {
+    long formedBy = queue().now() + FAULTS_FOR;
+    while (!epochs().isFormed() && queue().now() < formedBy) {
       step();
     }
-    for (int i = 1; i <= swarm.clients(); i++) {
-      add(new Client(this, "c" + i, random.nextInt(3) > 0, null, workload::next));
+    for (int i = 1; i <= swarm().clients(); i++) {
+      add(new Client(this, this, "c" + i, random().nextInt(3) > 0, null, workload::next));
     }
-    clients.values().forEach(client -> client.start(random.nextLong(200 * Swarm.MILLI)));
+    clients.values().forEach(client -> client.start(random().nextLong(200 * Swarm.MILLI)));
     if (!disturbsFormation) {
-      nemesis.start();
+      nemesis.start(rarityOfEnds());
     }
-    long end = queue.now() + FAULTS_FOR;
-    while (queue.now() < end
+    long end = queue().now() + FAULTS_FOR;
+    while (queue().now() < end
         && !workload.isUsedUp()
-        && changes() < swarm.changes()
+        && changes() < swarm().changes()
         && !watchers.allowsForks()) {
       step();
     }
     heal();
     long deadline =
-        allAwakeAt() + TIMEOUTS_TO_FINISH * swarm.settings().electionTimeoutMax().toNanos();
+        allAwakeAt() + TIMEOUTS_TO_FINISH * swarm().settings().electionTimeoutMax().toNanos();
     while (!watchers.allowsForks() && !isFinished()) {
-      if (queue.now() > deadline) {
+      if (queue().now() > deadline) {
         throw new SimulationFailure("what is pending comes to its end", "%s", pending());
       }
       step();
@@ -163,7 +135,7 @@ public abstract class Schedule {
   }
 
   private long changes() {
-    return watchers.epochs().changes();
+    return epochs().changes();
   }
 
   private void add(Client client) {
@@ -172,30 +144,30 @@ public abstract class Schedule {
 
   /** Runs the next event, and checks the rules. */
   final void step() {
-    if (!queue.step() || queue.happened() > MAX_EVENTS) {
-      throw new SimulationFailure("time goes on", "after %d events", queue.happened());
+    if (!queue().step() || queue().happened() > MAX_EVENTS) {
+      throw new SimulationFailure("time goes on", "after %d events", queue().happened());
     }
     watchers.check();
   }
 
   private void heal() {
-    trace.say("no faults any more");
-    healed = true;
+    trace().say("no faults any more");
+    endFaults();
     workload.stop();
-    disk = disk.healthy();
+
     nemesis.stop();
-    machines.heal();
-    if (present().size() < nodes.size()) {
+
+    if (present().size() < nodes().size()) {
       // The operator follows the advice for a member that will not return.
-      operator.waitForAbsentMembers(Duration.ZERO);
+      operator().waitForAbsentMembers(Duration.ZERO);
     }
     for (Computer node : replicas()) {
       Iterator<Operation> last = lastOperations(node == replicas().get(0)).iterator();
       Function<Client, Optional<Operation>> plan =
           any -> last.hasNext() ? Optional.of(last.next()) : Optional.empty();
-      Client client = new Client(this, "last-" + node, false, node, plan);
+      Client client = new Client(this, this, "last-" + node, false, node, plan);
       add(client);
-      client.start(random.nextLong(50 * Swarm.MILLI));
+      client.start(random().nextLong(50 * Swarm.MILLI));
     }
   }
 
@@ -205,9 +177,9 @@ public abstract class Schedule {
    */
   private List<Operation> lastOperations(boolean all) {
     List<Operation> operations = new ArrayList<>();
-    byte[] key = Workload.key(random.nextInt(swarm.keys()));
+    byte[] key = Workload.key(random().nextInt(swarm().keys()));
     operations.add(new Operation.Write(new Command.Delete(key, Command.Condition.NONE, false)));
-    for (int i = 0; i < (all ? swarm.keys() : 1); i++) {
+    for (int i = 0; i < (all ? swarm().keys() : 1); i++) {
       operations.add(new Operation.LinearizableRead(new Query.Get(Workload.key(i))));
     }
     return operations;
@@ -223,7 +195,7 @@ public abstract class Schedule {
    * downtimes will have ended.
    */
   protected long allAwakeAt() {
-    return nodes.stream().mapToLong(Computer::pausedUntil).reduce(queue.now(), Math::max);
+    return nodes().stream().mapToLong(Computer::pausedUntil).reduce(queue().now(), Math::max);
   }
 
   private boolean isFinished() {
@@ -260,9 +232,9 @@ public abstract class Schedule {
 
   private RunStatistics report(Verdict verdict) {
     return new RunStatistics(
-        trace.hash(),
-        queue.happened(),
-        queue.now() / Swarm.MILLI - 1_000,
+        trace().hash(),
+        queue().happened(),
+        queue().now() / Swarm.MILLI - 1_000,
         elections,
         installed,
         changes(),
@@ -270,109 +242,24 @@ public abstract class Schedule {
         verdict.open(),
         verdict.status() == Verdict.Status.UNDECIDED,
         watchers.allowsForks(),
-        trace.text());
+        trace().text());
   }
 
-  // Accessors for the components of the simulation
-
-  public final SplittableRandom random() {
-    return random;
-  }
-
-  public final Swarm swarm() {
-    return swarm;
-  }
-
-  /** The deliberately injected bug. */
-  public Mutant mutant() {
-    return Mutant.NONE;
-  }
-
-  public final EventQueue queue() {
-    return queue;
-  }
-
-  public final Trace trace() {
-    return trace;
-  }
-
+  @Override
   public final OperationHistory history() {
     return history;
   }
 
+  @Override
   public final Watchers watch() {
     return watchers;
-  }
-
-  public final SimNetwork network() {
-    return network;
-  }
-
-  public final Nemesis nemesis() {
-    return nemesis;
-  }
-
-  public final List<Computer> nodes() {
-    return Collections.unmodifiableList(nodes);
-  }
-
-  /** Returns the nodes whose machines have not been permanently destroyed. */
-  public final List<Computer> present() {
-    return nodes.stream().filter(node -> !node.isLost()).toList();
-  }
-
-  /** Returns the present members that are not witnesses. */
-  public final List<Computer> replicas() {
-    Epochs epochs = watchers.epochs();
-    return nodes.stream()
-        .filter(node -> !node.isLost() && !node.isWitness())
-        .filter(
-            node ->
-                epochs.isFormed()
-                    ? node.isIn(epochs.latest())
-                    : !swarm.spares().contains(node.host()))
-        .toList();
-  }
-
-  /**
-   * Returns the node at a host. Also accepts the name of a renamed node, which is its host, an
-   * underscore and a number.
-   */
-  public Computer node(String name) {
-    int suffix = name.indexOf('_');
-    return byName.get(suffix < 0 ? name : name.substring(0, suffix));
-  }
-
-  public final Computer anyNode() {
-    return present().get(random.nextInt(present().size()));
-  }
-
-  /** Returns a node for a client's request. During faults, it is occasionally not a member. */
-  public final Computer anyReplica() {
-    List<Computer> replicas =
-        !healed && random.nextInt(8) == 0
-            ? present().stream().filter(node -> !node.isWitness()).toList()
-            : replicas();
-    return replicas.get(random.nextInt(replicas.size()));
   }
 
   protected final Client client(String name) {
     return clients.get(name);
   }
 
-  /** Whether the fault phase is over. */
-  public final boolean isHealed() {
-    return healed;
-  }
-
-  /** Returns the latency of the next disk write. */
-  public final long diskLatency() {
-    long latency = disk.latency() + random.nextLong(disk.jitter());
-    boolean stalls = disk.stallPerMille() > 0 && random.nextInt(1000) < disk.stallPerMille();
-    return stalls ? latency + random.nextLong(disk.stallFor()) : latency;
-  }
-
-  /** Handles an event that a node's core published. */
+  @Override
   public final void published(Computer node, ProtocolEvent event) {
     if (event instanceof ProtocolEvent.LeaderElected) {
       elections++;
@@ -381,34 +268,35 @@ public abstract class Schedule {
       installed++;
     }
     limits.published(event);
-    if (trace.isReadable()) {
-      trace.say("%s  %s", node, Lines.of(event));
+    if (trace().isReadable()) {
+      trace().say("%s  %s", node, Lines.of(event));
     }
   }
 
-  // Members
+  @Override
+  public final void fail(SimulationFailure failure) {
+    watchers.broken(failure);
+  }
 
-  public Operator operator() {
-    return operator;
+  @Override
+  public final boolean admitsChange(Computer from, Members next) {
+    return limits.admit(from, next);
+  }
+
+  @Override
+  public final boolean admitsClients(Computer node) {
+    return limits.admitClients(node);
   }
 
   public Limits limits() {
     return limits;
   }
 
-  final void strikeMembers(Swarm.Fault fault, Computer victim) {
-    switch (fault) {
-      case CHANGE -> operator.change();
-      case JOIN -> operator.list(anyNode());
-      default -> machines.strike(fault, victim);
-    }
-  }
-
   private List<String> unrepaired() {
-    if (!watch().epochs().isFormed()) {
+    if (!epochs().isFormed()) {
       return List.of("the cluster has not formed");
     }
-    Members members = watch().epochs().latest();
+    Members members = epochs().latest();
     return present().stream()
         .filter(node -> node.isIn(members) && !isRepaired(node, members))
         .map(
@@ -451,11 +339,5 @@ public abstract class Schedule {
             .map(this::node)
             .anyMatch(node -> node.isLost() || !members.admits(node.name(), node.disk().id()))
         || (witness.servesUpTo() == replicas().get(0).servesUpTo() && witness.hasSynced());
-  }
-
-  /** Whether two nodes can currently exchange messages. */
-  public boolean canReach(Computer node, String other) {
-    Computer there = node(other);
-    return there.isUp() && !network().isCut(node, there) && !network().isCut(there, node);
   }
 }

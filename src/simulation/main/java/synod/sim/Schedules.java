@@ -11,7 +11,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.Properties;
 import java.util.function.LongFunction;
 import synod.concurrent.Causes;
-import synod.sim.mutant.Mutant;
+import synod.sim.base.Reduction;
+import synod.sim.base.SimulationFailure;
+import synod.sim.node.Mutant;
 
 /**
  * Runs many schedules and sums their statistics. The totals can be saved to a file, so that long
@@ -44,12 +46,12 @@ public final class Schedules {
    * Returns a runner for simulations in which nodes run the protocol cores directly, without
    * actors.
    */
-  static Schedules ofCores(Reduction reduction) {
+  public static Schedules ofCores(Reduction reduction) {
     return new Schedules(seed -> Simulation.run(seed, Mutant.NONE, reduction, false));
   }
 
   /** The next seed to run. */
-  long next() {
+  public long next() {
     return next;
   }
 
@@ -132,7 +134,7 @@ public final class Schedules {
    * @throws IllegalArgumentException if the file is invalid or was saved for a different schedule
    *     size
    */
-  static Schedules load(Path file, Reduction reduction) {
+  public static Schedules load(Path file, Reduction reduction) {
     Schedules sums = ofCores(reduction);
     Properties kept = new Properties();
     try {
@@ -170,7 +172,7 @@ public final class Schedules {
     return Long.parseLong(value);
   }
 
-  void save(Path file, Reduction reduction) {
+  public void save(Path file, Reduction reduction) {
     Properties kept = new Properties();
     kept.setProperty("small", "" + reduction.small());
     kept.setProperty("next-seed", "" + next);
@@ -225,7 +227,7 @@ public final class Schedules {
     return (double) unknown / operations;
   }
 
-  double perSecond() {
+  public double perSecond() {
     return run * 1e9 / nanos;
   }
 

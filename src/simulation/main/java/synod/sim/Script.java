@@ -23,9 +23,12 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
-import synod.sim.mutant.Mutant;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
+import synod.sim.fault.Limits;
 import synod.sim.node.Computer;
 import synod.sim.node.MembershipLife;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.Replica;
@@ -178,7 +181,7 @@ final class Script {
   }
 
   void rollBack(SimNode node, SimDisk.Image copy) {
-    restart(node, disk -> disk.mount(copy.outdatedIn(sim.watch().epochs().latest().epoch())));
+    restart(node, disk -> disk.mount(copy.outdatedIn(sim.epochs().latest().epoch())));
   }
 
   // Requests

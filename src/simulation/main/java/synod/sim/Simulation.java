@@ -10,9 +10,12 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Role;
+import synod.sim.base.Reduction;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.sim.client.Client;
-import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 
 /**
@@ -21,7 +24,7 @@ import synod.sim.node.SimNode;
  */
 public final class Simulation extends Schedule {
   /** One out of every {@code SEEDS_PER_CHANGING} seeds enables membership changes. */
-  static final int SEEDS_PER_CHANGING = 3;
+  public static final int SEEDS_PER_CHANGING = 3;
 
   /** In half of those schedules, nodes also repair themselves and join. */
   private static final int SEEDS_PER_REPAIRING = 2 * SEEDS_PER_CHANGING;
@@ -100,7 +103,7 @@ public final class Simulation extends Schedule {
   }
 
   /** Returns the schedule parameters derived from a seed. */
-  static Swarm swarm(long seed) {
+  public static Swarm swarm(long seed) {
     return draw(seed, new SplittableRandom(seed));
   }
 

@@ -3,7 +3,9 @@ package synod.sim;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import synod.sim.mutant.Mutant;
+import synod.sim.base.SimulationFailure;
+import synod.sim.fault.Limits;
+import synod.sim.node.Mutant;
 
 /**
  * Directed schedules. They cover what random schedules find too rarely, and what lies beyond their

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.explore.Explorer.Exploration;
+import synod.explore.world.Mutant;
 import synod.explore.world.World;
 import synod.explore.world.Worlds;
 

@@ -7,6 +7,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.explore.Explorer.Exploration;
+import synod.explore.world.Mutant;
 import synod.explore.world.World;
 import synod.explore.world.World.Option;
 import synod.explore.world.Worlds;

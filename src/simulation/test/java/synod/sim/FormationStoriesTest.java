@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import synod.sim.mutant.Mutant;
+import synod.sim.base.Swarm;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 

@@ -11,9 +11,10 @@ import synod.client.Lease;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.model.internal.LeaseBudget;
-import synod.sim.client.ClientProcess;
-import synod.sim.mutant.Mutant;
+import synod.sim.base.Swarm;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
+import synod.sim.recipe.ClientProcess;
 
 /**
  * Checks the documented outage that the production client's leases, and therefore its locks,

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.paxos.Role;
-import synod.sim.mutant.Mutant;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 

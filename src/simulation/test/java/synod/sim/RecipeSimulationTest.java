@@ -16,11 +16,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.client.SimulatedWaiter.Mode;
 import synod.client.internal.RecipeKind;
-import synod.sim.client.ClientProcess;
-import synod.sim.client.RecipeUser;
-import synod.sim.mutant.Mutant;
-import synod.sim.mutant.RecipeMistake;
-import synod.sim.rule.RecipeRules;
+import synod.sim.base.Reduction;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
+import synod.sim.node.Mutant;
+import synod.sim.recipe.ClientProcess;
+import synod.sim.recipe.RecipeMistake;
+import synod.sim.recipe.RecipeRules;
+import synod.sim.recipe.RecipeUser;
 import synod.testsupport.Repository;
 
 /**

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.sim.mutant.Mutant;
+import synod.sim.base.Reduction;
+import synod.sim.node.Mutant;
+import synod.sim.tool.Shrinker;
 import synod.testseeds.Seeds;
 import synod.testsupport.Programs;
 

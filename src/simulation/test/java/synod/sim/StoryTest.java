@@ -2,7 +2,7 @@ package synod.sim;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import synod.sim.mutant.Mutant;
+import synod.sim.node.Mutant;
 
 /** Runs each {@link Story} with several seeds. */
 class StoryTest {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import synod.sim.mutant.Mutant;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 
 /** The quorums of a cluster in which the witnesses outnumber the voters. */

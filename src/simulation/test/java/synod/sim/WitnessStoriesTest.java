@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import synod.paxos.Role;
-import synod.sim.mutant.Mutant;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.WitnessState;

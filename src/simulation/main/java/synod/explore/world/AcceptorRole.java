@@ -2,7 +2,6 @@ package synod.explore.world;
 
 import java.util.List;
 import java.util.TreeSet;
-import synod.explore.Mutant;
 import synod.model.request.Outcome;
 import synod.paxos.Effect;
 import synod.paxos.Entry;

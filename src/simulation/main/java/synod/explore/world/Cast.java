@@ -1,7 +1,5 @@
 package synod.explore.world;
 
-import synod.explore.Mutant;
-
 /**
  * The proposers and acceptors of the model being explored, with all the states and messages
  * discovered so far.

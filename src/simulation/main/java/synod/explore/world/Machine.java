@@ -8,8 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import synod.explore.LongMap;
-import synod.explore.RuleBroken;
 import synod.paxos.InvariantViolation;
 
 /**

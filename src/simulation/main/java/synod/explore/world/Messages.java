@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import synod.explore.Encoder;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Message;
@@ -123,5 +122,17 @@ public final class Messages {
       return ballot(provisional.reply());
     }
     throw new IllegalArgumentException("not in this world: " + message);
+  }
+
+  /** Names a command after the ballot and slot of its first proposal. */
+  public static String describe(byte[] value) {
+    if (value.length == 0) {
+      return "no-op";
+    }
+    int round = value[0] / 2 % ROUNDS;
+    String epoch = epoch(value[0]) > 0 ? "1:" : "";
+    String ballot = epoch + round + "." + World.PROPOSERS.get(value[0] % 2);
+    String change = World.endsEpoch(value, 0) ? "change " : "";
+    return "\"" + change + ballot + "'".repeat(value[2]) + " slot " + value[1] + "\"";
   }
 }

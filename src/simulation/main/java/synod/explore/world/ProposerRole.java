@@ -2,7 +2,6 @@ package synod.explore.world;
 
 import java.util.Arrays;
 import java.util.List;
-import synod.explore.Mutant;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;

@@ -2,9 +2,6 @@ package synod.explore.world;
 
 import java.util.Arrays;
 import java.util.BitSet;
-import synod.explore.Packing;
-import synod.explore.RuleBroken;
-import synod.explore.Rules;
 import synod.paxos.Message;
 
 /**

@@ -12,11 +12,11 @@ import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
-import synod.sim.Reduction;
 import synod.sim.Schedule;
 import synod.sim.Simulation;
-import synod.sim.SimulationFailure;
-import synod.sim.Swarm;
+import synod.sim.base.Reduction;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.sim.client.Client;
 import synod.sim.node.Computer;
 

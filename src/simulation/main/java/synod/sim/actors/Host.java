@@ -19,8 +19,8 @@ import synod.node.state.NodeFacts;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.sim.Lines;
-import synod.sim.SimulationFailure;
+import synod.sim.base.Lines;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
 import synod.sim.node.MembershipLife;
 import synod.sim.node.ReportLinks;
@@ -282,7 +282,7 @@ final class Host extends Computer {
     if (changes.stream().noneMatch(request -> request.nodes().equals(next.nodes()))) {
       sim.watch().decided(this, next);
     }
-    return sim.limits().admit(this, next);
+    return sim.admitsChange(this, next);
   }
 
   /** Receives a message from the network, as {@code ChannelTransport} does. */
@@ -309,7 +309,7 @@ final class Host extends Computer {
 
   /** Delivers a client's request as the HTTP server would. */
   void ask(Request request, Consumer<Outcome> asker) {
-    if (sim.limits().admitClients(this)) {
+    if (sim.admitsClients(this)) {
       later(0, () -> node().ask(request, asker));
     }
   }

@@ -14,7 +14,7 @@ import synod.node.message.RoleMessage;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Effect;
 import synod.paxos.Role;
-import synod.sim.Lines;
+import synod.sim.base.Lines;
 import synod.sim.node.SimDisk;
 
 /**

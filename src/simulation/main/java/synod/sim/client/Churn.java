@@ -7,6 +7,7 @@ import synod.model.KeyRange;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Transaction;
+import synod.sim.base.Payloads;
 
 /**
  * Generates commands that are applied in several steps: compactions, range deletes and lease

@@ -7,6 +7,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import synod.checker.history.Bytes;
+import synod.checker.history.Invocation;
+import synod.checker.history.OperationHistory;
+import synod.checker.history.Response;
 import synod.checker.history.Seen;
 import synod.model.KeyValue;
 import synod.model.Reason;
@@ -18,10 +21,12 @@ import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.sim.Schedule;
-import synod.sim.SimulationFailure;
-import synod.sim.Swarm;
+import synod.sim.base.Payloads;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.sim.node.Computer;
+import synod.sim.node.World;
+import synod.sim.rule.Watchers;
 
 /**
  * A simulated client that issues one operation at a time, with or without a session. The client
@@ -32,7 +37,23 @@ public final class Client {
   /** Marks a housekeeping command, such as opening a session, which the history doesn't record. */
   private static final long UNRECORDED = -1;
 
-  private final Schedule sim;
+  /** Carries a client's requests, and records their outcomes. */
+  public interface Harness {
+    /**
+     * Sends a client's request to a node. Responses are passed to {@link Client#answered}.
+     *
+     * @return whether a second node also receives the request, in which case the request may take
+     *     effect even if one node refuses it
+     */
+    boolean ask(Client client, Computer gateway, Request request);
+
+    OperationHistory history();
+
+    Watchers watch();
+  }
+
+  private final World sim;
+  private final Harness harness;
   private final SplittableRandom random;
   private final String name;
   private final boolean inSession;
@@ -88,12 +109,14 @@ public final class Client {
   }
 
   public Client(
-      Schedule sim,
+      World sim,
+      Harness harness,
       String name,
       boolean inSession,
       Computer home,
       Function<Client, Optional<Operation>> plan) {
     this.sim = sim;
+    this.harness = harness;
     this.random = sim.random();
     this.name = name;
     this.inSession = inSession;
@@ -171,26 +194,24 @@ public final class Client {
    * first id is returned.
    */
   private long record(Operation operation) {
-    List<synod.checker.history.Invocation> recorded = recorded(operation);
+    List<Invocation> recorded = recorded(operation);
     long first =
-        sim.history()
+        harness
+            .history()
             .invoke(name, home == null ? "" : home.name(), recorded.get(0), sim.queue().now());
-    for (synod.checker.history.Invocation more : recorded.subList(1, recorded.size())) {
-      sim.history().invokeWith(first, more);
+    for (Invocation more : recorded.subList(1, recorded.size())) {
+      harness.history().invokeWith(first, more);
     }
     return first;
   }
 
-  private static List<synod.checker.history.Invocation> recorded(Operation operation) {
+  private static List<Invocation> recorded(Operation operation) {
     if (operation instanceof Operation.Write write) {
       return Payloads.operations(write.command());
     } else if (operation instanceof Operation.StaleRead read) {
-      return List.of(
-          new synod.checker.history.Invocation.StaleGet(key(read.query()), read.minRevision()));
+      return List.of(new Invocation.StaleGet(key(read.query()), read.minRevision()));
     }
-    return List.of(
-        new synod.checker.history.Invocation.Get(
-            key(((Operation.LinearizableRead) operation).query())));
+    return List.of(new Invocation.Get(key(((Operation.LinearizableRead) operation).query())));
   }
 
   private static Bytes key(Query query) {
@@ -211,7 +232,7 @@ public final class Client {
     Computer node = home != null && sim.replicas().contains(home) ? home : sim.anyReplica();
     sim.trace().say("%s -> %s  %s", name, node, describe(asked.operation));
     asked.mayTakeEffect |=
-        sim.ask(this, node, new Request(request, asked.operation, asked.stamp, timeoutMillis));
+        harness.ask(this, node, new Request(request, asked.operation, asked.stamp, timeoutMillis));
     long timeoutNanos = timeoutMillis * Swarm.MILLI * (5 + random.nextInt(10)) / 10;
     sim.queue()
         .after(
@@ -264,10 +285,7 @@ public final class Client {
   }
 
   private void giveUp() {
-    end(
-        call.mayTakeEffect
-            ? new synod.checker.history.Response.Unknown("gave up")
-            : new synod.checker.history.Response.Refused("gave up"));
+    end(call.mayTakeEffect ? new Response.Unknown("gave up") : new Response.Refused("gave up"));
   }
 
   // Responses
@@ -281,12 +299,12 @@ public final class Client {
       end(null);
     } else if (result instanceof Result.SessionExpired) {
       session = null;
-      end(new synod.checker.history.Response.Unknown("session expired"));
+      end(new Response.Unknown("session expired"));
     } else if (isHousekeeping(command)) {
       acknowledge();
       end(null);
     } else {
-      sim.watch().acknowledged(command, result);
+      harness.watch().acknowledged(command, result);
       acknowledge();
       if (command instanceof Command.Transact transact) {
         complete(outcomes(transact, result));
@@ -297,21 +315,20 @@ public final class Client {
   }
 
   /** The outcome of each operation of a transaction. */
-  private List<synod.checker.history.Response> outcomes(Command.Transact transact, Result result) {
-    List<synod.checker.history.Response> outcomes = new ArrayList<>();
+  private List<Response> outcomes(Command.Transact transact, Result result) {
+    List<Response> outcomes = new ArrayList<>();
     Result.Transacted done = (Result.Transacted) result;
     highestRevision = Math.max(highestRevision, done.revision());
     for (Transaction.Step step : transact.transaction().success()) {
       if (!done.succeeded().get(0)) {
         outcomes.add(
             outcomes.isEmpty()
-                ? new synod.checker.history.Response.ConditionFailed(
-                    synod.checker.history.Response.UNREPORTED)
-                : new synod.checker.history.Response.Refused("the first one's condition failed"));
+                ? new Response.ConditionFailed(Response.UNREPORTED)
+                : new Response.Refused("the first one's condition failed"));
       } else if (step instanceof Transaction.Delete && done.deleted().get(0) == 0) {
-        outcomes.add(new synod.checker.history.Response.NotFound());
+        outcomes.add(new Response.NotFound());
       } else {
-        outcomes.add(new synod.checker.history.Response.Applied(done.revision()));
+        outcomes.add(new Response.Applied(done.revision()));
       }
     }
     return outcomes;
@@ -323,18 +340,18 @@ public final class Client {
     }
   }
 
-  private synod.checker.history.Response outcome(Command command, Result result) {
+  private Response outcome(Command command, Result result) {
     if (result instanceof Result.Applied applied) {
       highestRevision = Math.max(highestRevision, applied.revision());
-      return new synod.checker.history.Response.Applied(
+      return new Response.Applied(
           applied.revision(),
           command.wantPrevious()
-              ? seen(sim.watch().firstResult(applied.revision()).previous())
+              ? seen(harness.watch().firstResult(applied.revision()).previous())
               : null);
     } else if (result instanceof Result.NotFound) {
-      return new synod.checker.history.Response.NotFound();
+      return new Response.NotFound();
     } else if (result instanceof Result.ConditionFailed failed) {
-      return new synod.checker.history.Response.ConditionFailed(failed.modRevision());
+      return new Response.ConditionFailed(failed.modRevision());
     }
     throw new SimulationFailure(
         "sessions apply once", "%s received %s for %s", name, result, Payloads.describe(command));
@@ -342,22 +359,22 @@ public final class Client {
 
   private void read(Query.KeyAnswer answer) {
     highestRevision = Math.max(highestRevision, answer.revision());
-    end(new synod.checker.history.Response.Read(seen(answer.found()), answer.revision()));
+    end(new Response.Read(seen(answer.found()), answer.revision()));
   }
 
   private static Seen seen(KeyValue found) {
     return found == null ? Seen.ABSENT : new Seen(Bytes.of(found.value()), found.modRevision());
   }
 
-  private void end(synod.checker.history.Response outcome) {
+  private void end(Response outcome) {
     int recorded = call.recordedAs == UNRECORDED ? 0 : recorded(call.operation).size();
     complete(Collections.nCopies(recorded, outcome));
   }
 
-  private void complete(List<synod.checker.history.Response> outcomes) {
+  private void complete(List<Response> outcomes) {
     long recordedAs = call.recordedAs;
-    for (synod.checker.history.Response outcome : outcomes) {
-      sim.history().complete(recordedAs++, outcome, sim.queue().now());
+    for (Response outcome : outcomes) {
+      harness.history().complete(recordedAs++, outcome, sim.queue().now());
     }
     call = null;
     long pause = sim.isHealed() ? 0 : random.nextLong(2 * sim.swarm().pace());

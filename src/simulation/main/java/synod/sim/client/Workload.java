@@ -12,6 +12,7 @@ import synod.model.internal.Transaction;
 import synod.model.internal.Transaction.Comparison;
 import synod.model.internal.Transaction.Step;
 import synod.model.request.Operation;
+import synod.sim.base.Payloads;
 
 /**
  * Generates client requests on a few keys: plain and conditional writes, transactions, all kinds of

@@ -1,5 +1,5 @@
 /**
- * The simulated clients and operators, and their workloads.
+ * The simulated clients and their workloads.
  *
  * <p>Internal API: may change in any release.
  */

@@ -9,6 +9,7 @@ import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 import synod.store.log.EntryCodec;
 

@@ -18,8 +18,9 @@ import synod.paxos.ValueInspector;
 import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.sim.node.AcceptorLife;
+import synod.sim.node.Epochs;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
-import synod.sim.rule.Epochs;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
@@ -52,7 +53,7 @@ final class EpochMutants {
         return;
       }
       Message nothing = new Message.Promise(prepare.ballot(), prepare.from(), List.of(), 0, 1);
-      SimNode leader = node.sim().node(prepare.ballot().proposer());
+      SimNode leader = node.peer(prepare.ballot().proposer());
       for (String name : leader.configuration().quorums().acceptors()) {
         leader.here(() -> leader.proposer().ifPresent(life -> life.deliver(name, nothing)));
       }
@@ -88,7 +89,7 @@ final class EpochMutants {
         SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
       long epoch = role == Role.ACCEPTOR ? epochOf(message, node.epoch()) : node.epoch();
       AcceptorLife life = node.acceptor().orElse(null);
-      Epochs epochs = node.sim().watch().epochs();
+      Epochs epochs = node.sim().epochs();
       if (epoch <= node.epoch()
           || life.isWriting()
           || node.disk().acceptorLog().promised().epoch() > epoch

@@ -5,6 +5,7 @@ import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Role;
 import synod.paxos.learner.ChosenLog;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 
 /** Bugs in the learner's use of the log, one class each. */

@@ -25,6 +25,7 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.sim.node.MembershipLife;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 
 /** Bugs in the membership protocol, one class each. */
@@ -136,7 +137,7 @@ final class MembershipMutants {
   static final class BelievesTheName implements Mutant {
     @Override
     public Address heardFrom(SimNode node, Address from, PeerReport report) {
-      return node.sim().node(report.name()).address();
+      return node.peer(report.name()).address();
     }
 
     @Override
@@ -214,7 +215,7 @@ final class MembershipMutants {
     @Override
     public VotingRight right(SimNode node, MembershipView view) {
       boolean wasAdmitted =
-          node.sim().watch().epochs().since(0).stream()
+          node.sim().epochs().since(0).stream()
               .limit(node.epoch())
               .anyMatch(members -> members.admits(node.name(), node.disk().id()));
       return wasAdmitted && view.state().kind() == MemberState.Kind.CATCHING_UP

@@ -3,10 +3,11 @@ package synod.sim.mutant;
 import java.util.List;
 import java.util.function.Supplier;
 import synod.paxos.Role;
-import synod.sim.Reduction;
 import synod.sim.Simulation;
-import synod.sim.SimulationFailure;
 import synod.sim.Story;
+import synod.sim.base.Reduction;
+import synod.sim.base.SimulationFailure;
+import synod.sim.node.Mutant;
 
 /**
  * A known bug in Paxos-based stores, with the mutant that injects it.

@@ -19,6 +19,7 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.sim.node.AcceptorLife;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 
 /**

@@ -8,6 +8,7 @@ import synod.membership.MembershipView;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore.Change;

@@ -7,6 +7,7 @@ import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 import synod.store.backend.OrderedStore;
 import synod.store.log.CommandCodec;

@@ -7,6 +7,7 @@ import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 import synod.store.Epoch;
 import synod.store.WitnessState;

@@ -17,7 +17,6 @@ import synod.membership.PeerReport;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.sim.Schedule;
 import synod.store.Lineage;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
@@ -27,7 +26,7 @@ import synod.store.backend.OrderedStore;
  * processes. Its monotonic clock runs slightly faster or slower than virtual time.
  */
 public abstract class Computer {
-  private final Schedule sim;
+  private final World sim;
   private final String host;
   private String name;
   private final int index;
@@ -53,7 +52,7 @@ public abstract class Computer {
   private long startedAt;
   private long silence;
 
-  protected Computer(Schedule sim, String name, int index) {
+  protected Computer(World sim, String name, int index) {
     this.sim = sim;
     this.host = name;
     this.name = name;
@@ -64,7 +63,7 @@ public abstract class Computer {
   }
 
   /** The simulation that this computer belongs to. */
-  public Schedule sim() {
+  public World sim() {
     return sim;
   }
 
@@ -156,7 +155,7 @@ public abstract class Computer {
     if (!isUp() && !isLost) {
       note("starts");
       if (disk.damage() == SimDisk.Damage.LOG && !repairLog()) {
-        sim.nemesis().crashed(this);
+        restartLater();
         return;
       }
       startedAt = now();
@@ -202,11 +201,23 @@ public abstract class Computer {
       links.end(silence);
       disk.crash();
       disk.checkAfterCrash(entered);
-      sim.nemesis().crashed(this);
+      restartLater();
     }
   }
 
   protected abstract void ended();
+
+  /** Acts as the service manager, which restarts a process that has ended. */
+  private void restartLater() {
+    sim.queue().after(sim.millis(5, 400), this::start);
+  }
+
+  /** Ends a process whose disk has failed, so that it restarts with a working disk. */
+  public final void crashIfDiskFailed() {
+    if (disk.hasFailed()) {
+      crash();
+    }
+  }
 
   /** Destroys this machine permanently. */
   public final void lose() {
@@ -360,7 +371,7 @@ public abstract class Computer {
 
   final void storageLost() {
     note("storage lost");
-    sim.nemesis().storageLost(this);
+    sim.queue().after(sim.millis(5, 400), this::crashIfDiskFailed);
     storageFailed();
   }
 

@@ -10,7 +10,7 @@ import synod.model.request.Request;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.sim.SimulationFailure;
+import synod.sim.base.SimulationFailure;
 import synod.store.log.AppliedCommand;
 
 /** One incarnation of a gateway, from its start until it stops. */

@@ -13,7 +13,6 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
 import synod.paxos.learner.Learner;
-import synod.sim.mutant.Mutant;
 import synod.storage.log.LearnerLog;
 import synod.store.KvStateMachine;
 import synod.store.Replica;

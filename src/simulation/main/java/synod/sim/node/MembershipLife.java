@@ -20,9 +20,8 @@ import synod.model.internal.Command;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.sim.Simulation;
-import synod.sim.SimulationFailure;
-import synod.sim.Swarm;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.store.Epoch;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -33,7 +32,7 @@ public final class MembershipLife implements ReportLinks.Listener {
   /** How long after its timeout a change may be answered. The core checks it at each tick. */
   private static final long ANSWER_MARGIN = 200 * Swarm.MILLI;
 
-  private final Simulation sim;
+  private final World sim;
   private final SimNode node;
   private final Membership core;
   private final Map<Long, Asked> changes = new HashMap<>();
@@ -220,7 +219,7 @@ public final class MembershipLife implements ReportLinks.Listener {
         .noneMatch(asked -> asked.request().nodes().equals(next.nodes()))) {
       sim.watch().decided(node, next);
     }
-    if (sim.limits().admit(node, next)) {
+    if (sim.admitsChange(node, next)) {
       node.send(new Effect.Send(submit.leader(), Role.PROPOSER, submit.message()));
     }
   }

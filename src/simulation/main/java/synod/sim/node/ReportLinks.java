@@ -9,8 +9,7 @@ import java.util.Set;
 import synod.membership.Address;
 import synod.membership.Membership;
 import synod.membership.PeerReport;
-import synod.sim.Schedule;
-import synod.sim.Swarm;
+import synod.sim.base.Swarm;
 
 /**
  * The report connections of one process, which behave like those of {@code ReportChannels}. The
@@ -29,7 +28,7 @@ public final class ReportLinks {
 
   private static final long RETRY = Membership.LISTEN * 2 / 5;
 
-  private final Schedule sim;
+  private final World sim;
   private final Computer node;
   private final Listener membership;
   private final Map<Address, Link> outbound = new LinkedHashMap<>();

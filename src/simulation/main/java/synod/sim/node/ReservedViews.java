@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import synod.model.internal.Result;
-import synod.sim.SimulationFailure;
+import synod.sim.base.SimulationFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.log.AppliedCommand;

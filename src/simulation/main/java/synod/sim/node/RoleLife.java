@@ -7,8 +7,6 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
-import synod.sim.Simulation;
-import synod.sim.mutant.Mutant;
 
 /**
  * One incarnation of a role on a simulated node, from start to stop: the protocol core and the
@@ -19,7 +17,7 @@ public abstract class RoleLife {
   /** Minimum delay of a wake-up, in nanoseconds. */
   private static final long SHORTEST_WAIT = 200_000;
 
-  final Simulation sim;
+  final World sim;
   final SimNode node;
   final Role role;
   public final int number;

@@ -14,8 +14,7 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.learner.ChosenRange;
-import synod.sim.Schedule;
-import synod.sim.SimulationFailure;
+import synod.sim.base.SimulationFailure;
 import synod.storage.NodeStorage;
 import synod.storage.file.DiskUse;
 import synod.storage.log.LearnerLog;
@@ -38,7 +37,7 @@ public final class SimDisk implements NodeStorage {
   /** The ID of the cluster from which foreign disks come. */
   public static final String FOREIGN = "foreign";
 
-  private final Schedule sim;
+  private final World sim;
   private final Computer computer;
   private final MemoryStore state = new MemoryStore();
   private final SimSnapshots snapshots;
@@ -82,7 +81,7 @@ public final class SimDisk implements NodeStorage {
 
   private record Write(List<DurableRecord> records, Runnable onDurable) {}
 
-  SimDisk(Schedule sim, Computer computer) {
+  SimDisk(World sim, Computer computer) {
     this.sim = sim;
     this.computer = computer;
     this.snapshots = new SimSnapshots(sim, computer);
@@ -426,16 +425,15 @@ public final class SimDisk implements NodeStorage {
     long applied = witness != null ? witness.applied() : StoredPosition.read(state).applied();
     long epoch = (witness != null ? witness.epoch() : Epoch.load(state)).number();
     if (log.chosen().from() > applied + 1 || epoch < enteredEpoch) {
-      sim.watch()
-          .broken(
-              new SimulationFailure(
-                  "a crash leaves enough state",
-                  "%s was in epoch %d, and has the state of slot %d (epoch %d) and a log from %d",
-                  computer,
-                  enteredEpoch,
-                  applied,
-                  epoch,
-                  log.chosen().from()));
+      sim.fail(
+          new SimulationFailure(
+              "a crash leaves enough state",
+              "%s was in epoch %d, and has the state of slot %d (epoch %d) and a log from %d",
+              computer,
+              enteredEpoch,
+              applied,
+              epoch,
+              log.chosen().from()));
     }
   }
 

@@ -2,15 +2,14 @@ package synod.sim.node;
 
 import java.util.Arrays;
 import java.util.SplittableRandom;
-import synod.sim.Schedule;
-import synod.sim.Swarm;
+import synod.sim.base.Swarm;
 
 /**
  * Delivers messages between nodes. Messages may be lost, duplicated, delayed or reordered. A link
  * can be blocked in one or both directions, and messages in flight on a blocked link are lost.
  */
 public final class SimNetwork {
-  private final Schedule sim;
+  private final World sim;
   private final SplittableRandom random;
 
   /** For each directed link, the number of active faults that block it. */
@@ -21,7 +20,7 @@ public final class SimNetwork {
 
   private Swarm.Net net;
 
-  public SimNetwork(Schedule sim, int nodes) {
+  public SimNetwork(World sim, int nodes) {
     this.sim = sim;
     this.random = sim.random();
     this.cuts = new int[nodes][nodes];

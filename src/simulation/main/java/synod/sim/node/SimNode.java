@@ -18,9 +18,8 @@ import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
-import synod.sim.Lines;
-import synod.sim.Simulation;
-import synod.sim.SimulationFailure;
+import synod.sim.base.Lines;
+import synod.sim.base.SimulationFailure;
 import synod.store.Epoch;
 import synod.store.KvStateMachine;
 import synod.store.Lineage;
@@ -37,7 +36,7 @@ import synod.testsupport.ForwardingStore;
 public final class SimNode extends Computer {
   private static final long HERE = 5_000;
 
-  private final Simulation sim;
+  private final World sim;
   private final Set<Role> roles;
   private final RoleLife[] lives = new RoleLife[Role.values().length];
   private final int[] livesBegun = new int[Role.values().length];
@@ -55,15 +54,15 @@ public final class SimNode extends Computer {
   /** The membership core of the current process; null if no process runs. */
   private MembershipLife membership;
 
-  public SimNode(Simulation sim, String name, int index, Set<Role> roles) {
+  public SimNode(World sim, String name, int index, Set<Role> roles) {
     super(sim, name, index);
     this.sim = sim;
     this.roles = roles;
   }
 
-  @Override
-  public Simulation sim() {
-    return sim;
+  /** Returns another node of the same world. */
+  public SimNode peer(String name) {
+    return (SimNode) sim.node(name);
   }
 
   /** Returns the membership core of the current process, or null if no process runs. */
@@ -195,7 +194,7 @@ public final class SimNode extends Computer {
     sim.watch().compared(this, machine);
     for (String name : sim.swarm().witnesses()) {
       Optional<Lineage> other =
-          sim.node(name)
+          peer(name)
               .witness()
               .filter(life -> !life.node.disk().isForeign())
               .map(life -> life.state().lineage());
@@ -309,7 +308,7 @@ public final class SimNode extends Computer {
     if (send.node().equals(sender)) {
       later(1_000 + sim.random().nextInt(30_000), () -> deliver(sender, send));
     } else {
-      SimNode to = sim.node(view.peers().get(send.node()).address().host());
+      SimNode to = peer(view.peers().get(send.node()).address().host());
       long process = incarnation;
       sim.watch().routed(this, to, message);
       sim.network().carry(this, to, message, () -> to.receive(sender, process, send));
@@ -353,7 +352,7 @@ public final class SimNode extends Computer {
       sim.queue().at(pausedUntil(), () -> request(request, asker));
       return true;
     }
-    if (!up || gateway().isEmpty() || !sim.limits().admitClients(this)) {
+    if (!up || gateway().isEmpty() || !sim.admitsClients(this)) {
       return false;
     }
     MemberState.Kind state = sim.mutant().followed(membership.view()).state().kind();

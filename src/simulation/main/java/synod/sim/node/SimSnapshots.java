@@ -6,8 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import synod.paxos.Snapshot;
-import synod.sim.Schedule;
-import synod.sim.Swarm;
+import synod.sim.base.Swarm;
 import synod.storage.snapshot.MemorySnapshotStore;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
@@ -23,7 +22,7 @@ public final class SimSnapshots extends MemorySnapshotStore {
   /** The approximate size of a log entry in the simulation. */
   private static final long BYTES_PER_SLOT = 100;
 
-  private final Schedule sim;
+  private final World sim;
   private final Computer computer;
   private final Map<Snapshot, Long> readAt = new HashMap<>();
 
@@ -39,7 +38,7 @@ public final class SimSnapshots extends MemorySnapshotStore {
   private long bytesSince;
   private boolean taking;
 
-  SimSnapshots(Schedule sim, Computer computer) {
+  SimSnapshots(World sim, Computer computer) {
     this.sim = sim;
     this.computer = computer;
   }

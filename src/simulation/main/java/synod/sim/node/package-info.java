@@ -1,5 +1,5 @@
 /**
- * A simulated node, with its roles, disk and network.
+ * The simulated world: its nodes, with their roles, disks, configuration and network.
  *
  * <p>Internal API: may change in any release.
  */

@@ -6,9 +6,9 @@ import java.util.Map;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that each ballot is used by only one incarnation of one proposer, and for at most one

@@ -10,11 +10,11 @@ import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.AcceptorLife;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that no proposer deposes a leader that is still reachable.

@@ -9,11 +9,12 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
-import synod.sim.SimulationFailure;
-import synod.sim.Swarm;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that a leader sends heartbeats to the other proposers only while it receives responses

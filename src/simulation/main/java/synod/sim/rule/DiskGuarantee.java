@@ -15,10 +15,11 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 
 /**
  * The guarantee about disks that lose data, as one predicate. docs/guarantees.md says the same in

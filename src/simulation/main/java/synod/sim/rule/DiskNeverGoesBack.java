@@ -6,9 +6,9 @@ import java.util.Map;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that the promised ballot, the round, the trim point and each slot's ballot never decrease

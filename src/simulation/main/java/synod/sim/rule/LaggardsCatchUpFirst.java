@@ -7,10 +7,10 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that a proposer does not campaign while it knows that its replica has a large replication

@@ -2,9 +2,10 @@ package synod.sim.rule;
 
 import synod.paxos.Effect;
 import synod.paxos.Message;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that no value is proposed at a ballot until a phase-1 quorum has durably promised that

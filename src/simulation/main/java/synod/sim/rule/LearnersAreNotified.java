@@ -7,9 +7,9 @@ import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that a leader notifies all learners of chosen slots soon after notifying its local
@@ -40,7 +40,7 @@ public final class LearnersAreNotified implements Watcher {
       }
     } else if (send.message() instanceof Message.Heartbeat beat
         && terms.containsKey(beat.ballot())) {
-      for (String learner : from.sim().watch().epochs().of(beat.ballot()).learnersAndWitnesses()) {
+      for (String learner : from.sim().epochs().of(beat.ballot()).learnersAndWitnesses()) {
         check(from, terms.get(beat.ballot()), learner);
       }
     }

@@ -12,8 +12,9 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
-import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.Watcher;
 
 /**
  * Records everything that the acceptors' disks have ever held, and derives the chosen values. A

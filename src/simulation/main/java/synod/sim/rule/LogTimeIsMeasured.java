@@ -1,10 +1,10 @@
 package synod.sim.rule;
 
 import java.util.List;
-import synod.sim.SimulationFailure;
-import synod.sim.Swarm;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 import synod.store.log.AppliedCommand;
 
 /**

@@ -1,9 +1,9 @@
 package synod.sim.rule;
 
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
 import synod.sim.node.SimDisk;
+import synod.sim.node.Watcher;
 import synod.store.Lineage;
 
 /**

@@ -6,9 +6,10 @@ import synod.membership.Member;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
 import synod.paxos.Message;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.Watcher;
 import synod.store.Epoch;
 
 /**

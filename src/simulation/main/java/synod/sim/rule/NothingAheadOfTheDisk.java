@@ -5,9 +5,9 @@ import java.util.List;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that an acceptor's promises, votes and entries, and a proposer's prepares, are sent only

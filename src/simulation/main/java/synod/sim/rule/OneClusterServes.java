@@ -1,10 +1,11 @@
 package synod.sim.rule;
 
 import synod.membership.NodeRecord;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
 import synod.sim.node.SimDisk;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that a voter on another cluster's disk does not serve that cluster, and that no node of

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import synod.paxos.Ballot;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
+import synod.sim.node.Watcher;
 
 /** Checks that at most one value is chosen for each slot, across all ballots. */
 public final class OneValuePerSlot implements Watcher {

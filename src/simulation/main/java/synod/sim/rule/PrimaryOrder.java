@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that an earlier leader never proposes a new value in a slot above one in which a later

@@ -8,10 +8,11 @@ import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that a proposer proposes at a ballot only after it has received promises of exactly that

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import synod.paxos.Effect;
 import synod.paxos.Message;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 import synod.store.log.AppliedCommand;
 
 /**

@@ -7,10 +7,11 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that a leader returns a read index only after a set of acceptors that intersects every

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 

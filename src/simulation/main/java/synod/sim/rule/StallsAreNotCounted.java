@@ -9,11 +9,11 @@ import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.proposer.ProgressClock;
-import synod.sim.SimulationFailure;
-import synod.sim.Swarm;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 import synod.store.log.EntryCodec;
 
 /**

@@ -15,9 +15,9 @@ import static synod.membership.MemberState.Kind.VOTING;
 import java.util.Map;
 import java.util.Set;
 import synod.membership.MemberState.Kind;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that a process changes its state only along the arrows in docs/membership.md. A test

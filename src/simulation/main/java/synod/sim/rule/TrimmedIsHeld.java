@@ -6,9 +6,10 @@ import java.util.Set;
 import synod.membership.Members;
 import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that an acceptor trims a slot only after enough acceptor nodes have durably applied the

@@ -6,9 +6,10 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.learner.ChosenRange;
-import synod.sim.SimulationFailure;
-import synod.sim.client.Watcher;
+import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.Watcher;
 
 /**
  * Checks that a witness promises and votes only while its disk holds the chosen values from the

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import synod.sim.Schedule;
 import synod.sim.Schedules;
-import synod.sim.SimulationFailure;
+import synod.sim.base.SimulationFailure;
 import synod.testseeds.Seeds;
 import synod.testsupport.Repository;
 

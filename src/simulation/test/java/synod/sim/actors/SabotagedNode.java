@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
-import synod.sim.SimulationFailure;
+import synod.sim.base.SimulationFailure;
 import synod.testsupport.Repository;
 
 /**

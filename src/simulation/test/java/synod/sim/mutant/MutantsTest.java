@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.sim.Reduction;
+import synod.sim.base.Reduction;
 
 /**
  * Checks that the simulation detects each injected bug within the number of schedules allowed for

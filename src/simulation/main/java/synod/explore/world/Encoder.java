@@ -1,0 +1,242 @@
+package synod.explore.world;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+
+/**
+ * Encodes the state of a role as bytes, such that two roles with the same encoding always behave
+ * identically. Reflection finds every field of every Synod object; only the fields listed here,
+ * each with a reason, are skipped. Objects of unknown types are rejected, so that a new field can't
+ * be overlooked.
+ */
+public final class Encoder {
+  /**
+   * Fields that are not encoded, because they cannot affect behavior while the model's clock is
+   * stopped.
+   */
+  static final Set<String> LEFT_OUT =
+      Set.of(
+          // These fields are constant during an exploration, except for the log, which is encoded
+          // separately.
+          "Acceptor.node",
+          "Acceptor.settings",
+          "Acceptor.log",
+          "LogOverlay.log",
+          "ProposerContext.node",
+          "ProposerContext.incarnation",
+          "ProposerContext.values",
+          "Phase1.values",
+          "Phase2.values",
+          "ProposerContext.settings",
+          "ProposerContext.assemble",
+          "Phase1.quorums",
+          "Phase2.quorums",
+          "Phase2.settings",
+          "Phase2.assemble",
+          "ReadRounds.quorums",
+          // References to the proposer's context, which is encoded only once.
+          "Following.context",
+          "Campaign.context",
+          "Leadership.context",
+          "Handover.context",
+          // Exploration does not model learners.
+          "Leadership.notices",
+          // In a small model, the size of the pending writes stays far below the limit.
+          "Acceptor.pendingBytes",
+          // Exploration does not model pre-campaigns.
+          "Acceptor.contact",
+          "ProposerContext.postponedSince",
+          // Time values are irrelevant, because no timer fires unless the explorer triggers it.
+          "Phase2.timeouts",
+          "Following.since",
+          "ProposerContext.timeouts",
+          "Following.deadline",
+          "Campaign.deadline",
+          "Following.checkAt",
+          "Campaign.repeatAt",
+          "Recovery.repeatAt",
+          "Leadership.heartbeatAt",
+          "InFlight.startedAt",
+          "InFlight.interval",
+          "InFlight.repeatAt",
+          "ReadRounds.repeatAt",
+          // Used only for logging.
+          "ProposerContext.cause",
+          // Write ids are arbitrary, so they are encoded relative to the id of the first write in
+          // flight.
+          "Acceptor.lastWrite",
+          "ProposerContext.lastWrite",
+          "Campaign.write",
+          // These fields only number heartbeats and select a handover target. Exploration does not
+          // model heartbeat responses.
+          "ProposerContext.nonce",
+          "Leadership.contacts",
+          "Handover.contacts",
+          // Used only to compare heartbeats. A leader's own ballot is also part of its phase 2
+          // state.
+          "ProposerContext.leader");
+
+  /** Fields that hold a write id. */
+  static final Set<String> WRITES = Set.of("PendingWrite.id", "Persist.id");
+
+  /**
+   * The field that holds the highest round that a proposer has seen. This round affects only the
+   * next campaign, and only if it exceeds the proposer's own round.
+   */
+  static final String HEARD_OF = "ProposerContext.highestSeen";
+
+  /**
+   * Fields that hold a configuration. Only the epoch is encoded, because it determines the rest of
+   * the configuration.
+   */
+  static final Set<String> EPOCHS =
+      Set.of("Acceptor.configuration", "ProposerContext.configuration");
+
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          return fields(type);
+        }
+      };
+
+  private final long firstWrite;
+
+  private Encoder(long firstWrite) {
+    this.firstWrite = firstWrite;
+  }
+
+  /**
+   * @param firstWrite the id of the first write in flight, or 0 if there is none
+   */
+  public static byte[] encode(long firstWrite, Object... parts) {
+    return new Encoder(firstWrite).bytes(Arrays.asList(parts));
+  }
+
+  /** All fields of a class, including the fields that are not encoded. */
+  static List<Field> fields(Class<?> type) {
+    List<Field> found = new ArrayList<>();
+    for (Class<?> at = type; at != null && at != Object.class; at = at.getSuperclass()) {
+      for (Field field : at.getDeclaredFields()) {
+        if (!Modifier.isStatic(field.getModifiers())) {
+          field.setAccessible(true);
+          found.add(field);
+        }
+      }
+    }
+    return found;
+  }
+
+  static String name(Field field) {
+    return field.getDeclaringClass().getSimpleName() + "." + field.getName();
+  }
+
+  private byte[] bytes(Object value) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (DataOutputStream to = new DataOutputStream(bytes)) {
+      write(value, to);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private void write(Object value, DataOutputStream to) throws IOException {
+    if (value == null) {
+      to.writeByte('0');
+    } else if (value instanceof Long || value instanceof Integer) {
+      to.writeByte('#');
+      to.writeLong(((Number) value).longValue());
+    } else if (value instanceof Boolean || value instanceof String || value instanceof Enum<?>) {
+      to.writeByte('"');
+      to.writeUTF(value.toString());
+    } else if (value instanceof byte[] array) {
+      to.writeByte('b');
+      writeBytes(array, to);
+    } else if (value instanceof Map<?, ?> map) {
+      to.writeByte('m');
+      writeSorted(map.entrySet().stream().map(this::pair).toList(), to);
+    } else if (value instanceof Set<?> set) {
+      to.writeByte('s');
+      writeSorted(set.stream().map(this::bytes).toList(), to);
+    } else if (value instanceof Collection<?> list) {
+      to.writeByte('l');
+      to.writeInt(list.size());
+      for (Object element : list) {
+        write(element, to);
+      }
+    } else if (value.getClass().getName().startsWith("synod.")) {
+      to.writeByte('{');
+      to.writeUTF(value.getClass().getSimpleName());
+      for (Field field : FIELDS.get(value.getClass())) {
+        writeField(value, field, to);
+      }
+    } else {
+      throw new IllegalStateException("can't encode a " + value.getClass().getName());
+    }
+  }
+
+  private byte[] pair(Map.Entry<?, ?> entry) {
+    return bytes(Arrays.asList(entry.getKey(), entry.getValue()));
+  }
+
+  private void writeField(Object owner, Field field, DataOutputStream to) throws IOException {
+    String name = name(field);
+    if (LEFT_OUT.contains(name)) {
+      return;
+    }
+    Object value = get(field, owner);
+    if (WRITES.contains(name)) {
+      write((long) value - firstWrite, to);
+    } else if (EPOCHS.contains(name)) {
+      write(((Configuration) value).epoch(), to);
+    } else if (name.equals(HEARD_OF)) {
+      long heard = ((Ballot) value).round();
+      write(heard > roundOf(owner) ? heard : 0L, to);
+    } else {
+      write(value, to);
+    }
+  }
+
+  private static long roundOf(Object context) {
+    return FIELDS.get(context.getClass()).stream()
+        .filter(field -> name(field).equals("ProposerContext.round"))
+        .mapToLong(field -> (long) get(field, context))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static Object get(Field field, Object owner) {
+    try {
+      return field.get(owner);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static void writeSorted(List<byte[]> parts, DataOutputStream to) throws IOException {
+    List<byte[]> sorted = new ArrayList<>(parts);
+    sorted.sort(Arrays::compare);
+    to.writeInt(sorted.size());
+    for (byte[] part : sorted) {
+      writeBytes(part, to);
+    }
+  }
+
+  private static void writeBytes(byte[] array, DataOutputStream to) throws IOException {
+    to.writeInt(array.length);
+    to.write(array);
+  }
+}

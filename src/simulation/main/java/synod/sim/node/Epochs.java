@@ -1,0 +1,124 @@
+package synod.sim.node;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
+import synod.model.internal.Command;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.sim.base.SimulationFailure;
+import synod.store.Epoch;
+import synod.store.log.EntryCodec;
+
+/**
+ * Derives the members of each epoch from the founder's record and the chosen values. Checks that
+ * only one cluster forms, that all replicas agree on its members, and that each slot is chosen only
+ * by a ballot of the epoch in effect at that slot.
+ */
+public final class Epochs implements Watcher {
+  public static final String RULE = "each slot has one epoch";
+
+  /** The members and their configurations, indexed by epoch; empty until the cluster has formed. */
+  private final List<Members> all = new ArrayList<>();
+
+  private final List<Configuration> configurations = new ArrayList<>();
+
+  /** The highest slot that was chosen in each epoch. */
+  private final TreeMap<Long, Long> reached = new TreeMap<>();
+
+  private int changes;
+
+  public boolean isFormed() {
+    return !all.isEmpty();
+  }
+
+  public Members members(long epoch) {
+    if (epoch >= all.size()) {
+      throw new SimulationFailure(RULE, "a node is in epoch %d, which was never chosen", epoch);
+    }
+    return all.get((int) epoch);
+  }
+
+  public Members latest() {
+    return all.get(all.size() - 1);
+  }
+
+  /** The given epoch and all later ones. */
+  public List<Members> since(long epoch) {
+    return all.subList((int) Math.min(epoch, all.size()), all.size());
+  }
+
+  public Configuration of(long epoch) {
+    return configurations.get((int) members(epoch).epoch());
+  }
+
+  public Configuration of(Ballot ballot) {
+    return of(ballot.epoch());
+  }
+
+  /** The number of epochs that did more than confirm restarted processes. */
+  public int changes() {
+    return changes;
+  }
+
+  /** The slot of the value that ended an epoch. */
+  public long endOf(long epoch) {
+    return epoch + 1 < all.size() ? members(epoch + 1).from() - 1 : Long.MAX_VALUE;
+  }
+
+  @Override
+  public void saved(Computer node, NodeRecord stored) {
+    if (!stored.isFormed() || (isFormed() && stored.clusterId().equals(latest().cluster()))) {
+      return;
+    }
+    // A founder may lose its disk before any other node has heard that the cluster has formed.
+    boolean isGone =
+        reached.isEmpty()
+            && node.sim().nodes().stream()
+                .noneMatch(other -> other != node && other.disk().membership().isFormed());
+    if (!isGone) {
+      throw new SimulationFailure("only one cluster forms", "%s forms %s", node, stored.members());
+    }
+    all.clear();
+    configurations.clear();
+    add(stored.members());
+  }
+
+  @Override
+  public void entered(Computer node, Epoch epoch) {
+    if (epoch.number() > 0 && !members(epoch.number()).equals(Members.of(epoch))) {
+      throw new SimulationFailure(RULE, "%s has other members in epoch %d", node, epoch.number());
+    }
+  }
+
+  @Override
+  public void chosen(long slot, Ballot ballot, byte[] value) {
+    long epoch = ballot.epoch();
+    Command.Configure change = EntryCodec.change(value, epoch);
+    if (change != null && epoch == latest().epoch()) {
+      Members next = Members.of(new Epoch(epoch + 1, slot + 1, change.members()));
+      changes += next.listedSince() == next.epoch() || !disks(next).equals(disks(latest())) ? 1 : 0;
+      add(next);
+    }
+    reached.merge(epoch, slot, Math::max);
+    if (reached.get(epoch) > endOf(epoch) || slot < members(epoch).from()) {
+      throw new SimulationFailure(
+          RULE,
+          "slot %d was chosen at %s; epochs begin at %s",
+          slot,
+          ballot,
+          all.stream().map(Members::from).toList());
+    }
+  }
+
+  private void add(Members members) {
+    all.add(members);
+    configurations.add(members.configuration());
+  }
+
+  private static List<String> disks(Members members) {
+    return members.votes().values().stream().map(Members.Vote::disk).toList();
+  }
+}

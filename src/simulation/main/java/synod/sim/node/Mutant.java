@@ -1,0 +1,222 @@
+package synod.sim.node;
+
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import synod.membership.Address;
+import synod.membership.LocalState;
+import synod.membership.MembershipEffect;
+import synod.membership.MembershipSettings;
+import synod.membership.MembershipView;
+import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
+import synod.model.request.Operation;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.paxos.ValueInspector;
+import synod.paxos.VotingRight;
+import synod.paxos.learner.ChosenLog;
+import synod.store.Epoch;
+import synod.store.WitnessState;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
+import synod.store.log.EntryCodec;
+
+/**
+ * A deliberate bug, injected between the cores and the rest of the node by changing the cores'
+ * inputs and outputs. The default methods change nothing. Each instance is used for one run.
+ */
+public interface Mutant {
+  /**
+   * The origin name of the commands that a mutant submits itself. The results of these commands are
+   * not sent to any client.
+   */
+  String ORIGIN = "mutant";
+
+  /** The mutant that injects no bug. */
+  Mutant NONE = new Mutant() {};
+
+  /** The name in reports. */
+  default String name() {
+    return getClass().getSimpleName();
+  }
+
+  /** Transforms the effects that a role is about to execute. */
+  default List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+    return effects;
+  }
+
+  /**
+   * Delivers a message to a role. A provisional reply arrives unwrapped, and the replies that are
+   * passed on get its conditions.
+   *
+   * @param core passes a sender's name and a message to the protocol core; may be called any number
+   *     of times
+   */
+  default void deliver(
+      SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+    core.accept(from, message);
+  }
+
+  /** Transforms a client's request. */
+  default Operation request(SimNode node, Operation operation) {
+    return operation;
+  }
+
+  /** The quorums that a node uses. */
+  default Quorums quorums(SimNode node, Quorums configured) {
+    return configured;
+  }
+
+  /** The configuration that a node uses, including its quorums. */
+  default Configuration configuration(SimNode node, Configuration members) {
+    Quorums quorums = quorums(node, members.quorums());
+    return quorums == members.quorums()
+        ? members
+        : new Configuration(
+                members.epoch(),
+                members.from(),
+                quorums,
+                members.proposers(),
+                members.learners(),
+                new TreeSet<>())
+            .withWitnesses(
+                members.witnesses().stream().filter(quorums.acceptors()::contains).toList());
+  }
+
+  /** The right with which a node's acceptor votes. */
+  default VotingRight right(SimNode node, MembershipView view) {
+    return view.state().right();
+  }
+
+  /** The slot up to which a node's acceptor or proposer guards the log. */
+  default long guarded(Role role, MembershipView view) {
+    return view.guardedUpTo();
+  }
+
+  /** The view from which a node decides whether its roles run and serve. */
+  default MembershipView followed(MembershipView view) {
+    return view;
+  }
+
+  /** Transforms the settings of a node's membership core. */
+  default MembershipSettings settings(SimNode node, MembershipSettings configured) {
+    return configured;
+  }
+
+  /** Returns the record that a membership core reads from its disk at startup. */
+  default NodeRecord recordFound(NodeRecord stored) {
+    return stored;
+  }
+
+  /** Transforms the input of a membership core about its own node. */
+  default LocalState local(LocalState local) {
+    return local;
+  }
+
+  /** Transforms a report that a membership core receives. */
+  default PeerReport heard(SimNode node, PeerReport report) {
+    return report;
+  }
+
+  /** The address to which a membership core attributes a report. */
+  default Address heardFrom(SimNode node, Address from, PeerReport report) {
+    return from;
+  }
+
+  /** Transforms the effects of a membership core. */
+  default List<MembershipEffect> decided(SimNode node, List<MembershipEffect> effects) {
+    return effects;
+  }
+
+  /** Whether a node listens to the unknown nodes that connect to it. */
+  default boolean callsBack() {
+    return true;
+  }
+
+  /** Whether a node reports its durable state although its disk has no vote. */
+  default boolean reportsWithoutAVote() {
+    return false;
+  }
+
+  /** The epoch that a witness's acceptor enters. */
+  default Epoch enteredByWitness(WitnessState state) {
+    return state.reachedEpoch();
+  }
+
+  /** Whether a node makes its state durable before it enters an epoch. */
+  default boolean syncsEpochs() {
+    return true;
+  }
+
+  /** Returns the inspector that a proposer uses to examine values. */
+  default ValueInspector values(SimNode node) {
+    return ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch);
+  }
+
+  /** Returns the round that a proposer reads from its disk at startup. */
+  default long roundFound(SimNode node, long round) {
+    return round;
+  }
+
+  /**
+   * The function with which a leader encodes entries.
+   *
+   * @param measured the correct function, which stamps entries with the log time
+   */
+  default Function<List<byte[]>, byte[]> clock(
+      SimNode node, Function<List<byte[]>, byte[]> measured) {
+    return measured;
+  }
+
+  /** Returns the store in which a state machine keeps its state. */
+  default OrderedStore store(SimNode node, OrderedStore store) {
+    return store;
+  }
+
+  /** Transforms the value of a slot before a node's state machine applies it. */
+  default byte[] toApply(SimNode node, long slot, byte[] value) {
+    return value;
+  }
+
+  /** The log that a learner replays when it starts. */
+  default ChosenLog replayed(SimNode node, ChosenLog log) {
+    return log;
+  }
+
+  /** Called when a node's process starts. */
+  default void starting(SimNode node) {}
+
+  /** Called when a write has completed. */
+  default void written(SimNode node) {}
+
+  /** Transforms the state from which a snapshot is taken. */
+  default MemoryStore snapshotTaken(MemoryStore state) {
+    return state;
+  }
+
+  /** Called before a snapshot replaces a node's current state. */
+  default void installing(MemoryStore present, MemoryStore state) {}
+
+  /** Whether a failed write is treated as successful. */
+  default boolean ignoresFailedWrites() {
+    return false;
+  }
+
+  /** Whether a failed write goes unreported while later writes continue to be processed. */
+  default boolean hidesFailedWrites() {
+    return false;
+  }
+
+  /**
+   * Whether a role may restart while writes from before the restart are still in flight. The
+   * restarted role then mistakes the completion of those writes for the completion of its own.
+   */
+  default boolean mixesLives() {
+    return false;
+  }
+}

@@ -1,0 +1,249 @@
+package synod.sim.rule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
+import synod.paxos.Ballot;
+import synod.paxos.DurableRecord;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Role;
+import synod.sim.base.SimulationFailure;
+import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
+import synod.store.Epoch;
+import synod.store.KvStateMachine;
+import synod.store.log.AppliedCommand;
+
+/**
+ * Passes each event to all rule checkers of a run, starting with the ledger. The first violation is
+ * stored until the simulation asks for it. Throwing it immediately would not work, because Akka's
+ * supervision would treat the exception as a failure of the current actor.
+ */
+public final class Watchers implements Watcher {
+  private final Epochs epochs;
+  private final Ledger ledger;
+  private final ReplicasAgree replicas;
+  private final WitnessesHoldTheLog witnesses;
+  private final Chronicle chronicle = new Chronicle();
+  private final List<Watcher> all = new ArrayList<>();
+  private final DiskGuarantee guarantee;
+  private SimulationFailure broken;
+  private boolean allowsForks;
+
+  public Watchers(Epochs epochs) {
+    this.epochs = epochs;
+    ledger = new Ledger(epochs, this);
+    witnesses = new WitnessesHoldTheLog(epochs);
+    replicas = new ReplicasAgree(ledger);
+    guarantee = new DiskGuarantee(epochs, ledger);
+    all.addAll(
+        List.of(
+            ledger,
+            guarantee,
+            new OneValuePerSlot(),
+            epochs,
+            new DiskNeverGoesBack(),
+            new NothingAheadOfTheDisk(ledger),
+            new BallotsAreUsedOnce(),
+            new LeadersHaveTheirPromises(epochs, ledger),
+            replicas,
+            new TrimmedIsHeld(epochs),
+            witnesses,
+            new PrimaryOrder(),
+            chronicle));
+  }
+
+  /** Adds the rules that inspect the nodes' internal state. */
+  public void addRulesOfCores(PaxosSettings settings) {
+    all.addAll(
+        List.of(
+            new PromisesHaveCome(epochs),
+            new CampaignsAreGranted(settings),
+            new DeafLeadersFallSilent(epochs, settings),
+            new ReadIndexesAreCurrent(),
+            new ReadsAreConfirmed(epochs),
+            new LearnersAreNotified(),
+            new MembersDecideWhoJoins(epochs),
+            new OneClusterServes(epochs),
+            new LostWritesAreKept(),
+            new StatesFollowTheDiagram(),
+            new LogTimeIsMeasured(),
+            new StallsAreNotCounted(),
+            new LaggardsCatchUpFirst(settings)));
+  }
+
+  public void add(Watcher watcher) {
+    all.add(watcher);
+  }
+
+  /** Suspends the rules that assume one cluster with one log. */
+  public void allowForks() {
+    allowsForks = true;
+  }
+
+  /** Whether a story has allowed forks, or a value was lost as the {@link DiskGuarantee} allows. */
+  public boolean allowsForks() {
+    return allowsForks;
+  }
+
+  public DiskGuarantee guarantee() {
+    return guarantee;
+  }
+
+  /** The highest trim point that any disk has held. */
+  public long trimmedBelow() {
+    return witnesses.trimmedBelow();
+  }
+
+  /** Adds a reference replica, for runs in which the nodes' applied entries can't be observed. */
+  public void addReplica() {
+    all.add(new ReferenceReplica(replicas, chronicle));
+  }
+
+  /** See {@link Chronicle#firstResult}. */
+  public Result.Applied firstResult(long revision) {
+    return chronicle.firstResult(revision);
+  }
+
+  /**
+   * @throws SimulationFailure if a rule was broken
+   */
+  public void check() {
+    if (broken != null) {
+      throw broken;
+    }
+  }
+
+  /** Records a violation that was detected outside the watchers. */
+  public void broken(SimulationFailure breach) {
+    if (broken == null) {
+      broken = breach;
+    }
+  }
+
+  /** The rules do not apply to the log of another cluster. */
+  private void dispatch(Computer node, Consumer<Watcher> what) {
+    if (!node.disk().isForeign()) {
+      dispatch(what);
+    }
+  }
+
+  private void dispatch(Consumer<Watcher> what) {
+    try {
+      for (Watcher rule : all) {
+        if (!allowsForks
+            || rule instanceof LostWritesAreKept
+            || rule instanceof StatesFollowTheDiagram) {
+          what.accept(rule);
+        }
+      }
+    } catch (SimulationFailure breach) {
+      if (broken != null || !guarantee.excuses(breach)) {
+        broken(breach);
+        throw breach;
+      }
+      allowForks();
+    }
+  }
+
+  @Override
+  public void writing(Computer node, List<DurableRecord> records) {
+    dispatch(node, watcher -> watcher.writing(node, records));
+  }
+
+  @Override
+  public void written(Computer node, List<DurableRecord> records) {
+    dispatch(node, watcher -> watcher.written(node, records));
+  }
+
+  @Override
+  public void chosen(long slot, Ballot ballot, byte[] value) {
+    dispatch(watcher -> watcher.chosen(slot, ballot, value));
+  }
+
+  @Override
+  public void created(SimNode node, Ballot ballot, byte[] entry) {
+    dispatch(node, watcher -> watcher.created(node, ballot, entry));
+  }
+
+  @Override
+  public void received(SimNode node, Role role, String from, Message message) {
+    dispatch(node, watcher -> watcher.received(node, role, from, message));
+  }
+
+  @Override
+  public void sent(Computer from, Effect.Send send) {
+    dispatch(from, watcher -> watcher.sent(from, send));
+  }
+
+  @Override
+  public void applied(
+      SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
+    dispatch(node, watcher -> watcher.applied(node, firstSlot, values, results));
+  }
+
+  @Override
+  public void compared(Computer node, KvStateMachine machine) {
+    dispatch(node, watcher -> watcher.compared(node, machine));
+  }
+
+  @Override
+  public void saved(Computer node, NodeRecord stored) {
+    dispatch(node, watcher -> watcher.saved(node, stored));
+  }
+
+  @Override
+  public void reported(SimNode node, PeerReport report) {
+    dispatch(node, watcher -> watcher.reported(node, report));
+  }
+
+  @Override
+  public void heard(SimNode node, PeerReport report) {
+    dispatch(node, watcher -> watcher.heard(node, report));
+  }
+
+  @Override
+  public void changedState(SimNode node, MemberState.Kind from, MemberState.Kind to) {
+    dispatch(watcher -> watcher.changedState(node, from, to));
+  }
+
+  @Override
+  public void entered(Computer node, Epoch epoch) {
+    dispatch(node, watcher -> watcher.entered(node, epoch));
+  }
+
+  @Override
+  public void decided(Computer node, Members next) {
+    dispatch(node, watcher -> watcher.decided(node, next));
+  }
+
+  @Override
+  public void elected(Computer node) {
+    dispatch(watcher -> watcher.elected(node));
+  }
+
+  @Override
+  public void discarding(Computer node) {
+    dispatch(watcher -> watcher.discarding(node));
+  }
+
+  @Override
+  public void routed(Computer from, Computer to, Message message) {
+    dispatch(from, watcher -> watcher.routed(from, to, message));
+  }
+
+  @Override
+  public void acknowledged(Command command, Result result) {
+    dispatch(watcher -> watcher.acknowledged(command, result));
+  }
+}

@@ -1,0 +1,42 @@
+package synod.sim.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import org.junit.jupiter.api.Test;
+import synod.sim.Simulation;
+import synod.sim.base.Reduction;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
+import synod.sim.mutant.Mistake;
+
+/** Checks that a failing schedule is minimized and still breaks the same rule. */
+class ShrinkerTest {
+  @Test
+  void theShrunkScheduleBreaksTheSameRule() {
+    Mistake mistake =
+        Mistake.ALL.stream()
+            .filter(any -> any.toString().equals("IgnoresFailedWrites"))
+            .findFirst()
+            .orElseThrow();
+    long seed = 1;
+    SimulationFailure failure = null;
+    while (failure == null) {
+      failure = failure(++seed, mistake, Reduction.NONE);
+    }
+
+    Reduction smallest = new Shrinker(seed, mistake, Reduction.NONE, failure).shrink();
+
+    assertThat(failure(seed, mistake, smallest).rule()).isEqualTo(failure.rule());
+    Swarm whole = Simulation.swarm(seed);
+    assertThat(Reduction.on(smallest.of(whole))).contains(Swarm.Fault.FAILED_WRITE.name());
+    assertThat(Reduction.on(smallest.of(whole)).size() + smallest.of(whole).operations())
+        .isLessThan(Reduction.on(whole).size() + whole.operations());
+  }
+
+  private static SimulationFailure failure(long seed, Mistake mistake, Reduction reduction) {
+    return catchThrowableOfType(
+        SimulationFailure.class,
+        () -> Simulation.run(seed, mistake.mutant().get(), reduction, false));
+  }
+}
