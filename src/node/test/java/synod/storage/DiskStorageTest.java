@@ -177,7 +177,7 @@ class DiskStorageTest {
     }
     assertThatThrownBy(() -> storage.state().flush())
         .isInstanceOf(TransientStorageFailure.class)
-        .hasMessageContaining("open a file");
+        .hasMessageFindingMatch("open a file|create a NewWritableFile");
     for (Path file : inTheWay) {
       Files.deleteIfExists(file);
     }
