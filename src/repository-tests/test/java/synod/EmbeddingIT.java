@@ -1,10 +1,10 @@
 package synod;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.testsupport.ForeignBuild.SHORT_LIVED;
-import static synod.testsupport.ForeignBuild.java;
-import static synod.testsupport.ForeignBuild.run;
-import static synod.testsupport.ForeignBuild.start;
+import static synod.testsupport.DownstreamBuild.SHORT_LIVED;
+import static synod.testsupport.DownstreamBuild.java;
+import static synod.testsupport.DownstreamBuild.run;
+import static synod.testsupport.DownstreamBuild.start;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import synod.embedded.SynodReplica;
 import synod.model.KeyValue;
 import synod.node.config.Ports;
 import synod.testsupport.Background;
-import synod.testsupport.ForeignBuild;
+import synod.testsupport.DownstreamBuild;
 import synod.testsupport.RemoteGateway;
 import synod.testsupport.Repository;
 
@@ -64,7 +64,7 @@ class EmbeddingIT {
 
   @BeforeAll
   static void build() throws Exception {
-    ForeignBuild build = ForeignBuild.in(DIRECTORY);
+    DownstreamBuild build = DownstreamBuild.in(DIRECTORY);
     for (String example :
         List.of("client", "embedded", "kotlin", "service", "simulation", "worker")) {
       build.copy(Repository.path("examples", example));

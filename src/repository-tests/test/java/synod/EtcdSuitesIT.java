@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.testsupport.ForeignBuild;
+import synod.testsupport.DownstreamBuild;
 import synod.testsupport.Repository;
 
 @Tag("etcd")
@@ -20,7 +20,7 @@ class EtcdSuitesIT {
         "needs the Debian package golang-etcd-server-dev");
 
     assertThat(
-            ForeignBuild.run(
+            DownstreamBuild.run(
                 Repository.ROOT, "env", "SYNOD_BUILD=never", "scripts/dev/etcd-suites", "fast"))
         .contains("passed grpc ");
   }

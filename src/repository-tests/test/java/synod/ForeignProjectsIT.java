@@ -1,7 +1,7 @@
 package synod;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.testsupport.ForeignBuild.SHORT_LIVED;
+import static synod.testsupport.DownstreamBuild.SHORT_LIVED;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.node.config.Ports;
-import synod.testsupport.ForeignBuild;
+import synod.testsupport.DownstreamBuild;
 import synod.testsupport.Repository;
 
 /**
@@ -37,13 +37,13 @@ import synod.testsupport.Repository;
 class ForeignProjectsIT {
   private static final String STORED = "the order is stored";
 
-  private static ForeignBuild build;
+  private static DownstreamBuild build;
 
   @TempDir Path data;
 
   @BeforeAll
   static void prepare() throws Exception {
-    build = ForeignBuild.in(Repository.path("src/repository-tests/target/foreign"));
+    build = DownstreamBuild.in(Repository.path("src/repository-tests/target/foreign"));
   }
 
   /** Its tests run on the newest JDK only, because the other projects' tests cover this one. */
@@ -134,12 +134,12 @@ class ForeignProjectsIT {
   private static String run(Path project, String java, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(java, SHORT_LIVED));
     command.addAll(List.of(arguments));
-    return ForeignBuild.run(project, command.toArray(String[]::new));
+    return DownstreamBuild.run(project, command.toArray(String[]::new));
   }
 
   private static List<String> javas() throws IOException {
     Set<String> javas =
-        new LinkedHashSet<>(List.of(Path.of(ForeignBuild.java()).toRealPath().toString()));
+        new LinkedHashSet<>(List.of(Path.of(DownstreamBuild.java()).toRealPath().toString()));
     Path installed = Path.of("/usr/lib/jvm");
     if (Files.isDirectory(installed)) {
       try (Stream<Path> homes = Files.list(installed)) {

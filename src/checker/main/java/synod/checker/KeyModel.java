@@ -185,7 +185,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
 
   @Override
   public List<Interval<Op>> prepare(KeyState initial, List<Interval<Op>> operations) {
-    return new Observations(initial, operations).applyTo(operations);
+    return new UnknownPutResolver(initial, operations).applyTo(operations);
   }
 
   /**

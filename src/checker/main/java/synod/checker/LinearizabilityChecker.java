@@ -20,7 +20,7 @@ import synod.checker.search.Interval;
  * Checks a history of a key-value store with revisions. Each key's operations must be linearizable.
  * An operation with an unknown outcome may take effect at any time after its call, or never.
  * Revisions must be unique and increase over time across keys ({@link RevisionCheck}). Stale reads
- * must have seen a state that existed earlier ({@link PrefixCheck}).
+ * must have seen a state that existed earlier ({@link StaleReadCheck}).
  *
  * <p>A history is linearizable if and only if the subhistory of every key is linearizable. A
  * transaction is checked as one operation per key. All of these operations take effect at the
@@ -44,7 +44,7 @@ public final class LinearizabilityChecker {
 
     List<String> conflicts = new ArrayList<>();
     RevisionCheck.firstConflict(events).ifPresent(c -> conflicts.add(describe(c, origin)));
-    PrefixCheck.firstConflict(entries).ifPresent(c -> conflicts.add(describe(c, origin)));
+    StaleReadCheck.firstConflict(entries).ifPresent(c -> conflicts.add(describe(c, origin)));
     return byKey(entries, events, origin).check(budget, conflicts, history.notes());
   }
 

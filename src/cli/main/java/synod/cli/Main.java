@@ -97,7 +97,7 @@ public final class Main {
     Stream.of(
             new NodeCommand(),
             new EtcdCommand(),
-            new RehearseCommand(),
+            new CdsTrainingCommand(),
             new CheckPutCommand(),
             new ClusterCommand(NodeLauncher.BESIDE_OTHERS),
             new RestoreCommand(),

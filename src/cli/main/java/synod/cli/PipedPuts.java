@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.ExitCode;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.io.Waiting;
 import synod.cli.kv.WriteCommand;
 import synod.client.RangeQuery;
 import synod.client.SynodClient;
@@ -105,7 +105,7 @@ final class PipedPuts {
         KeyRange key = KeyRange.of(Text.utf8(put.get(1)));
         all.put(put.get(1), put.get(2)).get(RangeQuery.of(key).keysOnly());
       }
-      TxnResult done = Waiting.result(all.commit());
+      TxnResult done = CancellableWaits.result(all.commit());
       for (int i = 0; i < puts.size(); i++) {
         long version = done.steps().get(2 * i + 1).entry().orElseThrow().version();
         streams.line(WriteCommand.text(done.revision(), version, InternalClient.slot(done)));

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
@@ -87,7 +87,7 @@ class EndToEndIT {
 
   private static void await(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
-      Waiting.pause(Duration.ofMillis(20));
+      CancellableWaits.pause(Duration.ofMillis(20));
     }
   }
 }

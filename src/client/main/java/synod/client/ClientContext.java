@@ -38,14 +38,14 @@ final class ClientContext {
   private final LeaseKeeper leases = new LeaseKeeper();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final CompletionStage<Void> stopped;
-  private volatile StoreHistory history;
+  private volatile ObservedRevisions history;
 
   ClientContext(Worker worker, Scheduler scheduler) {
     this.worker = worker;
     this.scheduler = scheduler;
     this.operations = new Operations(worker);
     this.renewer = new LeaseRenewer(operations, scheduler);
-    this.history = new StoreHistory(this);
+    this.history = new ObservedRevisions(this);
     operations.onStoreReplaced(this::storeReplaced);
     stopped = worker.stopped().handle((done, failure) -> true).thenRun(this::stop);
   }
@@ -59,7 +59,7 @@ final class ClientContext {
 
   /** The new cluster may use the old revisions and lease IDs for something else. */
   private void storeReplaced() {
-    history = new StoreHistory(this);
+    history = new ObservedRevisions(this);
     leases.loseAll(new Loss(LossReason.STORE_REPLACED, "another cluster has replaced the store"));
     watches.forEach(Watch::check);
   }
@@ -77,7 +77,7 @@ final class ClientContext {
   }
 
   /** Returns the history of the cluster that answered last. */
-  StoreHistory history() {
+  ObservedRevisions history() {
     return history;
   }
 

@@ -55,7 +55,7 @@ final class DefaultClient implements SynodClient {
     if (options.isOfPast()) {
       return context.deliver(
           reading(RangeQuery.of(KeyRange.of(key)), options)
-              .thenApply(RangeReading::result)
+              .thenApply(RangePaginator::result)
               .thenApply(
                   read -> new GetResult(read.entries().stream().findFirst(), read.revision())));
     }
@@ -72,12 +72,12 @@ final class DefaultClient implements SynodClient {
 
   @Override
   public Pending<RangeResult> range(RangeQuery range, ReadOptions options) {
-    return context.deliver(reading(range, options).thenApply(RangeReading::result));
+    return context.deliver(reading(range, options).thenApply(RangePaginator::result));
   }
 
   @Override
   public Pending<Long> count(RangeQuery range, ReadOptions options) {
-    return context.deliver(reading(range.countOnly(), options).thenApply(RangeReading::count));
+    return context.deliver(reading(range.countOnly(), options).thenApply(RangePaginator::count));
   }
 
   @Override
@@ -174,9 +174,9 @@ final class DefaultClient implements SynodClient {
     ClientContext.awaitClosed(closeAsync());
   }
 
-  private CompletionStage<RangeReading> reading(RangeQuery range, ReadOptions options) {
+  private CompletionStage<RangePaginator> reading(RangeQuery range, ReadOptions options) {
     Query.Range query = new Query.Range(range.selection(), options.revision);
-    return new RangeReading(context, query, options.timeout).run(options);
+    return new RangePaginator(context, query, options.timeout).run(options);
   }
 
   private Pending<TxnResult> commit(Transaction transaction, @Nullable Duration timeout) {

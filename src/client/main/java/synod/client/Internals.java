@@ -123,7 +123,7 @@ final class Internals {
       Function<Query.Answer, Query.RangeAnswer> page =
           answer -> {
             if (answer instanceof Query.Unreadable unreadable) {
-              throw RangeReading.unreadable(query.revision(), unreadable);
+              throw RangePaginator.unreadable(query.revision(), unreadable);
             }
             return (Query.RangeAnswer) answer;
           };

@@ -31,7 +31,7 @@ public final class Lease implements AutoCloseable {
 
   private final ClientContext client;
   private final Scheduler scheduler;
-  private final StoreHistory history;
+  private final ObservedRevisions history;
   private final long id;
   private final Duration ttl;
 

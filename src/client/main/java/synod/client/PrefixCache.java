@@ -72,7 +72,7 @@ public final class PrefixCache implements AutoCloseable {
   private long revision;
 
   /** The history that {@link #revision} belongs to. */
-  private StoreHistory history;
+  private ObservedRevisions history;
 
   /** The revision up to which the listener has returned. Invariant: at most {@link #revision}. */
   private long notified;
@@ -87,7 +87,8 @@ public final class PrefixCache implements AutoCloseable {
 
   private boolean isClosed;
 
-  private record Awaited(StoreHistory history, long revision, CompletableFuture<Void> reached) {}
+  private record Awaited(
+      ObservedRevisions history, long revision, CompletableFuture<Void> reached) {}
 
   private PrefixCache(SynodClient client, String prefix, Listener listener) {
     this.client = client;
@@ -214,7 +215,7 @@ public final class PrefixCache implements AutoCloseable {
       close();
       return;
     }
-    StoreHistory asked = context.history();
+    ObservedRevisions asked = context.history();
     client
         .range(RangeQuery.prefix(prefix))
         .whenCompleteAsync(
@@ -243,7 +244,7 @@ public final class PrefixCache implements AutoCloseable {
     }
   }
 
-  private void watch(StoreHistory loaded, long from) {
+  private void watch(ObservedRevisions loaded, long from) {
     Watch started =
         client.watch(
             WatchQuery.prefix(prefix).from(from),
@@ -269,7 +270,7 @@ public final class PrefixCache implements AutoCloseable {
     ready.complete(this);
   }
 
-  private void watchEnded(@Nullable Throwable problem, StoreHistory loaded) {
+  private void watchEnded(@Nullable Throwable problem, ObservedRevisions loaded) {
     if (problem == null) {
       close();
     } else if (problem instanceof CompactedException || !loaded.equals(context.history())) {
@@ -280,7 +281,7 @@ public final class PrefixCache implements AutoCloseable {
     }
   }
 
-  private void take(StoreHistory of, List<KeyChange> changes, long upTo, boolean isLoad) {
+  private void take(ObservedRevisions of, List<KeyChange> changes, long upTo, boolean isLoad) {
     synchronized (this) {
       if (hasEnded()) {
         return;

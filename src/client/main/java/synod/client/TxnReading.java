@@ -86,7 +86,7 @@ final class TxnReading {
       return;
     }
     steps.add(
-        new RangeReading(client, Objects.requireNonNull(query), timeout)
+        new RangePaginator(client, Objects.requireNonNull(query), timeout)
             .run(ReadOptions.staleFrom(done.revision()))
             .handle(
                 (read, failure) ->

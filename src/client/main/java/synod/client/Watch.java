@@ -62,7 +62,7 @@ public final class Watch implements AutoCloseable {
   private volatile boolean isClosed;
 
   /** The history that {@link #next} belongs to; null until the start revision is known. */
-  private volatile @Nullable StoreHistory history;
+  private volatile @Nullable ObservedRevisions history;
 
   /** Completes when the latest call of the listener has returned. */
   private volatile CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
@@ -113,7 +113,7 @@ public final class Watch implements AutoCloseable {
     if (hasEnded()) {
       return;
     }
-    StoreHistory asked = client.history();
+    ObservedRevisions asked = client.history();
     client
         .operations()
         .execute(
@@ -132,7 +132,7 @@ public final class Watch implements AutoCloseable {
             });
   }
 
-  private void start(StoreHistory of, long from) {
+  private void start(ObservedRevisions of, long from) {
     history = of;
     next = from;
     check();
@@ -143,7 +143,7 @@ public final class Watch implements AutoCloseable {
 
   /** Ends the watch if its client has stopped or its store was replaced. Runs no callbacks. */
   void check() {
-    StoreHistory own = history;
+    ObservedRevisions own = history;
     if (client.operations().isStopped() || query.isAbandoned()) {
       closeSoon();
     } else if (own != null && !own.equals(client.history())) {
@@ -181,7 +181,7 @@ public final class Watch implements AutoCloseable {
     if (next <= seen) {
       read();
     } else {
-      StoreHistory own = Objects.requireNonNull(history);
+      ObservedRevisions own = Objects.requireNonNull(history);
       own.revisions.await(next, seen, query.keys(), stopped, () -> own.feed.add(this));
     }
   }

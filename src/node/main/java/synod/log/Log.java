@@ -35,9 +35,9 @@ public final class Log {
   private static final Map<String, Log> BY_NAME = new ConcurrentHashMap<>();
 
   private final Logger logger;
-  private final LineLimit limit;
+  private final LogRateLimiter limit;
 
-  private Log(Logger logger, LineLimit limit) {
+  private Log(Logger logger, LogRateLimiter limit) {
     this.logger = logger;
     this.limit = limit;
   }
@@ -57,7 +57,8 @@ public final class Log {
    * @param timer runs a task after a delay
    */
   public static Log limited(String name, int maxLines, BiConsumer<Duration, Runnable> timer) {
-    return new Log(LoggerFactory.getLogger(name), new LineLimit(maxLines, System::nanoTime, timer));
+    return new Log(
+        LoggerFactory.getLogger(name), new LogRateLimiter(maxLines, System::nanoTime, timer));
   }
 
   /** Like {@link #limited(String, int, BiConsumer)}, with a timer that the process shares. */

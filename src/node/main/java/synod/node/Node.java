@@ -56,7 +56,7 @@ import synod.node.state.NodeFacts;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.DiskStorage;
 import synod.storage.NodeStorage;
-import synod.storage.file.FailedStart;
+import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorLogWriter;
@@ -177,7 +177,7 @@ public final class Node {
       node.events().listen(listener);
       return new Node(node, storage, loops, akka);
     } catch (RuntimeException | Error e) {
-      FailedStart.close(e, loops::stop, storage::close);
+      StartupCleanup.close(e, loops::stop, storage::close);
       throw e;
     }
   }

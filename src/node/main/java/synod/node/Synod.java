@@ -23,8 +23,8 @@ import synod.node.peer.NetworkFaults;
 import synod.node.state.NodeState;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
-import synod.storage.file.FailedStart;
 import synod.storage.file.NetworkFileSystems;
+import synod.storage.file.StartupCleanup;
 
 /**
  * A replica of the store in this JVM, with its own actor system and its endpoints. Several replicas
@@ -148,7 +148,7 @@ public final class Synod implements AutoCloseable {
       }
     } catch (CompletionException e) {
       StartException failure = new StartException(Causes.message(Causes.unwrap(e)), e);
-      FailedStart.close(failure, () -> node.stop().toCompletableFuture().join());
+      StartupCleanup.close(failure, () -> node.stop().toCompletableFuture().join());
       throw failure;
     }
     return node;

@@ -12,8 +12,8 @@ import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DirectorySwap;
 import synod.storage.file.DurableFiles;
-import synod.storage.file.FailedStart;
 import synod.storage.file.Identity;
+import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.log.AcceptorStorage;
@@ -195,7 +195,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       requireStateAt(log, path, appliedSlot());
     } catch (RuntimeException e) {
-      FailedStart.close(e, log);
+      StartupCleanup.close(e, log);
       throw e;
     }
     restrictToOwner(path);

@@ -19,7 +19,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.file.DiskSpace;
 import synod.storage.file.DiskUse;
-import synod.storage.file.FailedStart;
+import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
@@ -111,7 +111,7 @@ public final class DiskStorage implements NodeStorage {
       queueLogWritesBefore(state);
       space = DiskSpace.of(config.dataDirectory(), config.limits().lowSpaceBytes());
     } catch (RuntimeException e) {
-      FailedStart.close(e, state, opened, directory);
+      StartupCleanup.close(e, state, opened, directory);
       throw e;
     }
   }

@@ -58,11 +58,11 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.UnlockRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.Method;
 import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.rpc.MethodTable;
+import synod.etcd.rpc.RpcResponder;
 import synod.etcd.watch.WatchCall;
 import synod.etcd.watch.Watches;
 import synod.node.health.NodeStatus;
@@ -78,7 +78,7 @@ final class Methods {
     ViewResponses views = new ViewResponses(resources);
     KvService keys = new KvService(resources, views, ids);
     LeaseService leases = new LeaseService(resources, keys, views, ids);
-    Function<Answers<WatchResponse>, CallHandler<WatchRequest>> watching =
+    Function<RpcResponder<WatchResponse>, CallHandler<WatchRequest>> watching =
         answers ->
             new WatchCall(
                 watches,

@@ -20,14 +20,14 @@ import synod.store.ReadView;
 final class PinnedViews {
   private final int places;
   private final long maxHeapBytes;
-  private final Set<Transfer<?>> holders = new LinkedHashSet<>();
+  private final Set<ResponseTransfer<?>> holders = new LinkedHashSet<>();
   private final Map<String, Integer> byClient = new HashMap<>();
 
   /**
    * The holders that have a place. The others are responses to writes, which must keep their views
    * while they wait for their first step, their turn or a place.
    */
-  private final Set<Transfer<?>> placed = new HashSet<>();
+  private final Set<ResponseTransfer<?>> placed = new HashSet<>();
 
   /**
    * @param maxHeapBytes the heap that all pinned views together may retain
@@ -42,7 +42,7 @@ final class PinnedViews {
   }
 
   /** Gives the transfer a place if it has none. Returns false if no place is available. */
-  boolean tryPlace(Transfer<?> transfer) {
+  boolean tryPlace(ResponseTransfer<?> transfer) {
     if (placed.contains(transfer)) {
       return true;
     }
@@ -57,12 +57,12 @@ final class PinnedViews {
   }
 
   /** Counts the heap that a transfer's view retains, without giving the transfer a place. */
-  void add(Transfer<?> transfer) {
+  void add(ResponseTransfer<?> transfer) {
     holders.add(transfer);
   }
 
   /** Stops counting the transfer as holding a pinned view. Returns whether it had a place. */
-  boolean remove(Transfer<?> transfer) {
+  boolean remove(ResponseTransfer<?> transfer) {
     if (!holders.remove(transfer) || !placed.remove(transfer)) {
       return false;
     }
@@ -72,17 +72,17 @@ final class PinnedViews {
   }
 
   /**
-   * Marks the oldest responses as {@link Transfer#isTooOld} until the views of the remaining
-   * responses fit within the heap limit.
+   * Marks the oldest responses as {@link ResponseTransfer#isTooOld} until the views of the
+   * remaining responses fit within the heap limit.
    *
    * @param latest null if no view is published
    */
   void limitHeap(@Nullable ReadView latest) {
-    List<Transfer<?>> newestFirst = new ArrayList<>(holders);
+    List<ResponseTransfer<?>> newestFirst = new ArrayList<>(holders);
     newestFirst.sort(Comparator.comparingLong(transfer -> -transfer.view().applied()));
     ReadView later = latest;
     long bytes = 0;
-    for (Transfer<?> transfer : newestFirst) {
+    for (ResponseTransfer<?> transfer : newestFirst) {
       ReadView view = transfer.view();
       bytes += transfer.sortBytes() + (later == null ? 0 : view.heapBeyond(later));
       transfer.isTooOld |= bytes > maxHeapBytes;
@@ -90,7 +90,7 @@ final class PinnedViews {
     }
   }
 
-  List<Transfer<?>> holders() {
+  List<ResponseTransfer<?>> holders() {
     return List.copyOf(holders);
   }
 

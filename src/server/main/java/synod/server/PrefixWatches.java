@@ -81,7 +81,7 @@ public interface PrefixWatches {
     /** The client's IP address. */
     String client();
 
-    /** See {@link Receiver#isStalledFor}. */
+    /** See {@link SliceSink#isStalledFor}. */
     boolean isStalledFor(Duration time);
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Its first bytes are <em>buffered</em>. A client may send one flow control window without
  *       asking, so only this stage can refuse a request. Authenticated clients may first borrow
- *       from the {@link OpenPool}, while that is less than half full.
+ *       from the {@link ConnectionMemoryPool}, while that is less than half full.
  *   <li>A large request waits until it may <em>upload</em> the rest.
  *   <li>A request that takes much memory when it is parsed waits until it may <em>execute</em>.
  * </ol>
@@ -42,7 +42,7 @@ public final class RequestMemory {
   }
 
   private final EventLoop loop;
-  private final @Nullable OpenPool lender;
+  private final @Nullable ConnectionMemoryPool lender;
   private final Runnable onRefusal;
   private final long size;
   private final MemoryBudget uploads;
@@ -59,7 +59,8 @@ public final class RequestMemory {
    *     that the first stage has all of it
    * @param onRefusal runs whenever a request gets no memory
    */
-  public RequestMemory(EventLoop loop, long size, @Nullable OpenPool lender, Runnable onRefusal) {
+  public RequestMemory(
+      EventLoop loop, long size, @Nullable ConnectionMemoryPool lender, Runnable onRefusal) {
     this.lender = lender;
     this.loop = loop;
     this.size = size;
@@ -156,7 +157,9 @@ public final class RequestMemory {
       long more = growth(bytes);
       if (more == 0 || hasRoom(more)) {
         count(bytes);
-      } else if (isKnown && lender != null && lender.hasRoom(more, OpenPool.Purpose.BURST)) {
+      } else if (isKnown
+          && lender != null
+          && lender.hasRoom(more, ConnectionMemoryPool.Purpose.BURST)) {
         lender.count(more);
         borrowed += more;
         held += bytes;

@@ -30,7 +30,7 @@ public record SharedResources(
     Requests requests,
     Authenticator authenticator,
     Origins origins,
-    Pools pools,
+    MemoryPools pools,
     ParserQueue parsers,
     ViewReader reader,
     Readiness readiness,
@@ -39,7 +39,7 @@ public record SharedResources(
   public static SharedResources create(
       NodeServices services, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
     NodeConfig config = services.config();
-    Pools pools = Pools.of(loop, config.admission().heap(), services.status().limits());
+    MemoryPools pools = MemoryPools.of(loop, config.admission().heap(), services.status().limits());
     Requests requests = services.requests().forClients(services.loops(), loop);
     ReaderThreads threads = ReaderThreads.of(services.system());
     return new SharedResources(

@@ -24,7 +24,7 @@ import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
 import synod.node.request.NotPermittedException;
 import synod.node.runtime.ReaderThreads;
-import synod.server.Transfer.WaitingFor;
+import synod.server.ResponseTransfer.WaitingFor;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.storage.file.StorageFailure;
@@ -82,16 +82,16 @@ public final class ViewReader {
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
   /** The long reads whose step is queued or running. */
-  private final Set<Transfer<?>> stepping = new HashSet<>();
+  private final Set<ResponseTransfer<?>> stepping = new HashSet<>();
 
   /** Short reads whose next steps will run together in one task. */
-  private List<Transfer<?>> batch = new ArrayList<>();
+  private List<ResponseTransfer<?>> batch = new ArrayList<>();
 
   private long batchBytes;
   private boolean isTicking;
   private boolean isAdmitting;
 
-  private record Waiter(Receiver<?> receiver, CompletableFuture<Void> place) {}
+  private record Waiter(SliceSink<?> receiver, CompletableFuture<Void> place) {}
 
   /**
    * @param whyNotServing returns the reason why reads must end now, or null if they may continue
@@ -134,7 +134,7 @@ public final class ViewReader {
       Principal client,
       Query query,
       Function<ReadView, Slices<T>> open,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
     return send(
         minSlot,
         access -> access.judge(client, query),
@@ -150,7 +150,7 @@ public final class ViewReader {
       Function<AccessControl, AccessControl.Verdict> permission,
       boolean isShort,
       Function<ReadView, Slices<T>> open,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
     return send(minSlot, permission, isShort, false, open, receiver);
   }
 
@@ -160,7 +160,7 @@ public final class ViewReader {
       boolean isShort,
       boolean isOneKey,
       Function<ReadView, Slices<T>> open,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
     Function<ReadView, Slices<T>> checked =
         view -> {
           if (view.applied() < minSlot) {
@@ -169,7 +169,8 @@ public final class ViewReader {
           NotPermittedException.require(permission.apply(view.access()));
           return open.apply(view);
         };
-    Transfer<T> transfer = new Transfer<>(views::pin, pace(isShort), checked, receiver, loop.now());
+    ResponseTransfer<T> transfer =
+        new ResponseTransfer<>(views::pin, pace(isShort), checked, receiver, loop.now());
     if (isShort) {
       start(transfer, views.pin(), isOneKey);
     } else {
@@ -187,9 +188,10 @@ public final class ViewReader {
       ReadView view,
       List<Query.Range> reads,
       Function<ReadView, Slices<T>> open,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
     boolean isShort = reads.stream().allMatch(ReaderThreads::isShort);
-    Transfer<T> transfer = new Transfer<>(null, pace(isShort), open, receiver, loop.now());
+    ResponseTransfer<T> transfer =
+        new ResponseTransfer<>(null, pace(isShort), open, receiver, loop.now());
     start(transfer, view, isShort && reads.size() == 1);
     return transfer.done;
   }
@@ -211,7 +213,7 @@ public final class ViewReader {
       Supplier<CompletionStage<Outcome>> submit,
       Function<Outcome, Result.Transacted> result,
       BiFunction<Result.Transacted, KeySpace, Slices<T>> open,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
 
     if (!TransactionAnalysis.mayRead(transaction)) {
       return submit
@@ -240,7 +242,7 @@ public final class ViewReader {
   }
 
   /** Sends a response that reads nothing from the store, without leaving the event loop. */
-  private <T> CompletionStage<Void> sendFromLoop(Slices<T> slices, Receiver<T> receiver) {
+  private <T> CompletionStage<Void> sendFromLoop(Slices<T> slices, SliceSink<T> receiver) {
     while (true) {
       if (slices.plan() != Slices.UNPLANNED) {
         boolean isLast = slices.isLast();
@@ -252,7 +254,7 @@ public final class ViewReader {
     }
   }
 
-  private void start(Transfer<?> transfer, @Nullable ReadView view, boolean mayBeInMemory) {
+  private void start(ResponseTransfer<?> transfer, @Nullable ReadView view, boolean mayBeInMemory) {
     transfer.use(view);
     if (view == null || (mayBeInMemory && transfer.stepInMemory())) {
       stepped(transfer);
@@ -266,7 +268,7 @@ public final class ViewReader {
 
   // Steps
 
-  private void schedule(Transfer<?> transfer) {
+  private void schedule(ResponseTransfer<?> transfer) {
     transfer.state = WaitingFor.READER;
     if (!transfer.isShort) {
       stepping.add(transfer);
@@ -284,7 +286,7 @@ public final class ViewReader {
   }
 
   private void flush() {
-    List<Transfer<?>> transfers = batch;
+    List<ResponseTransfer<?>> transfers = batch;
     if (!transfers.isEmpty()) {
       batch = new ArrayList<>();
       batchBytes = 0;
@@ -293,12 +295,12 @@ public final class ViewReader {
   }
 
   /** Runs on a reader thread. */
-  private void step(List<Transfer<?>> transfers) {
-    transfers.forEach(Transfer::step);
+  private void step(List<ResponseTransfer<?>> transfers) {
+    transfers.forEach(ResponseTransfer::step);
     loop.next(() -> transfers.forEach(this::stepped));
   }
 
-  private void stepped(Transfer<?> transfer) {
+  private void stepped(ResponseTransfer<?> transfer) {
     if (!transfer.isShort) {
       stepping.remove(transfer);
     }
@@ -322,7 +324,7 @@ public final class ViewReader {
     }
   }
 
-  private void proceed(Transfer<?> transfer, @Nullable Throwable failure) {
+  private void proceed(ResponseTransfer<?> transfer, @Nullable Throwable failure) {
     if (transfer.state == WaitingFor.ENDED) {
       return;
     }
@@ -341,7 +343,7 @@ public final class ViewReader {
     }
   }
 
-  private void reserveForSorting(Transfer<?> transfer) {
+  private void reserveForSorting(ResponseTransfer<?> transfer) {
     long bytes = transfer.wantedForSorting();
     transfer.sortIn(null, 0);
     reserve(transfer, sorts, bytes, memory -> transfer.sortIn(memory, bytes));
@@ -349,7 +351,7 @@ public final class ViewReader {
 
   /** Schedules the next step once the memory has been reserved and passed to the consumer. */
   private void reserve(
-      Transfer<?> transfer,
+      ResponseTransfer<?> transfer,
       MemoryBudget from,
       long bytes,
       Consumer<MemoryBudget.Reservation> keep) {
@@ -363,7 +365,7 @@ public final class ViewReader {
   }
 
   /** Ends a transfer and releases its resources. Must not be called during a step. */
-  private void end(Transfer<?> transfer, @Nullable Throwable failure) {
+  private void end(ResponseTransfer<?> transfer, @Nullable Throwable failure) {
     if (transfer.state == WaitingFor.MEMORY) {
       requireNonNull(transfer.awaitedMemory).cancel(false);
     }
@@ -384,7 +386,7 @@ public final class ViewReader {
 
   // The limit on pinned views
 
-  private boolean keepsView(Transfer<?> transfer) {
+  private boolean keepsView(ResponseTransfer<?> transfer) {
     if (transfer.pin != null && !pinned.tryPlace(transfer)) {
       return false;
     }
@@ -393,19 +395,19 @@ public final class ViewReader {
   }
 
   /** Subjects the transfer's view to the limits on age and heap. */
-  private void track(Transfer<?> transfer) {
+  private void track(ResponseTransfer<?> transfer) {
     pinned.add(transfer);
     keepTicking();
   }
 
   /** Makes the response to a write wait for a place. */
-  private void continueLater(Transfer<?> transfer) {
+  private void continueLater(ResponseTransfer<?> transfer) {
     transfer.state = WaitingFor.PLACE;
     transfer.rewind();
     awaitPlace(transfer.receiver).whenComplete((free, failure) -> proceed(transfer, failure));
   }
 
-  private void restartLater(Transfer<?> transfer) {
+  private void restartLater(ResponseTransfer<?> transfer) {
     transfer.state = WaitingFor.PLACE;
     transfer.unpin();
     Supplier<ReadView> pin = requireNonNull(transfer.pin);
@@ -421,7 +423,7 @@ public final class ViewReader {
             });
   }
 
-  private CompletionStage<Void> awaitPlace(Receiver<?> receiver) {
+  private CompletionStage<Void> awaitPlace(SliceSink<?> receiver) {
     if (pinned.hasPlaceFor(receiver.client())) {
       return CompletableFuture.completedFuture(null);
     }
@@ -431,7 +433,7 @@ public final class ViewReader {
     return waiter.place();
   }
 
-  private void release(Transfer<?> transfer) {
+  private void release(ResponseTransfer<?> transfer) {
     transfer.unpin();
     if (pinned.remove(transfer) && !waiting.isEmpty()) {
       admitSoon();
@@ -466,13 +468,13 @@ public final class ViewReader {
   }
 
   private void tick() {
-    stepping.forEach(Transfer::abandonIfOver);
+    stepping.forEach(ResponseTransfer::abandonIfOver);
     boolean isContended = !waiting.isEmpty();
     boolean areSortsWaiting = sorts.isContended();
     try (ReadView latest = views.pin()) {
       pinned.limitHeap(latest);
     }
-    for (Transfer<?> transfer : pinned.holders()) {
+    for (ResponseTransfer<?> transfer : pinned.holders()) {
       transfer.isTooOld |= loop.hasPassed(transfer.receiver.maxAge(), transfer.startedAt);
       if (transfer.state == WaitingFor.READER || transfer.state == WaitingFor.ENDED) {
         continue;

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.server.ConnectionMemoryPool;
 import synod.server.MemoryBudget;
-import synod.server.OpenPool;
 import synod.server.SharedResources;
 
 /** Requests use bounded memory, even after their clients have disconnected. */
@@ -59,8 +59,8 @@ class AbandonedRequestsHttpIT {
   void aRequestCountsUntilItsHandlerIsDone() throws IOException {
     // Otherwise the requests would first borrow half of the memory for open things.
     SharedResources resources = server.binding.resources();
-    OpenPool open = resources.pools().open();
-    resources.loop().execute(() -> open.count(open.limit(OpenPool.Purpose.BURST)));
+    ConnectionMemoryPool open = resources.pools().open();
+    resources.loop().execute(() -> open.count(open.limit(ConnectionMemoryPool.Purpose.BURST)));
     String invalid = "GET /v1/kv?limit=0";
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     server.gateway.answer =
@@ -82,7 +82,7 @@ class AbandonedRequestsHttpIT {
       resumed.complete(null);
     }
     ServerFixture.await(() -> status(invalid) == 400);
-    resources.loop().execute(() -> open.count(-open.limit(OpenPool.Purpose.BURST)));
+    resources.loop().execute(() -> open.count(-open.limit(ConnectionMemoryPool.Purpose.BURST)));
   }
 
   @ParameterizedTest

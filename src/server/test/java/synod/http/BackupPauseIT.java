@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
-import synod.server.Receiver;
 import synod.server.SharedResources;
+import synod.server.SliceSink;
 import synod.server.backup.Backups;
 
 @Timeout(60)
 class BackupPauseIT {
   /** A client that stops reading after the first part, and reports how long ago that was. */
-  private static final class Paused implements Receiver<Backups.Part> {
+  private static final class Paused implements SliceSink<Backups.Part> {
     final AtomicInteger checks = new AtomicInteger();
     volatile Duration pause = Duration.ofSeconds(40);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.server.OpenPool;
+import synod.server.ConnectionMemoryPool;
 
 /** What clients and operators see of a node's connections and of their limit. */
 class ConnectionsHttpIT {
@@ -18,8 +18,8 @@ class ConnectionsHttpIT {
 
   @Test
   void aFullNodeNamesItsLimitToNewcomersAndToTheOperator() {
-    OpenPool pool = server.binding.resources().pools().open();
-    long full = pool.limit(OpenPool.Purpose.CONNECTION);
+    ConnectionMemoryPool pool = server.binding.resources().pools().open();
+    long full = pool.limit(ConnectionMemoryPool.Purpose.CONNECTION);
     CompletableFuture.runAsync(() -> pool.count(full), server.binding.resources().loop()).join();
 
     ServerFixture.Answer refused = server.put("/v1/kv/a", "x");

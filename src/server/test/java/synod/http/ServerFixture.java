@@ -55,7 +55,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
-import synod.server.Pools;
+import synod.server.MemoryPools;
 
 /** An HTTP server on a free port, for a node whose actors are faked by the test. */
 public final class ServerFixture implements AutoCloseable {
@@ -331,7 +331,7 @@ public final class ServerFixture implements AutoCloseable {
   /** Disconnects all clients, and checks that their memory comes back. */
   static void stop(ClientServer server) {
     server.stop().toCompletableFuture().join();
-    Pools pools = server.resources().pools();
+    MemoryPools pools = server.resources().pools();
     Map.<String, LongSupplier>of(
             "open things",
             pools.open()::used,

@@ -104,7 +104,7 @@ class RequestMemoryTest {
 
   @Test
   void aBurstBorrowsAtMostHalfOfThePoolForOpenThings() {
-    OpenPool open = new OpenPool(8 * SIZE, refusal -> {});
+    ConnectionMemoryPool open = new ConnectionMemoryPool(8 * SIZE, refusal -> {});
     RequestMemory borrowing = new RequestMemory(network.loop, SIZE, open, () -> {});
 
     List<Account> burst =

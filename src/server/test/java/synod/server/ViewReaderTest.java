@@ -107,7 +107,7 @@ class ViewReaderTest {
   void aReadStopsWaitingForAViewWhenItsClientHasGone() {
     onLoop(() -> Stream.generate(() -> trickle("a")).limit(PLACES).toList());
     AtomicInteger asked = new AtomicInteger();
-    Collector<String> leaving = new Collector<>("a", () -> asked.incrementAndGet() > 1);
+    LastSliceSink<String> leaving = new LastSliceSink<>("a", () -> asked.incrementAndGet() > 1);
     assertThat(onLoop(() -> reader.send(0, Principal.NODE, GET, view -> endless(), leaving)))
         .failsWithin(SOON)
         .withThrowableThat()
@@ -120,7 +120,7 @@ class ViewReaderTest {
 
   private CompletableFuture<String> get(String key, long plannedBytes) {
     Query query = new Query.Get(Replica.bytes(key));
-    Collector<Query.Answer> answer = new Collector<>("a", () -> false);
+    LastSliceSink<Query.Answer> answer = new LastSliceSink<>("a", () -> false);
     return reader
         .send(
             0,
@@ -135,7 +135,7 @@ class ViewReaderTest {
   @Test
   void aStreamEndsAndNoReadIsAnsweredOnceTheNodeMustNotServe() {
     replica.client().put("k", "v");
-    Collector<String> eager = new Collector<>("a", () -> false);
+    LastSliceSink<String> eager = new LastSliceSink<>("a", () -> false);
     CompletableFuture<Void> stream =
         onLoop(
             () ->
@@ -248,8 +248,8 @@ class ViewReaderTest {
     assertThat(opened).as("responses without a place drop their plans").hasValueGreaterThan(1_000);
   }
 
-  private static Receiver<Integer> releasing() {
-    return new Receiver<>() {
+  private static SliceSink<Integer> releasing() {
+    return new SliceSink<>() {
       @Override
       public CompletionStage<Void> take(
           Integer slice, MemoryBudget.Reservation memory, boolean isLast) {
@@ -281,7 +281,8 @@ class ViewReaderTest {
             new MemoryBudget(loop, 1 << 20),
             40_000);
     CompletableFuture<Void> noticed = new CompletableFuture<>();
-    Collector<String> gone = new Collector<>("a", () -> noticed.complete(null) || noticed.isDone());
+    LastSliceSink<String> gone =
+        new LastSliceSink<>("a", () -> noticed.complete(null) || noticed.isDone());
     AtomicInteger opened = new AtomicInteger();
     Function<ReadView, Slices<String>> open =
         view -> {
@@ -338,8 +339,8 @@ class ViewReaderTest {
             new ReaderThreads(threads, threads),
             new MemoryBudget(loop, 1 << 20),
             1 << 20);
-    Collector<String> patient = new Collector<>("a", () -> false);
-    Collector<String> leaving = new Collector<>("a", () -> steps.get() >= 3);
+    LastSliceSink<String> patient = new LastSliceSink<>("a", () -> false);
+    LastSliceSink<String> leaving = new LastSliceSink<>("a", () -> steps.get() >= 3);
 
     assertThat(onLoop(() -> roomy.send(0, Principal.NODE, sorted, open, leaving)))
         .succeedsWithin(SOON);
@@ -394,8 +395,8 @@ class ViewReaderTest {
   }
 
   /** Creates a client that reads just often enough to keep its view from being evicted. */
-  private static Receiver<String> trickling(String client) {
-    return new Receiver<>() {
+  private static SliceSink<String> trickling(String client) {
+    return new SliceSink<>() {
       @Override
       public CompletionStage<Void> take(
           String slice, MemoryBudget.Reservation memory, boolean isLast) {
@@ -419,7 +420,7 @@ class ViewReaderTest {
   }
 
   private CompletableFuture<Void> read(long slot, String client, long bytes) {
-    Collector<String> receiver = new Collector<>(client, () -> false);
+    LastSliceSink<String> receiver = new LastSliceSink<>(client, () -> false);
     return reader
         .send(slot, Principal.NODE, GET, view -> Slices.single(bytes, () -> "value"), receiver)
         .toCompletableFuture();
@@ -446,8 +447,8 @@ class ViewReaderTest {
 
   /** Starts an endless response whose client reads nothing. */
   private CompletableFuture<Void> stall(String client, AtomicInteger begun) {
-    Receiver<String> receiver =
-        new Receiver<>() {
+    SliceSink<String> receiver =
+        new SliceSink<>() {
           private long takenAt;
 
           @Override

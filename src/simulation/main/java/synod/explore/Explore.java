@@ -121,20 +121,20 @@ final class Explore implements Callable<Integer> {
 
   private boolean reportMutants() {
     boolean fine = true;
-    for (Mutants mistake : Mutants.ALL) {
-      System.out.println(mistake.name());
-      fine &= reportMutant(mistake, mistake.world());
-      if (mistake.stepsToHarm() > 0) {
+    for (Mutants bug : Mutants.ALL) {
+      System.out.println(bug.name());
+      fine &= reportMutant(bug, bug.world());
+      if (bug.stepsToHarm() > 0) {
         System.out.println("and until two values are chosen:");
-        fine &= reportMutant(mistake, mistake.world().with(World.Option.HARM_ONLY));
+        fine &= reportMutant(bug, bug.world().with(World.Option.HARM_ONLY));
       }
     }
     return fine;
   }
 
-  private boolean reportMutant(Mutants mistake, World world) {
+  private boolean reportMutant(Mutants bug, World world) {
     Explorer.Exploration found =
-        Explorer.explore(world, mistake.mutant(), false, limit, System.err::println);
+        Explorer.explore(world, bug.mutant(), false, limit, System.err::println);
     found.counterexample().forEach(System.out::println);
     System.out.printf(
         "%d steps, %,d states, %.1f s%n%n", found.steps(), found.states(), found.seconds());

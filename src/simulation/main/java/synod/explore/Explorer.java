@@ -151,7 +151,7 @@ final class Explorer {
     for (int at = expanding; at >= 0; at = visited.parent(at)) {
       path.add(0, at);
     }
-    Story story = new Story(cast);
+    Counterexample story = new Counterexample(cast);
     for (int i = 0; i + 1 < path.size(); i++) {
       step(path.get(i), path.get(i + 1), story);
     }
@@ -159,7 +159,7 @@ final class Explorer {
     return story.end(broken);
   }
 
-  private void step(int from, int to, Story story) {
+  private void step(int from, int to, Counterexample story) {
     boolean[] described = {false};
     successors.expand(
         state(from),

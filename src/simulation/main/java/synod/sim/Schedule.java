@@ -22,12 +22,12 @@ import synod.model.request.Operation;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
-import synod.sim.base.Lines;
 import synod.sim.base.SimulationFailure;
 import synod.sim.base.Swarm;
+import synod.sim.base.TraceFormatter;
 import synod.sim.client.Client;
 import synod.sim.client.Workload;
-import synod.sim.fault.Limits;
+import synod.sim.fault.FaultLimits;
 import synod.sim.fault.Nemesis;
 import synod.sim.node.Computer;
 import synod.sim.node.World;
@@ -54,7 +54,7 @@ public abstract class Schedule extends World implements Client.Harness {
   private final Workload workload;
   private final Nemesis nemesis;
 
-  private final Limits limits;
+  private final FaultLimits limits;
 
   private int elections;
   private int installed;
@@ -90,7 +90,7 @@ public abstract class Schedule extends World implements Client.Harness {
     super(random, swarm, readable);
     watchers = new Watchers(epochs());
     workload = new Workload(random, swarm.keys(), swarm.operations(), raisesVersion);
-    limits = new Limits(this, watchers);
+    limits = new FaultLimits(this, watchers);
     nemesis = new Nemesis(this, limits);
   }
 
@@ -269,7 +269,7 @@ public abstract class Schedule extends World implements Client.Harness {
     }
     limits.published(event);
     if (trace().isReadable()) {
-      trace().say("%s  %s", node, Lines.of(event));
+      trace().say("%s  %s", node, TraceFormatter.of(event));
     }
   }
 
@@ -288,7 +288,7 @@ public abstract class Schedule extends World implements Client.Harness {
     return limits.admitClients(node);
   }
 
-  public Limits limits() {
+  public FaultLimits limits() {
     return limits;
   }
 

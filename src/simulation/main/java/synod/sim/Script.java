@@ -25,17 +25,17 @@ import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.sim.base.SimulationFailure;
 import synod.sim.base.Swarm;
-import synod.sim.fault.Limits;
+import synod.sim.fault.FaultLimits;
 import synod.sim.node.Computer;
-import synod.sim.node.MembershipLife;
 import synod.sim.node.Mutant;
 import synod.sim.node.SimDisk;
+import synod.sim.node.SimMembership;
 import synod.sim.node.SimNode;
 import synod.store.Replica;
 
 /**
- * A simulation without random faults and without {@link Limits}, which a story steers step by step.
- * The seed still determines all delays. A step that does not end in time breaks a rule.
+ * A simulation without random faults and without {@link FaultLimits}, which a scenario steers step
+ * by step. The seed still determines all delays. A step that does not end in time breaks a rule.
  */
 final class Script {
   private static final long MILLI = Swarm.MILLI;
@@ -254,7 +254,7 @@ final class Script {
             old.losses());
     node.send(
         new Effect.Send(
-            node.name(), Role.PROPOSER, MembershipLife.submission(next, 1, sim.queue().now())));
+            node.name(), Role.PROPOSER, SimMembership.submission(next, 1, sim.queue().now())));
   }
 
   void write(SimNode gateway, String key) {

@@ -30,7 +30,7 @@ class ExplorationTest {
   }
 
   static Stream<Mutants> harmfulMutants() {
-    return Mutants.ALL.stream().filter(mistake -> mistake.stepsToHarm() > 0);
+    return Mutants.ALL.stream().filter(bug -> bug.stepsToHarm() > 0);
   }
 
   @ParameterizedTest
@@ -55,22 +55,22 @@ class ExplorationTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void aMistakeIsFoundByAShortestWay(Mutants mistake) {
-    Exploration found = explore(mistake.world(), mistake.mutant(), false);
+  void aMistakeIsFoundByAShortestWay(Mutants bug) {
+    Exploration found = explore(bug.world(), bug.mutant(), false);
 
-    assertThat(found.counterexample()).last().asString().startsWith("=> " + mistake.rule());
-    assertThat(found.steps()).isEqualTo(mistake.steps());
+    assertThat(found.counterexample()).last().asString().startsWith("=> " + bug.rule());
+    assertThat(found.steps()).isEqualTo(bug.steps());
   }
 
   @ParameterizedTest
   @MethodSource("harmfulMutants")
-  void aMistakeLeadsToTwoValuesAtOneSlot(Mutants mistake) {
-    World world = mistake.world().with(World.Option.HARM_ONLY);
+  void aMistakeLeadsToTwoValuesAtOneSlot(Mutants bug) {
+    World world = bug.world().with(World.Option.HARM_ONLY);
 
-    Exploration found = explore(world, mistake.mutant(), false);
+    Exploration found = explore(world, bug.mutant(), false);
 
     assertThat(found.counterexample()).last().asString().startsWith("=> one value per slot");
-    assertThat(found.steps()).isEqualTo(mistake.stepsToHarm());
+    assertThat(found.steps()).isEqualTo(bug.stepsToHarm());
   }
 
   private static Exploration explore(World world, Mutant mutant, boolean alike) {

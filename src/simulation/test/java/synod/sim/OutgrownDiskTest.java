@@ -53,7 +53,7 @@ class OutgrownDiskTest {
         });
   }
 
-  private void run(Consumer<List<SimNode>> plot) {
+  private void run(Consumer<List<SimNode>> body) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       script = new Script(seed, Mutant.NONE, false, List.of("a", "b", "c"), List.of(), List.of());
       a = script.sim.node("a");
@@ -63,7 +63,7 @@ class OutgrownDiskTest {
           () -> {
             script.write(a, "first");
             script.awaitVotes(a, b, c);
-            plot.accept(List.of(b, c));
+            body.accept(List.of(b, c));
             return this;
           });
     }

@@ -21,7 +21,7 @@ import synod.sim.base.SimulationFailure;
 import synod.sim.base.Swarm;
 import synod.sim.node.Mutant;
 import synod.sim.recipe.ClientProcess;
-import synod.sim.recipe.RecipeMistake;
+import synod.sim.recipe.RecipeMutant;
 import synod.sim.recipe.RecipeRules;
 import synod.sim.recipe.RecipeUser;
 import synod.testsupport.Repository;
@@ -52,7 +52,7 @@ class RecipeSimulationTest {
     Set<Mode> shared = new HashSet<>();
     for (long seed = first; seed < first + schedules; seed++) {
       try {
-        RecipeStatistics report = run(seed, RecipeMistake.NONE, false);
+        RecipeStatistics report = run(seed, RecipeMutant.NONE, false);
         grants += report.grants();
         losses += report.losses();
         shared.addAll(report.shared());
@@ -70,35 +70,35 @@ class RecipeSimulationTest {
 
   @Test
   void theSameSeedGivesTheSameRun() {
-    assertThat(run(1, RecipeMistake.NONE, true)).isEqualTo(run(1, RecipeMistake.NONE, false));
+    assertThat(run(1, RecipeMutant.NONE, true)).isEqualTo(run(1, RecipeMutant.NONE, false));
   }
 
   @Test
   void mistakesAreCaught() {
-    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.ONE_HOLDER, 14);
-    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.MEMBER_KNOWS, 10);
-    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.PERMITS_SUFFICE, 1);
-    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.FAIR, 1);
-    assertCaught(RecipeMistake.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE, 1);
-    assertCaught(RecipeMistake.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE, 1);
-    assertCaught(RecipeMistake.REQUEST_ABANDONED, RecipeRules.NOTHING_ABANDONED, 1);
-    assertCaught(RecipeMistake.CANDIDATE_LEAVES, RecipeRules.SOMEONE_LEADS, 3);
+    assertCaught(RecipeMutant.PAUSES_NOT_COUNTED, RecipeRules.ONE_HOLDER, 14);
+    assertCaught(RecipeMutant.PAUSES_NOT_COUNTED, RecipeRules.MEMBER_KNOWS, 10);
+    assertCaught(RecipeMutant.PREDECESSOR_MISSED, RecipeRules.PERMITS_SUFFICE, 1);
+    assertCaught(RecipeMutant.PREDECESSOR_MISSED, RecipeRules.FAIR, 1);
+    assertCaught(RecipeMutant.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE, 1);
+    assertCaught(RecipeMutant.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE, 1);
+    assertCaught(RecipeMutant.REQUEST_ABANDONED, RecipeRules.NOTHING_ABANDONED, 1);
+    assertCaught(RecipeMutant.CANDIDATE_LEAVES, RecipeRules.SOMEONE_LEADS, 3);
   }
 
   /**
-   * Searches 100 schedules for one in which a mistake breaks a rule.
+   * Searches 100 schedules for one in which a bug breaks a rule.
    *
-   * @param first a seed that has shown the mistake before, which usually saves the search
+   * @param first a seed that has shown the bug before, which usually saves the search
    */
-  private static void assertCaught(RecipeMistake mistake, String rule, long first) {
-    assertThat(LongStream.range(first, first + 100).anyMatch(seed -> breaks(seed, mistake, rule)))
-        .as("%s breaks \"%s\"", mistake, rule)
+  private static void assertCaught(RecipeMutant bug, String rule, long first) {
+    assertThat(LongStream.range(first, first + 100).anyMatch(seed -> breaks(seed, bug, rule)))
+        .as("%s breaks \"%s\"", bug, rule)
         .isTrue();
   }
 
-  private static boolean breaks(long seed, RecipeMistake mistake, String rule) {
+  private static boolean breaks(long seed, RecipeMutant bug, String rule) {
     try {
-      run(seed, mistake, false, rule::equals);
+      run(seed, bug, false, rule::equals);
       return false;
     } catch (SimulationFailure failure) {
       return failure.rule().equals(rule);
@@ -110,19 +110,19 @@ class RecipeSimulationTest {
         Files.createDirectories(Repository.path("target/simulation"))
             .resolve("recipes-" + seed + ".txt");
     try {
-      run(seed, RecipeMistake.NONE, true);
+      run(seed, RecipeMutant.NONE, true);
     } catch (SimulationFailure failure) {
       Files.writeString(file, failure.trace() + failure.getMessage() + "\n");
     }
     return file;
   }
 
-  private static RecipeStatistics run(long seed, RecipeMistake mistake, boolean readable) {
-    return run(seed, mistake, readable, rule -> true);
+  private static RecipeStatistics run(long seed, RecipeMutant bug, boolean readable) {
+    return run(seed, bug, readable, rule -> true);
   }
 
   private static RecipeStatistics run(
-      long seed, RecipeMistake mistake, boolean readable, Predicate<String> isChecked) {
+      long seed, RecipeMutant bug, boolean readable, Predicate<String> isChecked) {
     SplittableRandom random = new SplittableRandom(seed);
     Simulation sim =
         new Simulation(random, ONE_CLIENT.of(Swarm.draw(random)), Mutant.NONE, readable);
@@ -130,7 +130,7 @@ class RecipeSimulationTest {
     sim.watch().add(rules);
     List<RecipeUser> users = new ArrayList<>();
     for (int i = random.nextInt(2, 5); i > 0; i--) {
-      users.add(new RecipeUser(sim, new ClientProcess(sim, "app" + i, mistake), rules));
+      users.add(new RecipeUser(sim, new ClientProcess(sim, "app" + i, bug), rules));
     }
     users.forEach(RecipeUser::start);
     try {

@@ -17,7 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import synod.node.config.Ports;
 import synod.testsupport.ChildProcesses;
-import synod.testsupport.ForeignBuild;
+import synod.testsupport.DownstreamBuild;
 
 /**
  * The three processes of examples/spring. They append to one log file, so the order of its lines is
@@ -77,7 +77,7 @@ final class ExampleInstances implements AutoCloseable {
   }
 
   void signal(String name, String signal) throws Exception {
-    ForeignBuild.run(project, "sh", "-c", "kill -" + signal + " " + processes.get(name).pid());
+    DownstreamBuild.run(project, "sh", "-c", "kill -" + signal + " " + processes.get(name).pid());
   }
 
   Process process(String name) {

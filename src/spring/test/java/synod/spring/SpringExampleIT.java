@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.Ownership;
 import synod.client.SynodClient;
 import synod.spring.ExampleInstances.Term;
-import synod.testsupport.ForeignBuild;
+import synod.testsupport.DownstreamBuild;
 import synod.testsupport.Repository;
 
 /** Builds applications that know only the starter's coordinates, and runs their fat jars. */
@@ -106,7 +106,8 @@ class SpringExampleIT {
 
   /** Returns the output of a start that must fail with an analysis instead of a stack trace. */
   private static String failedStart(Path project, String... options) throws Exception {
-    List<String> command = new ArrayList<>(List.of(ForeignBuild.java(), ForeignBuild.SHORT_LIVED));
+    List<String> command =
+        new ArrayList<>(List.of(DownstreamBuild.java(), DownstreamBuild.SHORT_LIVED));
     command.addAll(List.of(options));
     command.addAll(
         List.of("-jar", "target/billing-1.jar", "--spring.main.web-application-type=none"));
@@ -179,7 +180,7 @@ class SpringExampleIT {
   @CsvSource({BOOT_3 + ", 6.10.0", BOOT_4 + ", 7.10.1"})
   @Tag("nightly")
   void everyIntegrationWorksInAWebApplication(String boot, String shedLock) throws Exception {
-    ForeignBuild build = ForeignBuild.in(BUILDS);
+    DownstreamBuild build = DownstreamBuild.in(BUILDS);
     Path project = copy(build, Repository.path("src/spring/test/integrations"), boot);
     if (boot.equals(BOOT_4)) {
       // Spring Integration 7 added a type parameter to the interface.
@@ -190,7 +191,9 @@ class SpringExampleIT {
     }
     build.maven(project, "-Dshedlock.version=" + shedLock, "package");
 
-    assertThat(ForeignBuild.run(project, ForeignBuild.java(), "-jar", "target/integrations-1.jar"))
+    assertThat(
+            DownstreamBuild.run(
+                project, DownstreamBuild.java(), "-jar", "target/integrations-1.jar"))
         .contains("granted reports", "locked order", "scheduled under a lock", "revoked reports")
         .containsPattern("health .*\"status\":\"UP\"")
         .containsPattern("metric .*\"value\":1.0")
@@ -201,15 +204,15 @@ class SpringExampleIT {
   @ValueSource(strings = {BOOT_3, BOOT_4})
   @Tag("nightly")
   void aKotlinApplicationWithCoroutinesRunsAfterAnAheadOfTimeBuild(String boot) throws Exception {
-    ForeignBuild build = ForeignBuild.in(BUILDS);
+    DownstreamBuild build = DownstreamBuild.in(BUILDS);
     Path project = copy(build, Repository.path("src/spring/test/kotlin"), boot);
     build.maven(project, "-Dmaven.test.skip=true", "package");
 
     assertThat(
-            ForeignBuild.run(
+            DownstreamBuild.run(
                 project,
-                ForeignBuild.java(),
-                ForeignBuild.SHORT_LIVED,
+                DownstreamBuild.java(),
+                DownstreamBuild.SHORT_LIVED,
                 "-Dspring.aot.enabled=true",
                 "-jar",
                 "target/coroutines-1.jar"))
@@ -223,13 +226,13 @@ class SpringExampleIT {
   }
 
   private static Path buildExample(String boot) throws Exception {
-    ForeignBuild build = ForeignBuild.in(BUILDS);
+    DownstreamBuild build = DownstreamBuild.in(BUILDS);
     Path project = copy(build, EXAMPLE, boot);
     build.maven(project, "-Dmaven.test.skip=true", "package");
     return project;
   }
 
-  private static Path copy(ForeignBuild build, Path source, String boot) throws Exception {
+  private static Path copy(DownstreamBuild build, Path source, String boot) throws Exception {
     Path project = build.copy(source);
     replace(project.resolve("pom.xml"), BOOT_4, boot);
     return project;

@@ -72,7 +72,7 @@ final class Coordinator {
    */
   Optional<MembershipEffect> step(StepInputs known, Map<String, Peer> answering) {
     Members members = known.latest();
-    Progress progress = known.progress();
+    RoleProgress progress = known.progress();
     long awake = known.table().awake();
     boolean isInFlight =
         submittedIn == members.epoch() && awake - submittedAt < known.settings().reportInterval();

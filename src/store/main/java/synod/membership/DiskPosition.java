@@ -6,7 +6,7 @@ import java.util.Comparator;
  * How far a process has durably come on a disk. The position of an intact disk never decreases, not
  * even in a power cut, so a disk that starts behind an earlier process has been rolled back.
  *
- * @param epoch see {@link Progress#epoch}
+ * @param epoch see {@link RoleProgress#epoch}
  * @param slot see {@link LocalState#durableSlot}
  */
 public record DiskPosition(String disk, long process, long epoch, long slot) {

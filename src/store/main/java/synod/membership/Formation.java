@@ -132,7 +132,7 @@ final class Formation {
    * A restored node ignores all claims, because an operator has decided that it starts a cluster.
    */
   private static NodeRecord.@Nullable Claim claim(StepInputs known) {
-    NodeRecord.Claim claim = known.stored().origin().isEmpty() ? Evidence.claim(known) : null;
+    NodeRecord.Claim claim = known.stored().origin().isEmpty() ? PeerEvidence.claim(known) : null;
     boolean isGone =
         claim != null
             && claim.members().nodes().stream()
@@ -154,7 +154,7 @@ final class Formation {
         .filter(members -> obstacle(known, members).isEmpty())
         .filter(
             members ->
-                Clusters.hasQuorum(
+                ClusterDiscovery.hasQuorum(
                     members,
                     known.reports(),
                     report -> obstacle(known, report.cluster().orElseThrow()).isEmpty()));
@@ -165,7 +165,7 @@ final class Formation {
    * or, if they know none, a cluster that has recorded the node as an acceptor.
    */
   static Optional<Members> candidate(StepInputs known) {
-    SortedMap<String, Members> clusters = Clusters.latest(known.reports());
+    SortedMap<String, Members> clusters = ClusterDiscovery.latest(known.reports());
     List<Member> listed = known.settings().listedPeers();
     Map<String, Integer> counts = new TreeMap<>();
     listed.stream()
@@ -367,7 +367,7 @@ final class Formation {
       String obstacle = obstacle(known, running.get());
       return new MemberState.Applying(
           obstacle.isEmpty() ? withoutQuorum(known, running.get()) : obstacle);
-    } else if (Clusters.latest(known.reports()).size() > 1) {
+    } else if (ClusterDiscovery.latest(known.reports()).size() > 1) {
       return new MemberState.Applying(
           "the listed peers belong to different clusters, and no majority of them agrees. Check their data directories");
     } else if (founders(known).isEmpty() || !known.settings().self().has(Role.ACCEPTOR)) {

@@ -7,7 +7,7 @@ import synod.store.Epoch;
  * What the membership core needs to know about the rest of its node. The caller passes the current
  * value with every call.
  *
- * @param epoch the epoch whose number is {@link Progress#epoch}
+ * @param epoch the epoch whose number is {@link RoleProgress#epoch}
  * @param durableSlot the highest slot that the acceptor's log has durably voted for or trimmed: see
  *     {@link #durableSlotOf}
  * @param announced see {@link synod.paxos.learner.Learner#announcedUpTo}
@@ -17,7 +17,7 @@ import synod.store.Epoch;
  */
 public record LocalState(
     Epoch epoch,
-    Progress progress,
+    RoleProgress progress,
     long durableSlot,
     long announced,
     String damage,

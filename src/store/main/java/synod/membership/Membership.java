@@ -26,7 +26,7 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.store.Epoch;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 
 /**
  * The membership protocol of one process. It decides which cluster the node belongs to, how its
@@ -37,7 +37,7 @@ import synod.store.Lineage;
  * everything from the node's {@link NodeRecord}, its {@link LocalState} and the latest reports:
  *
  * <ol>
- *   <li>{@link Formation} or {@link Evidence} updates the record.
+ *   <li>{@link Formation} or {@link PeerEvidence} updates the record.
  *   <li>The state follows from the record, and {@link ProvisionalVoting} adds the right to vote.
  *   <li>{@link Recovery}, {@link Coordinator} and {@link OperatorChange} may start a repair or a
  *       change.
@@ -62,7 +62,7 @@ public final class Membership {
   private final PeerTable table;
   private final Formation formation;
   private final ProvisionalVoting voting = new ProvisionalVoting();
-  private final SlotGuard guard = new SlotGuard();
+  private final ChosenPrefixTracker guard = new ChosenPrefixTracker();
   private final Coordinator coordinator = new Coordinator();
   private final Polls polls = new Polls();
   private final Map<Long, OperatorChange> changes = new LinkedHashMap<>();
@@ -114,7 +114,7 @@ public final class Membership {
     durable = stored;
     wanted = stored;
     reportAt = listensSince;
-    LocalState none = new LocalState(Epoch.FIRST, Progress.NONE, 0, 0, "", "", new byte[0]);
+    LocalState none = new LocalState(Epoch.FIRST, RoleProgress.NONE, 0, 0, "", "", new byte[0]);
     StepInputs known = new StepInputs(settings, process, stored, none, null, table);
     view =
         view(
@@ -294,9 +294,9 @@ public final class Membership {
                 : settings.reportInterval());
     // This step may have begun a poll and forgotten peers.
     PeerReport report = own.withPoll(polls.number(), table.echoes());
-    List<Object> essence = report.essence();
-    if (now - reportAt >= 0 || !essence.equals(published)) {
-      published = essence;
+    List<Object> urgentFields = report.urgentFields();
+    if (now - reportAt >= 0 || !urgentFields.equals(published)) {
+      published = urgentFields;
       effects.add(new MembershipEffect.Publish(report));
       reportAt = next;
     }
@@ -334,7 +334,7 @@ public final class Membership {
 
   /** Draws the conclusions from the reports, for a node that belongs to a cluster. */
   private void weighEvidence(StepInputs before) {
-    Lineage own = before.progress().lineage();
+    LeaderHistory own = before.progress().lineage();
     if (own != null && loaded == null) {
       // A log that has had no vote for a while forgets its votes for applied slots.
       long slot = Math.max(before.local().durableSlot(), own.applied());
@@ -343,11 +343,11 @@ public final class Membership {
     if (own != null && table.compare(wanted.clusterId(), own)) {
       guard.forget(before.local());
       if (reached != null) {
-        wanted = Evidence.afterFork(wanted, reached);
+        wanted = PeerEvidence.afterFork(wanted, reached);
         table.forgetNoted();
       }
     }
-    wanted = Evidence.next(before.with(wanted), hasListened, loaded);
+    wanted = PeerEvidence.next(before.with(wanted), hasListened, loaded);
     StepInputs known = before.with(wanted);
     table.note(known.ownPeers());
     table.rememberDisks(known.verifiedPeers(), known.latest());
@@ -415,7 +415,7 @@ public final class Membership {
           .forEach(
               node -> known.answering(node).ifPresent(peer -> answering.put(node.name(), peer)));
     }
-    Progress progress = known.progress();
+    RoleProgress progress = known.progress();
 
     Peer self = new Peer(known.address(), own, progress.chosen() - PaxosSettings.CAUGHT_UP_SLOTS);
     self.heard(own, progress.chosen(), table.awake(), now);
@@ -655,7 +655,7 @@ public final class Membership {
                 new MembershipView.VoterAhead(
                     skippable(known, peer.progress()),
                     peer.report.cluster().orElseThrow().toEpoch(),
-                    requireNonNullElse(peer.progress().lineage(), Lineage.EMPTY)))
+                    requireNonNullElse(peer.progress().lineage(), LeaderHistory.EMPTY)))
         .orElse(null);
   }
 
@@ -664,7 +664,7 @@ public final class Membership {
    * point is stored by enough replicas, so a witness need not hold it. The trim points of all
    * acceptors count, because the voters that have trimmed a slot may since have lost their disks.
    */
-  private static long skippable(StepInputs known, Progress voter) {
+  private static long skippable(StepInputs known, RoleProgress voter) {
     long trimmedBelow =
         known.latest().nodes().stream()
             .flatMap(node -> known.verified(node).stream())

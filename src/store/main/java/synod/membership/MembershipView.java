@@ -10,7 +10,7 @@ import synod.paxos.Configuration;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.store.Epoch;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 
 /**
  * The conclusions of the {@link Membership} core at one moment, which the rest of the node follows.
@@ -54,7 +54,7 @@ public record MembershipView(
    * @param epoch the voter's epoch, which the witness works towards
    * @param lineage the voter's lineage, by which the witness recognizes chosen values
    */
-  public record VoterAhead(long trimmedUpTo, Epoch epoch, Lineage lineage) {}
+  public record VoterAhead(long trimmedUpTo, Epoch epoch, LeaderHistory lineage) {}
 
   /** Whether the roles must react to the step from an earlier view to this one. */
   public boolean differsForRoles(MembershipView before) {

@@ -57,7 +57,7 @@ final class Peer {
     dueSlot = Math.max(dueSlot, chosen - PaxosSettings.CAUGHT_UP_SLOTS);
   }
 
-  Progress progress() {
+  RoleProgress progress() {
     return report.progress();
   }
 

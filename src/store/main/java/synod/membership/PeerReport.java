@@ -40,7 +40,7 @@ public record PeerReport(
     String founders,
     MemberState.Kind state,
     String problem,
-    Progress progress,
+    RoleProgress progress,
     boolean repairs,
     List<String> endorsed,
     long poll,
@@ -110,7 +110,7 @@ public record PeerReport(
   }
 
   /** The parts whose change is reported at once. */
-  List<Object> essence() {
+  List<Object> urgentFields() {
     return Arrays.asList(
         self,
         stage,
@@ -118,7 +118,7 @@ public record PeerReport(
         members,
         founders,
         state,
-        progress.essence(),
+        progress.urgentFields(),
         endorsed,
         poll,
         echoes,
@@ -160,7 +160,7 @@ public record PeerReport(
         from.string(),
         Fields.readEnum(from, MemberState.Kind.values()),
         from.string(),
-        Progress.read(from),
+        RoleProgress.read(from),
         from.bool(),
         from.list(ByteReader::string),
         from.varint(),

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 
 /** The latest report from each address. Its times are in nanoseconds. */
 final class PeerTable {
@@ -61,10 +61,10 @@ final class PeerTable {
   /**
    * Compares this node's log with those of its cluster's nodes, and returns whether a fork is new.
    */
-  boolean compare(String cluster, Lineage own) {
+  boolean compare(String cluster, LeaderHistory own) {
     boolean isNew = false;
     for (Peer peer : peers.values()) {
-      Lineage other = peer.progress().lineage();
+      LeaderHistory other = peer.progress().lineage();
       if (peer.fork == null && other != null && peer.report.isOf(cluster)) {
         OptionalLong found = own.forkWith(other);
         // The peer may remember more of its log than it reports.

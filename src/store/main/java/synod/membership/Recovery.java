@@ -16,7 +16,7 @@ final class Recovery {
   private Recovery() {}
 
   /** Whether a log has writes of clients at or after the slot of a fork. */
-  static boolean holdsLostWrites(Progress progress, long fork) {
+  static boolean holdsLostWrites(RoleProgress progress, long fork) {
     return progress.lastWrite() > 0 && progress.lastWrite() >= fork;
   }
 
@@ -25,7 +25,7 @@ final class Recovery {
     NodeRecord stored = known.stored();
     NodeRecord.Claim claim = stored.claim();
     Long fork = stored.fork();
-    Progress progress = known.progress();
+    RoleProgress progress = known.progress();
     boolean repairs = known.settings().repairs() && progress.lineage() != null;
     String reason = "";
     if (claim != null) {
@@ -46,13 +46,13 @@ final class Recovery {
     }
     String cluster = claim != null ? claim.members().cluster() : stored.clusterId();
     String why = reason;
-    return Clusters.repair(known.settings().self(), cluster, known.reports(), newDisk.get())
+    return ClusterDiscovery.repair(known.settings().self(), cluster, known.reports(), newDisk.get())
         .map(next -> new MembershipEffect.Discard(next, why));
   }
 
   /** A vote that has not been applied may be a write that was acknowledged just before a crash. */
   private static boolean isUnwritten(StepInputs known) {
-    Progress progress = known.progress();
+    RoleProgress progress = known.progress();
     return known.stored().origin().isEmpty()
         && progress.learns()
         && progress.lastWrite() == 0
@@ -60,7 +60,7 @@ final class Recovery {
   }
 
   private static boolean isAcknowledged(StepInputs known) {
-    Members cluster = Clusters.latest(known.reports()).get(known.stored().clusterId());
+    Members cluster = ClusterDiscovery.latest(known.reports()).get(known.stored().clusterId());
     Members.Loss loss = cluster == null ? null : cluster.losses().get(known.name());
     return loss != null && loss.isAcknowledged() && loss.disk().equals(known.stored().disk());
   }

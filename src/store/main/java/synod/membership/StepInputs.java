@@ -31,7 +31,7 @@ record StepInputs(
     return settings.self().address();
   }
 
-  Progress progress() {
+  RoleProgress progress() {
     return local.progress();
   }
 

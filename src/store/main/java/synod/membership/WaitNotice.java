@@ -18,7 +18,7 @@ public record WaitNotice(String reason, String remedy) {
       "see \"Recover from the loss of a majority\" in docs/recovery.md";
 
   /** Returns what a node with this right waits for, unless the wait ends within seconds. */
-  static Optional<WaitNotice> of(StepInputs known, VotingRight right, SlotGuard guard) {
+  static Optional<WaitNotice> of(StepInputs known, VotingRight right, ChosenPrefixTracker guard) {
     return forSlots(known, guard).or(() -> forCompanions(known, right));
   }
 
@@ -37,7 +37,7 @@ public record WaitNotice(String reason, String remedy) {
         .isPresent();
   }
 
-  private static Optional<WaitNotice> forSlots(StepInputs known, SlotGuard guard) {
+  private static Optional<WaitNotice> forSlots(StepInputs known, ChosenPrefixTracker guard) {
     long chosen = Math.max(guard.upTo(), known.stored().chosenElsewhere());
     if (chosen <= known.progress().applied()) {
       return Optional.empty();

@@ -82,7 +82,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return epoch;
   }
 
-  /** Whether the current entry has executed a {@linkplain Lineage#isWrite write}. */
+  /** Whether the current entry has executed a {@linkplain LeaderHistory#isWrite write}. */
   boolean hasWritten() {
     return hasWritten;
   }
@@ -101,7 +101,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   Result execute(Command sent) {
     principal = sender(sent);
-    hasWritten |= Lineage.isWrite(sent);
+    hasWritten |= LeaderHistory.isWrite(sent);
     AccessControl.Verdict verdict = access.judge(principal, sent.bare());
     return verdict == AccessControl.Verdict.ALLOWED
         ? sent.bare().accept(this)

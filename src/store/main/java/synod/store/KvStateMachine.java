@@ -78,7 +78,7 @@ public final class KvStateMachine {
   private final ReplicaComparison agreement = new ReplicaComparison();
 
   private long applied;
-  private Lineage lineage;
+  private LeaderHistory lineage;
   private boolean failed;
 
   /** Loads the state from a store, for a caller that reads only through {@link #read}. */
@@ -123,7 +123,7 @@ public final class KvStateMachine {
     applier =
         new EntryApplier(executor, keys, leases, sessions, restores, agreement, state.logTime());
     applied = state.applied();
-    lineage = Lineage.ofRecord(records.get(StoreKeys.lineage()), applied, state.lastWrite());
+    lineage = LeaderHistory.ofRecord(records.get(StoreKeys.lineage()), applied, state.lastWrite());
     agreement.remember(applied, fingerprint(state.encode()));
     publish(false);
   }
@@ -185,7 +185,7 @@ public final class KvStateMachine {
   }
 
   private void applyNext(byte[] entry, EntryApplier.Results results) {
-    Lineage before = lineage;
+    LeaderHistory before = lineage;
     applied++;
     if (EntryCodec.isNoOp(entry)) {
       lineage = before.afterNoOp();
@@ -344,7 +344,7 @@ public final class KvStateMachine {
   }
 
   /** The authors of the applied log. All replicas have the same lineage at the same slot. */
-  public Lineage lineage() {
+  public LeaderHistory lineage() {
     return lineage;
   }
 

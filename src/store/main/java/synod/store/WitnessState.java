@@ -28,7 +28,7 @@ public final class WitnessState {
   private static final int VERSION = 1;
 
   /** The state after one slot. */
-  public record Checkpoint(Lineage lineage, Epoch epoch) {
+  public record Checkpoint(LeaderHistory lineage, Epoch epoch) {
     private long slot() {
       return lineage.applied();
     }
@@ -55,12 +55,12 @@ public final class WitnessState {
     this.store = store;
     byte[] stored = store.get(StoreKeys.witness());
     if (stored == null) {
-      saved = new Checkpoint(Lineage.EMPTY, Epoch.FIRST);
+      saved = new Checkpoint(LeaderHistory.EMPTY, Epoch.FIRST);
       reached = Epoch.FIRST;
     } else {
       ByteReader from = new ByteReader(stored);
       from.version(VERSION, "the stored state of a witness");
-      saved = new Checkpoint(Lineage.read(from), Epoch.decode(from.bytes()));
+      saved = new Checkpoint(LeaderHistory.read(from), Epoch.decode(from.bytes()));
       reached = Epoch.decode(from.bytes());
       from.end();
     }
@@ -77,7 +77,7 @@ public final class WitnessState {
     return current.epoch();
   }
 
-  public Lineage lineage() {
+  public LeaderHistory lineage() {
     return current.lineage();
   }
 
@@ -109,7 +109,7 @@ public final class WitnessState {
       throw new IllegalStateException(
           "slot " + firstSlot + " can't be applied: the next one is " + (applied() + 1));
     }
-    Lineage lineage = lineage();
+    LeaderHistory lineage = lineage();
     Epoch epoch = epoch();
     for (byte[] entry : entries) {
       lineage = after(lineage, entry);
@@ -118,7 +118,7 @@ public final class WitnessState {
     current = new Checkpoint(lineage, epoch);
   }
 
-  private static Lineage after(Lineage lineage, byte[] entry) {
+  private static LeaderHistory after(LeaderHistory lineage, byte[] entry) {
     if (EntryCodec.isNoOp(entry)) {
       return lineage.afterNoOp();
     }
@@ -127,7 +127,7 @@ public final class WitnessState {
         contents.author(),
         contents.batches().stream()
             .flatMap(batch -> batch.commands().stream())
-            .anyMatch(sent -> Lineage.isWrite(sent.command())));
+            .anyMatch(sent -> LeaderHistory.isWrite(sent.command())));
   }
 
   /**

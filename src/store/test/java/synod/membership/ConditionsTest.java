@@ -17,7 +17,7 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.store.Epoch;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 
 /** Tests single decisions of n1's core, whose peers' reports are written by hand. */
 class ConditionsTest {
@@ -97,7 +97,7 @@ class ConditionsTest {
     core =
         new Membership(
             settings(List.of(N1)), NodeRecord.empty("empty"), 1, now, () -> "new", () -> "next");
-    local = new LocalState(Epoch.FIRST, Progress.NONE, 0, 0, "", "", new byte[0]);
+    local = new LocalState(Epoch.FIRST, RoleProgress.NONE, 0, 0, "", "", new byte[0]);
 
     receive(healthy(N2));
     core.disconnected(N2.address());
@@ -188,8 +188,8 @@ class ConditionsTest {
     return Long.parseLong(node.name().substring(1));
   }
 
-  private static Progress progress(long leaderEpoch, long applied, boolean accepts) {
-    return new Progress(
+  private static RoleProgress progress(long leaderEpoch, long applied, boolean accepts) {
+    return new RoleProgress(
         4,
         applied,
         applied,
@@ -200,7 +200,7 @@ class ConditionsTest {
         true,
         accepts,
         true,
-        Lineage.EMPTY);
+        LeaderHistory.EMPTY);
   }
 
   private static PeerReport healthy(Member node) {
@@ -208,7 +208,7 @@ class ConditionsTest {
   }
 
   /** The report answers n1's first poll, and has found no fork. */
-  private static PeerReport report(Member node, Members members, Progress progress) {
+  private static PeerReport report(Member node, Members members, RoleProgress progress) {
     return new PeerReport(
         node,
         process(node),

@@ -22,7 +22,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.store.Epoch;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 import synod.store.Replica;
 
 /** Tests the encodings of what a node sends to its peers, stores and writes to the log. */
@@ -76,7 +76,7 @@ class EncodingTest {
           "founders",
           MemberState.Kind.PROVISIONAL,
           "problem",
-          new Progress(
+          new RoleProgress(
               4, 18, 19, 20, 2, new Ballot(4, 6, "n2", 7), true, false, true, false, lineage()),
           true,
           List.of("n3@host:1"),
@@ -90,7 +90,7 @@ class EncodingTest {
               List.of("w"),
               new WaitNotice("waits", "Start it")));
 
-  private static Lineage lineage() {
+  private static LeaderHistory lineage() {
     Replica replica = new Replica();
     replica.client().put("a", "1");
     return replica.machine.lineage().recent();
@@ -109,7 +109,7 @@ class EncodingTest {
             "",
             MemberState.Kind.FORMING,
             "",
-            Progress.NONE,
+            RoleProgress.NONE,
             false,
             List.of(),
             0,

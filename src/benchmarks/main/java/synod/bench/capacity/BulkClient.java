@@ -38,9 +38,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import synod.bench.cluster.EtcdDriver;
 import synod.bench.cluster.Servers.Member;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Text;
-import synod.cli.io.Waiting;
 import synod.model.KeyRange;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Sha256;
@@ -170,7 +170,7 @@ final class BulkClient implements AutoCloseable {
         }
         retries.increment();
         lastFailure = e.getMessage();
-        Waiting.pause(RETRY_PAUSE);
+        CancellableWaits.pause(RETRY_PAUSE);
       }
     }
   }

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import synod.bench.cluster.Machine;
 import synod.bench.cluster.Servers.Member;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Text;
-import synod.cli.io.Waiting;
 import synod.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
@@ -182,9 +182,9 @@ public final class CapacityRun {
 
   private void updates() throws IOException {
     try (SteadyUpdates updates = startUpdates(original.leader())) {
-      Waiting.pause(plan.window());
+      CancellableWaits.pause(plan.window());
       begin(updates);
-      Waiting.pause(plan.window());
+      CancellableWaits.pause(plan.window());
       SteadyUpdates.Latencies latencies = updates.take();
       notes.set(BASELINE, latencies.p99Nanos());
       end("updates", original, latencies.toString());

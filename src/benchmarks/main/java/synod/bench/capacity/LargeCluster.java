@@ -19,9 +19,9 @@ import synod.bench.cluster.Retry;
 import synod.bench.cluster.Security;
 import synod.bench.cluster.Servers;
 import synod.bench.cluster.Servers.Member;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
-import synod.cli.io.Waiting;
 import synod.concurrent.Causes;
 import synod.node.config.Ports;
 import synod.storage.file.DurableFiles;
@@ -146,7 +146,7 @@ final class LargeCluster implements AutoCloseable {
       }
       requireRunning();
       notes.progress("waiting for " + what + failure);
-      Waiting.pause(POLL_INTERVAL);
+      CancellableWaits.pause(POLL_INTERVAL);
     }
   }
 

@@ -2,8 +2,8 @@ package synod.bench.cluster;
 
 import java.io.IOException;
 import java.time.Duration;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Waiting;
 import synod.concurrent.Causes;
 
 /** Polls a server until it is in the expected state. */
@@ -43,7 +43,7 @@ public final class Retry {
         throw new CommandFailedException(
             otherwise + failure + " (after " + timeout.toSeconds() + " s)");
       }
-      Waiting.pause(INTERVAL);
+      CancellableWaits.pause(INTERVAL);
     }
   }
 }

@@ -35,14 +35,14 @@ import synod.bench.cluster.Servers.Member;
 import synod.bench.load.LostException;
 import synod.bench.report.Figure;
 import synod.bench.report.FigureReport;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 import synod.concurrent.Causes;
 
 /**
- * Connects a fleet of {@link Agent}s to one follower, kills and restarts that member, and measures
- * how the fleet recovers. The leader stays up, because a new leader would extend every lease. In a
- * rolling restart it goes last, for the same reason. A refused agent or a lost lease is a result,
- * and does not fail the run.
+ * Connects a fleet of {@link FleetAgent}s to one follower, kills and restarts that member, and
+ * measures how the fleet recovers. The leader stays up, because a new leader would extend every
+ * lease. In a rolling restart it goes last, for the same reason. A refused agent or a lost lease is
+ * a result, and does not fail the run.
  *
  * @param name the name of the target
  * @param servers a running cluster of at least three nodes
@@ -83,10 +83,10 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
     all.add(leader);
     Member member = all.get(0);
     List<Member> used = plan.isRolling() ? all : List.of(member);
-    List<Agent> started = new ArrayList<>();
+    List<FleetAgent> started = new ArrayList<>();
     try {
       double cpu = Processes.cpuNanos(pid(member));
-      List<Agent> registered = register(used, started);
+      List<FleetAgent> registered = register(used, started);
       add(
           Map.of(
               Figure.REGISTERED,
@@ -113,25 +113,26 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
     } catch (StatusRuntimeException e) {
       throw new LostException("a request to a running member failed: " + e.getMessage());
     } finally {
-      started.forEach(Agent::close);
+      started.forEach(FleetAgent::close);
     }
   }
 
   /** Starts all agents, adds them to {@code started}, and returns the agents that registered. */
-  private List<Agent> register(List<Member> members, List<Agent> started) {
+  private List<FleetAgent> register(List<Member> members, List<FleetAgent> started) {
     List<CompletableFuture<Void>> outcomes = new ArrayList<>();
     long start = System.nanoTime();
     for (int i = 0; i < plan.agents(); i++) {
       long due = start + SECONDS.toNanos(i) / plan.rate();
-      Waiting.pause(Duration.ofNanos(Math.max(0, due - System.nanoTime())));
-      Agent agent = new Agent(connect(members, i), ByteString.copyFromUtf8(PREFIX + i), plan.ttl());
+      CancellableWaits.pause(Duration.ofNanos(Math.max(0, due - System.nanoTime())));
+      FleetAgent agent =
+          new FleetAgent(connect(members, i), ByteString.copyFromUtf8(PREFIX + i), plan.ttl());
       started.add(agent);
       outcomes.add(agent.register());
     }
     while (!outcomes.stream().allMatch(CompletableFuture::isDone)) {
-      Waiting.pause(POLL);
+      CancellableWaits.pause(POLL);
     }
-    List<Agent> registered = new ArrayList<>();
+    List<FleetAgent> registered = new ArrayList<>();
     String reason = null;
     for (int i = 0; i < plan.agents(); i++) {
       try {
@@ -166,7 +167,8 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
     return channel.build();
   }
 
-  private Map<Figure, Double> restart(Member member, List<Agent> agents, ManagedChannel operator) {
+  private Map<Figure, Double> restart(
+      Member member, List<FleetAgent> agents, ManagedChannel operator) {
     double peak = Processes.peakResidentBytes(pid(member));
     if (plan.isGraceful()) {
       servers.stop(member);
@@ -175,7 +177,7 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
     }
     long killed = System.nanoTime();
     // No agent is connected to this member now, so only a resumed watch can deliver this change.
-    PutRequest put = PutRequest.newBuilder().setKey(Agent.CONFIGURATION).build();
+    PutRequest put = PutRequest.newBuilder().setKey(FleetAgent.CONFIGURATION).build();
     long change = Retry.until(TIMEOUT, "no leader takes over", () -> revisionOf(put, operator));
     servers.launch();
     long resumed = await(agents, agent -> agent.hasSeen(change), killed);
@@ -198,15 +200,15 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
   }
 
   /** Waits until all agents meet a condition or the time is up, and returns how many meet it. */
-  private long await(List<Agent> agents, Predicate<Agent> condition, long killed) {
+  private long await(List<FleetAgent> agents, Predicate<FleetAgent> condition, long killed) {
     while (!agents.stream().allMatch(condition) && System.nanoTime() - killed < TIMEOUT.toNanos()) {
       servers.requireRunning();
-      Waiting.pause(POLL);
+      CancellableWaits.pause(POLL);
     }
     return agents.stream().filter(condition).count();
   }
 
-  private static long withoutKey(List<Agent> agents, ManagedChannel operator) {
+  private static long withoutKey(List<FleetAgent> agents, ManagedChannel operator) {
     RangeRequest.Builder all =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(PREFIX))

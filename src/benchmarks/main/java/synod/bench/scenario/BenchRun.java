@@ -20,7 +20,7 @@ import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
 import synod.bench.report.BenchReport;
 import synod.bench.report.Figure;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 
 /**
  * A benchmark run. Starts the servers, fills them with data and warms them up. Each round then runs
@@ -84,7 +84,7 @@ public record BenchRun(
         report.addVersion(target.servers().version());
         progress.accept("putting %,d keys through %s".formatted(workload.keys(), target.name()));
         try {
-          Meter.fill(target, workload);
+          WorkloadRunner.fill(target, workload);
         } catch (LostException e) {
           remove(target, "while it was filled: " + e.getMessage());
         }
@@ -145,11 +145,11 @@ public record BenchRun(
     double writtenBefore = Processes.writtenBytes(servers.pids());
     long putBefore = workload.bytesPut();
     OutcomeCounts outcomes = new OutcomeCounts();
-    try (Meter meter = Meter.start(target, load, workload, outcomes)) {
-      Waiting.pause(rampUp(window));
+    try (WorkloadRunner meter = WorkloadRunner.start(target, load, workload, outcomes)) {
+      CancellableWaits.pause(rampUp(window));
       Servers.CpuTime cpu = servers.cpuTime();
       meter.take();
-      Waiting.pause(window);
+      CancellableWaits.pause(window);
       Map<Figure, Double> figures = meter.take();
       figures.put(Figure.JIT, servers.cpuTime().compilerPercentSince(cpu));
       figures.put(Figure.RESIDENT, Processes.residentBytes(servers.pids()) / MEBIBYTE);
@@ -174,7 +174,7 @@ public record BenchRun(
     double used = Processes.cpuNanos(pids);
     for (int i = 0; i < QUIET_POLLS_MAX && !Double.isNaN(used); i++) {
       double before = used;
-      Waiting.pause(QUIET_TIME);
+      CancellableWaits.pause(QUIET_TIME);
       used = Processes.cpuNanos(pids);
       if (used - before <= QUIET_CPU.multipliedBy(pids.size()).toNanos()) {
         return;
@@ -190,7 +190,7 @@ public record BenchRun(
     double written = Processes.writtenBytes(servers.pids());
     for (int i = 0; i < QUIET_POLLS_MAX; i++) {
       double before = written;
-      Waiting.pause(QUIET_TIME);
+      CancellableWaits.pause(QUIET_TIME);
       written = Processes.writtenBytes(servers.pids());
       if (written - before < QUIET_BYTES) {
         break;

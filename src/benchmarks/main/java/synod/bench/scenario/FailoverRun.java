@@ -15,7 +15,7 @@ import synod.bench.load.Driver;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
 import synod.bench.report.Figure;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 
 /**
  * Repeatedly injects a fault into a cluster's leader while clients write to the other nodes, and
@@ -50,7 +50,7 @@ public record FailoverRun(int trials, Duration warmUp) {
       throws InterruptedException {
     TargetName client = TargetName.of(name);
     try (Target target = Target.atLeader(name, servers)) {
-      Meter.warmUp(target, warmUp);
+      WorkloadRunner.warmUp(target, warmUp);
     }
     for (int trial = 1; trial <= trials; trial++) {
       Member victim = servers.leader();
@@ -91,6 +91,6 @@ public record FailoverRun(int trials, Duration warmUp) {
    */
   private static void await(Gaps gaps, String otherwise) {
     Retry.await(TIMEOUT, otherwise, () -> gaps.fewest() >= RECOVERED);
-    Waiting.pause(CALM);
+    CancellableWaits.pause(CALM);
   }
 }

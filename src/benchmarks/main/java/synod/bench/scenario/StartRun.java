@@ -22,7 +22,7 @@ import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
 import synod.bench.report.Figure;
 import synod.bench.report.FigureReport;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 
 /**
  * Measures new clusters: the time to the first write, the resource use of idle nodes, and the first
@@ -42,7 +42,7 @@ public record StartRun(String name, IntFunction<Servers> clusters, FigureReport 
       firstWriteNanos(servers);
       servers.start();
       report.addVersion(servers.version());
-      Meter.warmUp(target, time);
+      WorkloadRunner.warmUp(target, time);
     }
   }
 
@@ -58,9 +58,9 @@ public record StartRun(String name, IntFunction<Servers> clusters, FigureReport 
       report.add(label, name, Map.of(Figure.FIRST_WRITE, firstWriteNanos(servers) / 1e9));
       if (!idle.isZero()) {
         Duration half = idle.dividedBy(2);
-        Waiting.pause(half);
+        CancellableWaits.pause(half);
         double before = Processes.cpuNanos(servers.pids());
-        Waiting.pause(half);
+        CancellableWaits.pause(half);
         servers.requireRunning();
         double cpu = (Processes.cpuNanos(servers.pids()) - before) / half.toNanos() / nodes;
         double resident = Processes.residentBytes(servers.pids()) / Figure.MEBIBYTE;
@@ -105,11 +105,12 @@ public record StartRun(String name, IntFunction<Servers> clusters, FigureReport 
     try (Servers servers = clusters.apply(nodes);
         Target target = Target.atLeader(name, servers)) {
       servers.start();
-      try (Meter meter = Meter.start(target, load, Workload.small(), new OutcomeCounts())) {
+      try (WorkloadRunner meter =
+          WorkloadRunner.start(target, load, Workload.small(), new OutcomeCounts())) {
         double from = 0;
         for (int twelfths : ends) {
           double to = period.toMillis() * twelfths / 12e3;
-          Waiting.pause(Duration.ofMillis(Math.round(1e3 * (to - from))));
+          CancellableWaits.pause(Duration.ofMillis(Math.round(1e3 * (to - from))));
           Map<Figure, Double> figures = meter.take();
           figures.keySet().retainAll(Set.of(Figure.RATE, Figure.P50, Figure.P99, Figure.FAILED));
           DecimalFormat plain =

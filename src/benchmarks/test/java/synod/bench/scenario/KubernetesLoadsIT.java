@@ -31,7 +31,7 @@ class KubernetesLoadsIT {
     Workload workload = KubernetesDriver.workload(OBJECTS);
     try (Target writer = target();
         Target stranger = target()) {
-      Meter.fill(writer, workload);
+      WorkloadRunner.fill(writer, workload);
       assertThat(workload.bytesPut() / OBJECTS).isBetween(4_000L, 4_300L);
 
       for (KubernetesLoad load : KubernetesLoad.values()) {
@@ -54,7 +54,7 @@ class KubernetesLoadsIT {
   private static OutcomeCounts run(Target target, KubernetesLoad load, Workload workload)
       throws Exception {
     OutcomeCounts outcomes = new OutcomeCounts();
-    try (Meter meter = Meter.start(target, load.load(4), workload, outcomes)) {
+    try (WorkloadRunner meter = WorkloadRunner.start(target, load.load(4), workload, outcomes)) {
       while (outcomes.successes() + outcomes.failures() < 3) {
         Thread.sleep(1);
       }

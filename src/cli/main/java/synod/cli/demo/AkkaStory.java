@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.cli.demo.Screen.Tone;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Waiting;
 import synod.cli.local.LocalNode;
 
 /** Shows how the demo's nodes form an Akka cluster, and checks that their messages use it. */
@@ -49,7 +49,7 @@ final class AkkaStory {
           "%,d of the %,d Paxos messages since step 1 travelled through Akka"
               .formatted(throughAkka, all);
       if (2 * throughAkka <= all) {
-        throw new CommandFailedException("only " + text + Waiting.overloadRemark());
+        throw new CommandFailedException("only " + text + CancellableWaits.overloadRemark());
       }
       return text + (throughAkka < all ? ", and the rest took the peer channel." : ".");
     }

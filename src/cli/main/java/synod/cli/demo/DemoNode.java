@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.cli.Main;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 import synod.node.Endpoint;
 import synod.node.NodeServices;
 import synod.node.health.NodeEvent;
@@ -41,7 +41,7 @@ public final class DemoNode implements Endpoint {
         .parent()
         .ifPresent(demo -> demo.onExit().thenRun(() -> Runtime.getRuntime().halt(1)));
     DemoNode node = new DemoNode();
-    Path file = Journals.file(Path.of(System.getProperty(JOURNALS)), arguments[1]);
+    Path file = NodeEventReader.file(Path.of(System.getProperty(JOURNALS)), arguments[1]);
     Thread writer = new Thread(() -> node.write(file), "journal");
     writer.setDaemon(true);
     writer.start();
@@ -77,7 +77,7 @@ public final class DemoNode implements Endpoint {
         }
         journal.write(completeUpTo + "\n");
         journal.flush();
-        Waiting.pause(INTERVAL);
+        CancellableWaits.pause(INTERVAL);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("can't write " + file, e);

@@ -22,11 +22,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import synod.checker.Verdict;
 import synod.checker.history.HistoryWriter;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Poll;
-import synod.cli.io.Waiting;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
 import synod.cli.workload.Failover;
@@ -244,7 +244,7 @@ final class DemoRun {
     if (gap > WANTED_GAP_MILLIS) {
       report.problem(
           "for %d ms no operation succeeded although a quorum of acceptors was up%s",
-          gap, Waiting.overloadRemark());
+          gap, CancellableWaits.overloadRemark());
     }
     report.line("stopped by chaos: " + describeStops());
     report.field("stops", stops);

@@ -11,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import synod.cli.demo.Screen.Tone;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
-import synod.cli.io.Waiting;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.concurrent.Causes;
@@ -39,7 +39,7 @@ final class Stage {
 
   private final LocalCluster cluster;
   private final Http http = new Http(TIMEOUT);
-  private final Journals journals;
+  private final NodeEventReader journals;
   private final CausalOrder order;
   private final Narrator narrator;
   private final Timeline timeline;
@@ -49,7 +49,7 @@ final class Stage {
   Stage(LocalCluster cluster, Quorums quorums, Path journalDirectory, Screen screen) {
     List<String> names = cluster.nodes().stream().map(LocalNode::name).toList();
     this.cluster = cluster;
-    this.journals = new Journals(journalDirectory, names);
+    this.journals = new NodeEventReader(journalDirectory, names);
     this.order = new CausalOrder(names);
     this.narrator = new Narrator(quorums, screen::line);
     this.timeline = new Timeline(quorums, names);
@@ -98,9 +98,9 @@ final class Stage {
       if (System.nanoTime() - deadline > 0) {
         throw new CommandFailedException(
             "gave up after %d s waiting for %s%s"
-                .formatted(TIMEOUT.toSeconds(), what, Waiting.overloadRemark()));
+                .formatted(TIMEOUT.toSeconds(), what, CancellableWaits.overloadRemark()));
       }
-      Waiting.pause(POLL);
+      CancellableWaits.pause(POLL);
     }
   }
 
@@ -160,7 +160,7 @@ final class Stage {
               + node
               + " took no order: "
               + Causes.message(e)
-              + Waiting.overloadRemark(),
+              + CancellableWaits.overloadRemark(),
           e);
     }
   }

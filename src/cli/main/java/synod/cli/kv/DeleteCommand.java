@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.io.Waiting;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 
@@ -45,7 +45,7 @@ public final class DeleteCommand extends WriteCommand {
       return deleteAll();
     }
     WriteOptions options = revision == null ? options() : options().ifRevision(revision);
-    WriteResult result = Waiting.result(client().delete(Text.utf8(key), options));
+    WriteResult result = CancellableWaits.result(client().delete(Text.utf8(key), options));
     access().knownKeys().forget(key);
     return report(result);
   }

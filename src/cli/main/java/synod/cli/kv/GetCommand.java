@@ -6,10 +6,10 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
-import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
 import synod.client.GetResult;
 import synod.client.ReadOptions;
@@ -36,7 +36,8 @@ public final class GetCommand extends StoreCommand {
   public int run() {
     ReadOptions options = read.with(timeout());
     GetResult answer =
-        Waiting.result(client().get(key, revision == null ? options : options.at(revision)));
+        CancellableWaits.result(
+            client().get(key, revision == null ? options : options.at(revision)));
     KeyValue found = answer.entry().orElse(null);
     if (found == null) {
       access().knownKeys().forget(key);

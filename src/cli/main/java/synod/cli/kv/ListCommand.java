@@ -9,10 +9,10 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
 import synod.client.access.InternalClient;
 import synod.model.KeyRange;
@@ -79,7 +79,7 @@ public final class ListCommand extends StoreCommand {
   public int run() {
     Query.Range query = query();
     RangeAnswer page =
-        Waiting.result(InternalClient.readPage(client(), query, read.with(timeout())));
+        CancellableWaits.result(InternalClient.readPage(client(), query, read.with(timeout())));
     if (count) {
       return print(JsonOutput.object().put("count", page.count()), Long.toString(page.count()));
     }

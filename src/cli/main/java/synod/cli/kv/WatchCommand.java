@@ -13,11 +13,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CancelledException;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
@@ -103,7 +103,7 @@ public final class WatchCommand extends StoreCommand {
    */
   private void requireReachable(SynodClient client) {
     try {
-      Waiting.result(
+      CancellableWaits.result(
           client.range(RangeQuery.prefix(prefix).keysOnly().limit(1), ReadOptions.STALE));
     } catch (RefusedException e) {
       if (!done.isDone()) {

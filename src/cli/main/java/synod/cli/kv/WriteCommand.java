@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
-import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
@@ -32,7 +32,7 @@ public abstract class WriteCommand extends StoreCommand {
 
   /** Sets a key, prints the outcome and returns the exit code. */
   final int put(String key, byte[] value, WriteOptions options) {
-    WriteResult result = Waiting.result(client().put(Text.utf8(key), value, options));
+    WriteResult result = CancellableWaits.result(client().put(Text.utf8(key), value, options));
     access().knownKeys().remember(Text.utf8(key));
     return report(result);
   }

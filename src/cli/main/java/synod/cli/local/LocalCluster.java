@@ -26,8 +26,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Waiting;
 import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.config.Addresses;
@@ -396,7 +396,7 @@ public final class LocalCluster {
                 + timeout.toSeconds()
                 + " s "
                 + waiting
-                + Waiting.overloadRemark()
+                + CancellableWaits.overloadRemark()
                 + logTail(node));
       }
       // The rest of a reason is advice, which does not apply while the nodes are starting.
@@ -405,7 +405,7 @@ public final class LocalCluster {
         progress.accept(brief);
         said = brief;
       }
-      Waiting.pause(POLL);
+      CancellableWaits.pause(POLL);
     }
   }
 
@@ -416,7 +416,7 @@ public final class LocalCluster {
           asked.stream()
               .map(node -> CompletableFuture.supplyAsync(() -> question.apply(node), threads))
               .toList();
-      return answers.stream().map(Waiting::result).toList();
+      return answers.stream().map(CancellableWaits::result).toList();
     } finally {
       threads.shutdownNow();
     }

@@ -16,12 +16,12 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Installation;
-import synod.cli.io.Waiting;
 import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
@@ -354,7 +354,7 @@ public final class LocalNode implements HttpNode {
       if (System.nanoTime() - deadline > 0) {
         return false;
       }
-      Waiting.pause(POLL);
+      CancellableWaits.pause(POLL);
     }
     return true;
   }

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Waiting;
 import synod.concurrent.Causes;
 
 /**
@@ -63,7 +63,7 @@ public final class PidFile {
       if (Files.exists(request)) {
         return "a command has requested it";
       }
-      Waiting.pause(POLL);
+      CancellableWaits.pause(POLL);
     }
     return file + " is gone";
   }

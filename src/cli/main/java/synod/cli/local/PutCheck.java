@@ -5,10 +5,10 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.Set;
 import javax.net.ssl.SSLException;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
-import synod.cli.io.Waiting;
 import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
@@ -45,7 +45,7 @@ public final class PutCheck {
       long deadline = System.nanoTime() + TIMEOUT.toNanos();
       answer = http.ask(put(url));
       while (MAY_PASS.contains(answer.status()) && System.nanoTime() - deadline < 0) {
-        Waiting.pause(PAUSE);
+        CancellableWaits.pause(PAUSE);
         answer = http.ask(put(url));
       }
     } catch (SSLException e) {

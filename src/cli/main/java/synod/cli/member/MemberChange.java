@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.Durations;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.UsageException;
-import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
@@ -124,7 +124,7 @@ abstract class MemberChange extends StoreCommand {
       said = problem;
       say("waiting: " + problem);
     }
-    Waiting.pause(PAUSE);
+    CancellableWaits.pause(PAUSE);
   }
 
   /** Adds a node unless it is a member already. */

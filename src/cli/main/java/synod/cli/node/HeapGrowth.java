@@ -8,7 +8,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 
 /**
  * Makes G1's heap grow with the live data instead of the garbage.
@@ -112,7 +112,7 @@ final class HeapGrowth {
       long bytes = oldBytes();
       least = Math.min(least, bytes);
       adjust(bytes);
-      Waiting.pause(INTERVAL);
+      CancellableWaits.pause(INTERVAL);
     } while (!isDone.getAsBoolean());
     return least;
   }

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Waiting;
 import synod.cli.local.PidFile;
 import synod.endpoint.ClientEndpoint;
 import synod.log.Log;
@@ -103,9 +103,9 @@ final class NodeProcess {
   }
 
   private static void afterStart() {
-    Waiting.pause(SETTLING);
+    CancellableWaits.pause(SETTLING);
     runAsDaemon("heap-growth", HeapGrowth::control);
-    Archiver.runIfNeeded();
+    CdsArchiver.runIfNeeded();
     StartupHeap.releaseWhenIdle();
   }
 
@@ -151,7 +151,7 @@ final class NodeProcess {
    */
   private void haltAfterTimeout() {
     Duration timeout = STOP_TIMEOUT.plus(config.timing().drainTime());
-    Waiting.pause(timeout);
+    CancellableWaits.pause(timeout);
     // The node may hang because nobody reads its output, so this thread must not write to it.
     Log.of(NodeProcess.class).error("the node did not stop within {} s", timeout.toSeconds());
     LogQueue.SHARED.flush();

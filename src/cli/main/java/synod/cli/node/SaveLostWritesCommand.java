@@ -27,7 +27,7 @@ import synod.storage.DataDirectory;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
 import synod.storage.log.AcceptorStorage;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -136,7 +136,7 @@ public final class SaveLostWritesCommand implements Runnable {
         ? List.of()
         : EntryCodec.decode(entry).batches().stream()
             .flatMap(batch -> batch.commands().stream())
-            .filter(sent -> Lineage.isWrite(sent.command()))
+            .filter(sent -> LeaderHistory.isWrite(sent.command()))
             .toList();
   }
 

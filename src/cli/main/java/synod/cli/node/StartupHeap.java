@@ -5,7 +5,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 
 /**
  * Returns the heap that only the start needed. The collector would keep it as free space, and JVM
@@ -27,7 +27,7 @@ final class StartupHeap {
   static void releaseWhenIdle() {
     while (Runtime.getRuntime().totalMemory() <= MAX_BYTES) {
       long before = collections();
-      Waiting.pause(IDLE);
+      CancellableWaits.pause(IDLE);
       if (collections() == before) {
         shrink(0);
         return;

@@ -23,10 +23,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Waiting;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.concurrent.Causes;
@@ -168,7 +168,7 @@ public final class HttpNodes {
       if (unreachable == gateways.size()) {
         throw unreachable("(" + text(troubles) + ")");
       }
-      Waiting.pause(PAUSE);
+      CancellableWaits.pause(PAUSE);
     }
   }
 

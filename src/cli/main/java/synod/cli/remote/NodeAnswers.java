@@ -14,9 +14,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
-import synod.cli.io.Waiting;
 import synod.concurrent.Causes;
 
 /** Sends a request to several nodes in parallel. */
@@ -58,7 +58,7 @@ public final class NodeAnswers {
         HttpRequest.Builder request = Http.request(method, node.url() + target, body);
         asked.add(CompletableFuture.supplyAsync(() -> ask(http, node, request, timeout), threads));
       }
-      return asked.stream().map(Waiting::result).toList();
+      return asked.stream().map(CancellableWaits::result).toList();
     } finally {
       threads.shutdownNow();
     }

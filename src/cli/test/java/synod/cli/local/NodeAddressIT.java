@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.endpoint.ClientEndpoint;
@@ -132,7 +132,7 @@ class NodeAddressIT {
       assertThat(System.nanoTime())
           .as(() -> log(cluster, "n1") + "\n" + log(cluster, "n2"))
           .isLessThan(deadline);
-      Waiting.pause(Duration.ofMillis(50));
+      CancellableWaits.pause(Duration.ofMillis(50));
     }
   }
 

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.EmptyBackup;
 import synod.cli.Main;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.Streams;
-import synod.cli.io.Waiting;
 import synod.node.config.Ports;
 import synod.testsupport.PackagedNodes;
 
@@ -246,7 +246,7 @@ class RealClusterIT {
         if (System.nanoTime() - deadline > 0) {
           throw e;
         }
-        Waiting.pause(Duration.ofMillis(20));
+        CancellableWaits.pause(Duration.ofMillis(20));
       }
     }
   }

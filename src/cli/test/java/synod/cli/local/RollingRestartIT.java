@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 import synod.node.config.Ports;
 import synod.testsupport.PackagedNodes;
 
@@ -118,7 +118,7 @@ class RollingRestartIT {
       int enough = client.requests + 3;
       while (client.requests < enough) {
         assertThat(System.nanoTime()).as("%s waits in vain", client).isLessThan(deadline);
-        Waiting.pause(PACE);
+        CancellableWaits.pause(PACE);
       }
     }
   }
@@ -137,7 +137,7 @@ class RollingRestartIT {
         return leader.get();
       }
       assertThat(System.nanoTime()).as("nobody leads").isLessThan(deadline);
-      Waiting.pause(PACE);
+      CancellableWaits.pause(PACE);
     }
   }
 
@@ -176,7 +176,7 @@ class RollingRestartIT {
         String value = Integer.toString(requests);
         expect("200|201", ".*", request -> request.PUT(BodyPublishers.ofString(value)));
         expect("200", value, HttpRequest.Builder::GET);
-        Waiting.pause(PACE);
+        CancellableWaits.pause(PACE);
       }
       return null;
     }

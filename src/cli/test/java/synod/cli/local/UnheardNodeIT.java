@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.cli.io.Waiting;
+import synod.cli.io.CancellableWaits;
 import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
@@ -112,7 +112,7 @@ class UnheardNodeIT {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime()).isLessThan(deadline);
-      Waiting.pause(Duration.ofMillis(20));
+      CancellableWaits.pause(Duration.ofMillis(20));
     }
   }
 }

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.Streams;
-import synod.cli.io.Waiting;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
@@ -170,7 +170,7 @@ class SecureClusterIT {
       assertThat(System.nanoTime())
           .as("n1 reaches n2 through Akka: %s", first.services().status().routes().get("n2"))
           .isLessThan(deadline);
-      Waiting.pause(Duration.ofMillis(20));
+      CancellableWaits.pause(Duration.ofMillis(20));
     }
 
     assertThat(members(first)).containsExactlyInAnyOrder("n1", "n2");

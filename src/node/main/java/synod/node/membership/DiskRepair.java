@@ -15,7 +15,7 @@ import synod.bytes.CodecException;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.Address;
-import synod.membership.Clusters;
+import synod.membership.ClusterDiscovery;
 import synod.membership.Member;
 import synod.membership.MembershipEffect;
 import synod.membership.NodeRecord;
@@ -26,8 +26,8 @@ import synod.node.peer.channel.PeerPort;
 import synod.node.peer.channel.ReportChannels;
 import synod.storage.DamagedData;
 import synod.storage.DiskStorage;
-import synod.storage.file.FailedStart;
 import synod.storage.file.Identity;
+import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 
@@ -73,7 +73,7 @@ public final class DiskRepair {
       return load.apply(storage);
     } catch (RuntimeException | Error e) {
       if (storage != null) {
-        FailedStart.close(e, storage::close);
+        StartupCleanup.close(e, storage::close);
       }
       if (e instanceof StorageFailure || e instanceof CodecException) {
         throw StorageRefusedException.unreadable("data directory " + config.dataDirectory(), e);
@@ -148,7 +148,7 @@ public final class DiskRepair {
           @Override
           public void reported(Address from, byte[] report) {
             reports.put(from, PeerReport.decode(report));
-            Clusters.repair(config.self(), cluster, reports.values(), disk)
+            ClusterDiscovery.repair(config.self(), cluster, reports.values(), disk)
                 .ifPresent(found -> next.complete(Optional.of(found)));
           }
 

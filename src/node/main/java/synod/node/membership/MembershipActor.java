@@ -28,7 +28,7 @@ import synod.membership.MembershipEffect;
 import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
 import synod.membership.PollResult;
-import synod.membership.Progress;
+import synod.membership.RoleProgress;
 import synod.node.config.ClusterId;
 import synod.node.health.NodeConditions;
 import synod.node.message.MembersMessage;
@@ -45,7 +45,7 @@ import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.storage.file.Identity;
 import synod.store.Epoch;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 
 /**
  * The shell around the {@link Membership} core. It passes reports, requests and the state of the
@@ -211,10 +211,10 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
     NodeFacts.View view = node.facts().view();
     MembershipFacts membership = node.membership();
     Epoch epoch = membership.reached();
-    Lineage lineage = membership.lineage();
+    LeaderHistory lineage = membership.lineage();
     boolean hasFailed = view.role(Role.LEARNER).state() == NodeFacts.RoleState.FAILED;
-    Progress progress =
-        new Progress(
+    RoleProgress progress =
+        new RoleProgress(
             epoch.number(),
             // The learner enters an epoch at once, but publishes its slot only after the current
             // batch.
@@ -227,7 +227,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
             view.leadership().isHeard(),
             view.isUp(Role.ACCEPTOR) && !view.lowSpace(),
             view.isUp(Role.LEARNER),
-            lineage == null && hasFailed ? Lineage.EMPTY : lineage);
+            lineage == null && hasFailed ? LeaderHistory.EMPTY : lineage);
     NodeCondition condition =
         NodeConditions.of(node.config(), node.state(), node.status(), node.wallMillis());
     return new LocalState(

@@ -140,7 +140,8 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
     if (AkkaPeer.all(node).stream().anyMatch(peer -> routes.routeTo(peer.name()) == null)) {
       AkkaSockets.resumeAccepting(getContext().getSystem());
     }
-    nominee = Founders.nominee(node.name(), nominee, node.config().seedNodes(), conditions());
+    nominee =
+        AkkaFounderElection.nominee(node.name(), nominee, node.config().seedNodes(), conditions());
     if (stage == Stage.JOINING) {
       join();
     } else if (stage == Stage.JOINED) {
@@ -155,7 +156,8 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
 
   /**
    * Joins through the seed nodes that are in an Akka cluster, or through other members if no seed
-   * is. If no member is, the first seed that answers founds the cluster: see {@link Founders}.
+   * is. If no member is, the first seed that answers founds the cluster: see {@link
+   * AkkaFounderElection}.
    */
   private void join() {
     List<PeerReport> reports = node.membership().view().verifiedReports();
@@ -172,7 +174,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
         joined.stream().filter(peer -> seeds.contains(peer.name())).toList();
     List<AkkaPeer> through = joinedSeeds.isEmpty() ? joined : joinedSeeds;
     List<Address> addresses = through.stream().map(AkkaPeer::address).toList();
-    if (Founders.mayFound(node.name(), conditions())) {
+    if (AkkaFounderElection.mayFound(node.name(), conditions())) {
       joinedThrough = List.of(node.name());
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     } else if (!through.isEmpty() && !addresses.equals(tried)) {
@@ -202,8 +204,9 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   }
 
   private NodeCondition.Nomination nomination() {
-    int rank = Founders.rank(node.name(), node.config().seedNodes());
-    return new NodeCondition.Nomination(stage == Stage.REMOVED ? Founders.REMOVED : rank, nominee);
+    int rank = AkkaFounderElection.rank(node.name(), node.config().seedNodes());
+    return new NodeCondition.Nomination(
+        stage == Stage.REMOVED ? AkkaFounderElection.REMOVED : rank, nominee);
   }
 
   /**

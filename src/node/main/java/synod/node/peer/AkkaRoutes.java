@@ -14,7 +14,7 @@ import synod.node.message.RoleMessage;
 import synod.node.peer.channel.MessageCodec;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerTraffic;
-import synod.node.peer.guard.Tickets;
+import synod.node.peer.guard.PeerTickets;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
@@ -29,7 +29,7 @@ import synod.paxos.Role;
  * PeerChannels#holderOf ticket} that the receiver issued in the handshake of the sender's channel,
  * and is treated as if it had arrived on that channel. Thread-safe.
  */
-public final class AkkaRoutes implements Tickets {
+public final class AkkaRoutes implements PeerTickets {
   /** Larger messages take the channel, because they would delay heartbeats in Akka's queue. */
   private static final int MAX_MESSAGE_BYTES = 64 << 10;
 

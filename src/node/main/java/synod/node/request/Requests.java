@@ -67,7 +67,7 @@ public final class Requests {
   private final Executor answers;
 
   /** Null unless this is the entrance for the clients' loop. */
-  private final @Nullable Crossing crossing;
+  private final @Nullable RequestHandoff crossing;
 
   private final Admission admission;
   private final AnswerPermissions permissions;
@@ -105,7 +105,7 @@ public final class Requests {
       Executor readers,
       ClusterAnswers cluster,
       Executor answers,
-      @Nullable Crossing crossing,
+      @Nullable RequestHandoff crossing,
       Admission admission) {
     this.config = config;
     this.state = state;
@@ -126,7 +126,7 @@ public final class Requests {
    * @param clients runs a task on the clients' loop, and at once if it is called there
    */
   public Requests forClients(NodeLoops loops, Executor clients) {
-    Crossing across = new Crossing(loops, clients);
+    RequestHandoff across = new RequestHandoff(loops, clients);
     return new Requests(
         config, state, events, nanoClock, readers, cluster, clients, across, admission);
   }
@@ -333,7 +333,7 @@ public final class Requests {
     long growth = Admission.possibleGrowth(operation);
     Optional<Outcome.Refused> refusal =
         Optional.ofNullable(crossing)
-            .flatMap(Crossing::refusal)
+            .flatMap(RequestHandoff::refusal)
             .or(() -> ResultLimit.refusal(state, operation, session))
             .or(() -> admission.admit(operation, growth, this::submitBarrier));
     if (refusal.isPresent()) {

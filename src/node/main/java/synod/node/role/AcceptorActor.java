@@ -15,7 +15,7 @@ import synod.node.message.AcceptorMessage.SpaceChanged;
 import synod.node.message.RoleMessage.MembershipChanged;
 import synod.node.message.RoleProtocol;
 import synod.node.role.Journal.Written;
-import synod.node.role.Reminders.Flush;
+import synod.node.role.RoleTimers.Flush;
 import synod.node.runtime.NodeContext;
 import synod.node.state.NodeFacts;
 import synod.paxos.Ballot;
@@ -49,8 +49,8 @@ public final class AcceptorActor extends AbstractBehavior<RoleProtocol> {
   private final Acceptor acceptor;
   private final Journal journal;
   private final RoleOutbox outbox;
-  private final Reminders reminders;
-  private final Lender<Acceptor> lender;
+  private final RoleTimers timers;
+  private final BlockingOffloader<Acceptor> offloader;
 
   /**
    * Returns the supervised actor. It is restarted after a failure, unless it can no longer trust
@@ -80,8 +80,8 @@ public final class AcceptorActor extends AbstractBehavior<RoleProtocol> {
     node = incarnation.env().node();
     journal = new Journal(incarnation);
     outbox = new RoleOutbox(incarnation);
-    reminders = new Reminders(incarnation);
-    lender = new Lender<>(incarnation, this, acceptor, this::perform);
+    timers = new RoleTimers(incarnation);
+    offloader = new BlockingOffloader<>(incarnation, this, acceptor, this::perform);
   }
 
   private Behavior<RoleProtocol> start() {
@@ -123,11 +123,11 @@ public final class AcceptorActor extends AbstractBehavior<RoleProtocol> {
 
   /** Calls the core. An actor must not block, so a storage thread does so if the log is read. */
   private Behavior<RoleProtocol> decide(boolean readsLog, Function<Acceptor, List<Effect>> call) {
-    if (!readsLog && !lender.hasBatch()) {
+    if (!readsLog && !offloader.hasBatch()) {
       return perform(call.apply(acceptor));
     }
-    lender.waiting().reserve(acceptor.pendingBytes());
-    return lender.lend(call);
+    offloader.waiting().reserve(acceptor.pendingBytes());
+    return offloader.offload(call);
   }
 
   /** Carries out the core's decision. A reply that needs a record waits in the journal. */
@@ -140,7 +140,7 @@ public final class AcceptorActor extends AbstractBehavior<RoleProtocol> {
       }
     }
     publishStatus();
-    reminders.flushIf(acceptor.wantsFlush());
+    timers.flushIf(acceptor.wantsFlush());
     return this;
   }
 
@@ -158,7 +158,7 @@ public final class AcceptorActor extends AbstractBehavior<RoleProtocol> {
   }
 
   private Behavior<RoleProtocol> onFlush(Flush unused) {
-    reminders.flushArrived();
+    timers.flushArrived();
     long now = node.now();
     return decide(false, core -> core.flush(now));
   }

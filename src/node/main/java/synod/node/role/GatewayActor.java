@@ -47,7 +47,7 @@ public final class GatewayActor extends AbstractBehavior<RoleProtocol> implement
   private final RoleIncarnation current;
   private final NodeContext node;
   private final RoleOutbox outbox;
-  private final Reminders reminders;
+  private final RoleTimers timers;
   private final LocalReads reads;
 
   /** Distinguishes answers to this gateway from late answers to an earlier incarnation. */
@@ -109,7 +109,7 @@ public final class GatewayActor extends AbstractBehavior<RoleProtocol> implement
     this.current = current;
     this.node = current.env().node();
     this.outbox = new RoleOutbox(current);
-    this.reminders = new Reminders(current);
+    this.timers = new RoleTimers(current);
     this.reads = new LocalReads(node, current.env().roles(), threads);
     this.incarnation = node.randomPositive();
     this.gateway =
@@ -132,8 +132,8 @@ public final class GatewayActor extends AbstractBehavior<RoleProtocol> implement
   public Receive<RoleProtocol> createReceive() {
     return new RoleReceiveBuilder(current)
         .onPaxos(Message.class, this::onPaxos)
-        .onMessage(Reminders.Flush.class, this::onFlush)
-        .onMessage(Reminders.WakeUp.class, this::onWakeUp)
+        .onMessage(RoleTimers.Flush.class, this::onFlush)
+        .onMessage(RoleTimers.WakeUp.class, this::onWakeUp)
         .onMessage(GatewayMessage.RequestsQueued.class, this::onRequestsQueued)
         .onMessage(GatewayMessage.ResultsHere.class, this::onResultsHere)
         .onMessage(GatewayMessage.ReadAnswers.class, this::onReadAnswers)
@@ -219,14 +219,14 @@ public final class GatewayActor extends AbstractBehavior<RoleProtocol> implement
     return perform(takeEffects());
   }
 
-  private Behavior<RoleProtocol> onFlush(Reminders.Flush unused) {
-    reminders.flushArrived();
+  private Behavior<RoleProtocol> onFlush(RoleTimers.Flush unused) {
+    timers.flushArrived();
     gateway.flush(node.now());
     return perform(takeEffects());
   }
 
-  private Behavior<RoleProtocol> onWakeUp(Reminders.WakeUp unused) {
-    reminders.wakeUpArrived();
+  private Behavior<RoleProtocol> onWakeUp(RoleTimers.WakeUp unused) {
+    timers.wakeUpArrived();
     long now = node.now();
     if (gateway.wakeUpAt() <= now) {
       gateway.tick(now);
@@ -237,8 +237,8 @@ public final class GatewayActor extends AbstractBehavior<RoleProtocol> implement
   private Behavior<RoleProtocol> perform(List<Effect> produced) {
     produced.forEach(outbox::send);
     publish();
-    reminders.flushIf(gateway.wantsFlush());
-    reminders.wakeUpAt(gateway.wakeUpAt());
+    timers.flushIf(gateway.wantsFlush());
+    timers.wakeUpAt(gateway.wakeUpAt());
     return this;
   }
 

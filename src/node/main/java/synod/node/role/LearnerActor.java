@@ -18,8 +18,8 @@ import synod.node.message.LearnerMessage.SnapshotTaken;
 import synod.node.message.LearnerMessage.SnapshotUnusable;
 import synod.node.message.LearnerMessage.SnapshotVerified;
 import synod.node.message.RoleProtocol;
-import synod.node.role.Reminders.Flush;
-import synod.node.role.Reminders.WakeUp;
+import synod.node.role.RoleTimers.Flush;
+import synod.node.role.RoleTimers.WakeUp;
 import synod.node.runtime.NodeContext;
 import synod.node.state.LogTime;
 import synod.paxos.Effect;
@@ -38,15 +38,15 @@ import synod.storage.file.StorageFailure;
  * value, applies it to the state machine, and sends the results to the gateway.
  *
  * <p>The replica applies small values at once, and defers all work that may need the disk. {@code
- * perform} then lends it to a storage thread. A restart reopens the state and replays the log.
+ * perform} then offloads it to a storage thread. A restart reopens the state and replays the log.
  */
 public final class LearnerActor extends AbstractBehavior<RoleProtocol> {
   private final RoleIncarnation incarnation;
   private final NodeContext node;
   private final LearnerReplica replica;
   private final RoleOutbox outbox;
-  private final Reminders reminders;
-  private final Lender<LearnerReplica> lender;
+  private final RoleTimers timers;
+  private final BlockingOffloader<LearnerReplica> offloader;
 
   /**
    * Returns the supervised actor. It is restarted after a failure, unless its replica is damaged:
@@ -72,8 +72,8 @@ public final class LearnerActor extends AbstractBehavior<RoleProtocol> {
     this.replica = replica;
     node = incarnation.env().node();
     outbox = new RoleOutbox(incarnation);
-    reminders = new Reminders(incarnation);
-    lender = new Lender<>(incarnation, this, replica, this::onReplicaReturned);
+    timers = new RoleTimers(incarnation);
+    offloader = new BlockingOffloader<>(incarnation, this, replica, this::onReplicaReturned);
   }
 
   private Behavior<RoleProtocol> start() {
@@ -123,24 +123,24 @@ public final class LearnerActor extends AbstractBehavior<RoleProtocol> {
   }
 
   private Behavior<RoleProtocol> proceed() {
-    replica.setBacklog(lender.waiting().size());
-    if (lender.waiting().continuesBatch()) {
+    replica.setBacklog(offloader.waiting().size());
+    if (offloader.waiting().continuesBatch()) {
       return this; // the deferred work of the waiting messages joins the same batch
     }
     // Update the status before starting more blocking work: under load, there is always more.
     replica.publishStatus();
-    reminders.flushIf(replica.isDigestWanted());
-    reminders.wakeUpAt(replica.wakeUpAt());
-    return replica.hasDeferredWork() ? lender.lend(LearnerReplica::runDeferredWork) : this;
+    timers.flushIf(replica.isDigestWanted());
+    timers.wakeUpAt(replica.wakeUpAt());
+    return replica.hasDeferredWork() ? offloader.offload(LearnerReplica::runDeferredWork) : this;
   }
 
   private Behavior<RoleProtocol> onReplicaReturned(List<Effect> effects) {
-    replica.valuesDropped(lender.waiting().droppedUpTo());
+    replica.valuesDropped(offloader.waiting().droppedUpTo());
     return perform(effects);
   }
 
   private Behavior<RoleProtocol> onWakeUp(WakeUp unused) {
-    reminders.wakeUpArrived();
+    timers.wakeUpArrived();
     long now = node.now();
     return replica.wakeUpAt() <= now ? perform(replica.tick(now)) : proceed();
   }
@@ -156,7 +156,7 @@ public final class LearnerActor extends AbstractBehavior<RoleProtocol> {
   }
 
   private Behavior<RoleProtocol> onFlush(Flush unused) {
-    reminders.flushArrived();
+    timers.flushArrived();
     replica.continueDigest();
     return proceed();
   }

@@ -45,7 +45,8 @@ import synod.store.mvcc.IndexTooLargeException;
  * may need the disk, including all snapshot work, is deferred until {@link #runDeferredWork}, and
  * later work is queued behind it to preserve the order.
  *
- * <p>Not thread-safe. It belongs to the {@link LearnerActor}, which lends it to a storage thread.
+ * <p>Not thread-safe. It belongs to the {@link LearnerActor}, which offloads it to a storage
+ * thread.
  */
 final class LearnerReplica {
   private static final Log LOG = Log.of(LearnerReplica.class);

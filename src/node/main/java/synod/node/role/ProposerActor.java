@@ -21,8 +21,8 @@ import synod.node.message.RoleMessage;
 import synod.node.message.RoleMessage.MembershipChanged;
 import synod.node.message.RoleProtocol;
 import synod.node.role.Journal.Written;
-import synod.node.role.Reminders.Flush;
-import synod.node.role.Reminders.WakeUp;
+import synod.node.role.RoleTimers.Flush;
+import synod.node.role.RoleTimers.WakeUp;
 import synod.node.runtime.NodeContext;
 import synod.node.state.LogTime;
 import synod.paxos.Configuration;
@@ -63,7 +63,7 @@ public final class ProposerActor extends AbstractBehavior<RoleProtocol> {
   private final Proposer proposer;
   private final Journal journal;
   private final RoleOutbox outbox;
-  private final Reminders reminders;
+  private final RoleTimers timers;
 
   /** Whether the node's facts show this proposer as the leader. */
   private boolean wasLeading;
@@ -99,7 +99,7 @@ public final class ProposerActor extends AbstractBehavior<RoleProtocol> {
     node = incarnation.env().node();
     journal = new Journal(incarnation);
     outbox = new RoleOutbox(incarnation);
-    reminders = new Reminders(incarnation);
+    timers = new RoleTimers(incarnation);
     proposer =
         new Proposer(
             node.name(),
@@ -175,14 +175,14 @@ public final class ProposerActor extends AbstractBehavior<RoleProtocol> {
       }
     }
     publishStatus();
-    reminders.flushIf(proposer.wantsFlush());
-    reminders.wakeUpAt(proposer.wakeUpAt());
+    timers.flushIf(proposer.wantsFlush());
+    timers.wakeUpAt(proposer.wakeUpAt());
     return this;
   }
 
   /** Starts an election, sends heartbeats or repeats requests, whichever is due. */
   private Behavior<RoleProtocol> onWakeUp(WakeUp unused) {
-    reminders.wakeUpArrived();
+    timers.wakeUpArrived();
     long now = node.now();
     if (proposer.wakeUpAt() > now) {
       return perform(List.of());
@@ -232,7 +232,7 @@ public final class ProposerActor extends AbstractBehavior<RoleProtocol> {
 
   /** Proposes the queued commands as the value of the next slot. */
   private Behavior<RoleProtocol> onFlush(Flush unused) {
-    reminders.flushArrived();
+    timers.flushArrived();
     return perform(proposer.flush(node.now()));
   }
 

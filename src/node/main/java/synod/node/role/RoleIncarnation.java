@@ -267,8 +267,9 @@ final class RoleIncarnation {
   }
 
   /**
-   * Sets what to do when the running role is restarted, stopped or excluded. If its core is lent at
-   * that time, the storage thread does it after its work, so the action may then use only the core.
+   * Sets what to do when the running role is restarted, stopped or excluded. If its core is
+   * offloaded at that time, the storage thread does it after its work, so the action may then use
+   * only the core.
    */
   void atEnd(Runnable action) {
     cleanup = action;

@@ -12,7 +12,7 @@ import java.util.List;
 import synod.node.message.LearnerMessage;
 import synod.node.message.RoleMessage.MembershipChanged;
 import synod.node.message.RoleProtocol;
-import synod.node.role.Reminders.WakeUp;
+import synod.node.role.RoleTimers.WakeUp;
 import synod.node.role.WitnessReplica.Synced;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Effect;
@@ -27,8 +27,8 @@ public final class WitnessActor extends AbstractBehavior<RoleProtocol> {
   private final NodeContext node;
   private final WitnessReplica replica;
   private final RoleOutbox outbox;
-  private final Reminders reminders;
-  private final Lender<WitnessReplica> lender;
+  private final RoleTimers timers;
+  private final BlockingOffloader<WitnessReplica> offloader;
 
   /** Returns the supervised actor. It is restarted after a failure, unless its state is damaged. */
   public static Behavior<LearnerMessage> create(RoleEnvironment env) {
@@ -53,8 +53,8 @@ public final class WitnessActor extends AbstractBehavior<RoleProtocol> {
     this.replica = replica;
     node = incarnation.env().node();
     outbox = new RoleOutbox(incarnation);
-    reminders = new Reminders(incarnation);
-    lender = new Lender<>(incarnation, this, replica, this::perform);
+    timers = new RoleTimers(incarnation);
+    offloader = new BlockingOffloader<>(incarnation, this, replica, this::perform);
   }
 
   private Behavior<RoleProtocol> start() {
@@ -79,18 +79,18 @@ public final class WitnessActor extends AbstractBehavior<RoleProtocol> {
   }
 
   private Behavior<RoleProtocol> onWakeUp(WakeUp unused) {
-    reminders.wakeUpArrived();
+    timers.wakeUpArrived();
     long now = node.now();
     return perform(replica.wakeUpAt() <= now ? replica.tick(now) : List.of());
   }
 
   private Behavior<RoleProtocol> perform(List<Effect> effects) {
     effects.forEach(outbox::send);
-    if (lender.waiting().continuesBatch()) {
+    if (offloader.waiting().continuesBatch()) {
       return this;
     }
     replica.publishStatus();
-    reminders.wakeUpAt(replica.wakeUpAt());
-    return replica.hasDeferredWork() ? lender.lend(WitnessReplica::runDeferredWork) : this;
+    timers.wakeUpAt(replica.wakeUpAt());
+    return replica.hasDeferredWork() ? offloader.offload(WitnessReplica::runDeferredWork) : this;
   }
 }

@@ -20,7 +20,8 @@ import synod.store.log.EntryCodec;
  * other learners, but applies them only to a {@link WitnessState}, which has no keys. Work that
  * needs the disk is deferred until {@link #runDeferredWork}, and later work is queued behind it.
  *
- * <p>Not thread-safe. It belongs to the {@link WitnessActor}, which lends it to a storage thread.
+ * <p>Not thread-safe. It belongs to the {@link WitnessActor}, which offloads it to a storage
+ * thread.
  */
 final class WitnessReplica {
   private static final Log LOG = Log.of(WitnessReplica.class);

@@ -10,7 +10,7 @@ import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.node.config.NodeConfig;
 import synod.store.Epoch;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 
 /**
  * What the membership actor and the roles exchange. The actor is the only writer of the view, which
@@ -21,7 +21,7 @@ public final class MembershipFacts {
   private final NodeFacts facts;
   private volatile @Nullable MembershipView view;
   private volatile Epoch reached = Epoch.FIRST;
-  private volatile @Nullable Lineage lineage;
+  private volatile @Nullable LeaderHistory lineage;
   private volatile long announced;
   private volatile String damage = "";
 
@@ -74,11 +74,11 @@ public final class MembershipFacts {
   }
 
   /** The lineage of the applied log; null until the learner has replayed the log once. */
-  public @Nullable Lineage lineage() {
+  public @Nullable LeaderHistory lineage() {
     return lineage;
   }
 
-  public void lineage(Lineage applied) {
+  public void lineage(LeaderHistory applied) {
     boolean isFirst = lineage == null;
     lineage = applied;
     if (isFirst) {

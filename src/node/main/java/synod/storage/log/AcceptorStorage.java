@@ -25,7 +25,7 @@ import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.learner.ChosenLog;
 import synod.paxos.learner.ChosenRange;
 import synod.storage.file.AcknowledgedMark;
-import synod.storage.file.FailedStart;
+import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
@@ -90,7 +90,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
         tail = recover();
       }
     } catch (IOException | RuntimeException e) {
-      FailedStart.close(e, this);
+      StartupCleanup.close(e, this);
       throw e;
     }
   }
@@ -135,7 +135,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     try {
       return opening(directory, this::openWriter);
     } catch (RuntimeException e) {
-      FailedStart.close(e, this);
+      StartupCleanup.close(e, this);
       throw e;
     }
   }

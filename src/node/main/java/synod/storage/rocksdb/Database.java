@@ -17,7 +17,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import synod.concurrent.Causes;
 import synod.storage.file.AcknowledgedMark;
-import synod.storage.file.FailedStart;
+import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
@@ -83,7 +83,7 @@ final class Database implements AutoCloseable {
       handle.rocks.enableFileDeletions();
       return new Database(handle, new Flushes(handle, mark));
     } catch (RocksDBException | IOException | RuntimeException e) {
-      FailedStart.close(e, handle, options, mark);
+      StartupCleanup.close(e, handle, options, mark);
       throw refused(directory, e);
     }
   }
@@ -98,7 +98,7 @@ final class Database implements AutoCloseable {
       requireAllData(handle, mark);
       return new Database(handle, null);
     } catch (RocksDBException | IOException | RuntimeException e) {
-      FailedStart.close(e, handle, options);
+      StartupCleanup.close(e, handle, options);
       throw refused(directory, e);
     }
   }

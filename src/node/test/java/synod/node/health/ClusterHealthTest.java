@@ -17,7 +17,7 @@ import synod.membership.Members;
 import synod.membership.NodeRecord;
 import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
-import synod.membership.Progress;
+import synod.membership.RoleProgress;
 import synod.membership.WaitNotice;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
@@ -72,8 +72,8 @@ class ClusterHealthTest {
               backup,
               akka,
               refusing);
-      Progress progress =
-          new Progress(
+      RoleProgress progress =
+          new RoleProgress(
               0, applied, applied, applied, 1, Ballot.NONE, leads, true, accepts, true, null);
       return new PeerReport(
           self,

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.membership.Members;
 import synod.membership.PollResult;
-import synod.membership.Progress;
+import synod.membership.RoleProgress;
 import synod.node.TestMembers;
 import synod.node.message.MembersMessage;
 import synod.node.role.SingleNode;
@@ -42,7 +42,7 @@ class MembershipActorTest {
     node.context.membership().reach(next.toEpoch());
     actor.tell(new MembersMessage.Poll(asker.getRef()));
 
-    Progress reported = asker.receiveMessage().reports().get("n1").progress();
+    RoleProgress reported = asker.receiveMessage().reports().get("n1").progress();
     assertThat(reported.epoch()).isEqualTo(1);
     assertThat(reported.applied()).isEqualTo(16);
   }

@@ -11,7 +11,7 @@ import synod.membership.MemberState;
 import synod.membership.NodeRecord;
 import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
-import synod.membership.Progress;
+import synod.membership.RoleProgress;
 import synod.node.role.RoleActorTest;
 
 class NodeConditionTest {
@@ -74,7 +74,7 @@ class NodeConditionTest {
             "",
             MemberState.Kind.FORMING,
             "",
-            Progress.NONE,
+            RoleProgress.NONE,
             true,
             List.of(),
             0,

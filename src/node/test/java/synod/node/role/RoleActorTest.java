@@ -381,7 +381,7 @@ public class RoleActorTest {
             () -> work,
             (incarnation, core) -> {
               incarnation.atEnd(() -> closedAfterWork.complete(core.isDone()));
-              incarnation.runBlocking(core::join, (effects, failure) -> new Reminders.Flush());
+              incarnation.runBlocking(core::join, (effects, failure) -> new RoleTimers.Flush());
               return new RoleReceiveBuilder(incarnation).build();
             });
     ActorRef<RoleMessage> actor = kit.spawn(blocking, "blocking");

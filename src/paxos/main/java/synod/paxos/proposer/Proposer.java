@@ -138,7 +138,7 @@ public final class Proposer {
   }
 
   /** The clock for timestamps in proposed values. It stops while this leader is stalled. */
-  public ProgressClock clock() {
+  public PausingLeaderClock clock() {
     return context.clock;
   }
 

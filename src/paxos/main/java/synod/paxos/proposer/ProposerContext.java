@@ -24,7 +24,7 @@ final class ProposerContext {
   final Supplier<Function<List<byte[]>, byte[]>> assemble;
   final ValueInspector values;
   final ProposerTimeouts timeouts;
-  final ProgressClock clock;
+  final PausingLeaderClock clock;
   private final long incarnation;
 
   /** The highest round that this node has ever used. A round is made durable before it is used. */
@@ -91,7 +91,7 @@ final class ProposerContext {
     this.assemble = assemble;
     this.values = values;
     this.timeouts = timeouts;
-    this.clock = new ProgressClock(settings, now);
+    this.clock = new PausingLeaderClock(settings, now);
   }
 
   /**

@@ -29,8 +29,8 @@ import synod.etcd.messages.AuthUserListRequest;
 import synod.etcd.messages.AuthUserRevokeRoleRequest;
 import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.ResponseHeader;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.MethodTable;
+import synod.etcd.rpc.RpcResponder;
 
 /** Lists the methods of the Auth service. */
 public final class AuthMethods {
@@ -104,7 +104,9 @@ public final class AuthMethods {
    * their responses have the same encoding and can share one message type.
    */
   private <Q extends Message> void change(
-      String path, Q example, BiFunction<Q, Answers<?>, CompletionStage<ResponseHeader>> change) {
+      String path,
+      Q example,
+      BiFunction<Q, RpcResponder<?>, CompletionStage<ResponseHeader>> change) {
     table.unary(
         path, example, CHANGE_USERS, change.andThen(done -> done.thenApply(AuthMethods::response)));
   }

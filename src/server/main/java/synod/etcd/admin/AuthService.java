@@ -32,10 +32,10 @@ import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.AuthenticateResponse;
 import synod.etcd.messages.Permission;
 import synod.etcd.messages.ResponseHeader;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.RpcResponder;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Grant;
@@ -48,7 +48,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.server.AuditLog;
 import synod.server.Authenticator;
-import synod.server.Collector;
+import synod.server.LastSliceSink;
 import synod.server.Passwords;
 import synod.server.SharedResources;
 import synod.server.read.Slices;
@@ -79,7 +79,7 @@ public final class AuthService {
   }
 
   /** Reads the users and roles, including every change that was acknowledged before the call. */
-  private CompletionStage<AccessControl> present(Answers<?> call) {
+  private CompletionStage<AccessControl> present(RpcResponder<?> call) {
     return resources
         .requests()
         .submit(
@@ -96,7 +96,7 @@ public final class AuthService {
    *
    * @return a stage that fails with an {@link EtcdError} if the caller lacks full access
    */
-  private CompletionStage<AccessControl> administered(Answers<?> call) {
+  private CompletionStage<AccessControl> administered(RpcResponder<?> call) {
     return present(call)
         .thenApply(
             access -> {
@@ -111,8 +111,8 @@ public final class AuthService {
    * @param plan checks the caller's permission and sizes the response, on a reader thread
    */
   private <A> CompletionStage<ReservedResponse<A>> describe(
-      Answers<?> call, BiFunction<AccessControl, Principal, Slices<A>> plan) {
-    Collector<A> response = new Collector<>(call.client(), call::isOver);
+      RpcResponder<?> call, BiFunction<AccessControl, Principal, Slices<A>> plan) {
+    LastSliceSink<A> response = new LastSliceSink<>(call.client(), call::isOver);
     return present(call)
         .thenApply(current -> call.principal())
         .thenCompose(
@@ -149,7 +149,7 @@ public final class AuthService {
    *
    * @param change modifies a draft; it may run several times
    */
-  CompletionStage<ResponseHeader> change(Answers<?> call, Consumer<AuthDraft> change) {
+  CompletionStage<ResponseHeader> change(RpcResponder<?> call, Consumer<AuthDraft> change) {
     long deadline = System.nanoTime() + call.timeout().toNanos();
     CompletionStage<ResponseHeader> changed =
         earlierChanges.thenComposeAsync(
@@ -165,7 +165,8 @@ public final class AuthService {
   }
 
   /** Retries if another node's change was applied first. */
-  private CompletionStage<ResponseHeader> attempt(Answers<?> call, Consumer<AuthDraft> change) {
+  private CompletionStage<ResponseHeader> attempt(
+      RpcResponder<?> call, Consumer<AuthDraft> change) {
     return administered(call)
         .thenCompose(
             access -> {
@@ -185,7 +186,7 @@ public final class AuthService {
             });
   }
 
-  private CompletionStage<Result> submit(AuthDraft draft, Answers<?> call) {
+  private CompletionStage<Result> submit(AuthDraft draft, RpcResponder<?> call) {
     String user = call.principal().user();
     Operation write = new Operation.Write(new Command.SetAccess(draft.toAccess()));
     return resources
@@ -205,12 +206,12 @@ public final class AuthService {
             });
   }
 
-  CompletionStage<ResponseHeader> enable(AuthEnableRequest request, Answers<?> call) {
+  CompletionStage<ResponseHeader> enable(AuthEnableRequest request, RpcResponder<?> call) {
     byte[] key = Authenticator.newTokenKey();
     return change(call, draft -> draft.enable(key));
   }
 
-  CompletionStage<AuthStatusResponse> status(AuthStatusRequest request, Answers<?> call) {
+  CompletionStage<AuthStatusResponse> status(AuthStatusRequest request, RpcResponder<?> call) {
     return present(call)
         .thenApply(
             access ->
@@ -223,7 +224,8 @@ public final class AuthService {
 
   // Passwords
 
-  CompletionStage<AuthenticateResponse> authenticate(AuthenticateRequest request, Answers<?> call) {
+  CompletionStage<AuthenticateResponse> authenticate(
+      AuthenticateRequest request, RpcResponder<?> call) {
     return present(call)
         .thenCompose(
             access ->
@@ -250,7 +252,7 @@ public final class AuthService {
    * @param given a precomputed hash to use instead of the password, either as plain text or in the
    *     base64 form that etcd expects
    */
-  private CompletionStage<String> hash(String password, String given, Answers<?> call) {
+  private CompletionStage<String> hash(String password, String given, RpcResponder<?> call) {
     if (!password.isEmpty() || given.isEmpty()) {
       if (password.getBytes(UTF_8).length > Passwords.MAX_BYTES) {
         throw EtcdError.of(
@@ -280,7 +282,7 @@ public final class AuthService {
 
   // Users
 
-  CompletionStage<ResponseHeader> addUser(AuthUserAddRequest request, Answers<?> call) {
+  CompletionStage<ResponseHeader> addUser(AuthUserAddRequest request, RpcResponder<?> call) {
     return (request.getOptions().getNoPassword()
             ? CompletableFuture.completedFuture("")
             : hash(request.getPassword(), request.getHashedPassword(), call))
@@ -288,14 +290,14 @@ public final class AuthService {
   }
 
   CompletionStage<ResponseHeader> setPassword(
-      AuthUserChangePasswordRequest request, Answers<?> call) {
+      AuthUserChangePasswordRequest request, RpcResponder<?> call) {
     return hash(request.getPassword(), request.getHashedPassword(), call)
         .thenCompose(hash -> change(call, draft -> draft.setPassword(request.getName(), hash)));
   }
 
   /** Any user may look up their own account. */
   CompletionStage<ReservedResponse<AuthUserGetResponse>> user(
-      AuthUserGetRequest request, Answers<?> call) {
+      AuthUserGetRequest request, RpcResponder<?> call) {
     return describe(
         call,
         (access, caller) -> {
@@ -318,7 +320,7 @@ public final class AuthService {
   }
 
   CompletionStage<ReservedResponse<AuthUserListResponse>> users(
-      AuthUserListRequest request, Answers<?> call) {
+      AuthUserListRequest request, RpcResponder<?> call) {
     return describe(
         call,
         (access, caller) -> {
@@ -338,7 +340,7 @@ public final class AuthService {
 
   /** Any user may look up the roles granted to them. */
   CompletionStage<ReservedResponse<AuthRoleGetResponse>> role(
-      AuthRoleGetRequest request, Answers<?> call) {
+      AuthRoleGetRequest request, RpcResponder<?> call) {
     return describe(
         call,
         (access, caller) -> {
@@ -366,7 +368,7 @@ public final class AuthService {
   }
 
   CompletionStage<ReservedResponse<AuthRoleListResponse>> roles(
-      AuthRoleListRequest request, Answers<?> call) {
+      AuthRoleListRequest request, RpcResponder<?> call) {
     return describe(
         call,
         (access, caller) -> {
@@ -393,7 +395,8 @@ public final class AuthService {
         .build();
   }
 
-  CompletionStage<ResponseHeader> grant(AuthRoleGrantPermissionRequest request, Answers<?> call) {
+  CompletionStage<ResponseHeader> grant(
+      AuthRoleGrantPermissionRequest request, RpcResponder<?> call) {
     if (!request.hasPerm()) {
       throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, "permission not given");
     }

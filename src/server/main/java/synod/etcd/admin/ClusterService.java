@@ -26,8 +26,8 @@ import synod.etcd.messages.MemberRemoveRequest;
 import synod.etcd.messages.MemberRemoveResponse;
 import synod.etcd.messages.MemberUpdateRequest;
 import synod.etcd.messages.MemberUpdateResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.RpcResponder;
 import synod.membership.Address;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
@@ -75,7 +75,7 @@ public final class ClusterService {
    * nodes, and a client that takes its endpoints from the list would miss those nodes. The call
    * therefore waits up to half of its timeout for that information.
    */
-  public CompletionStage<MemberListResponse> list(MemberListRequest request, Answers<?> call) {
+  public CompletionStage<MemberListResponse> list(MemberListRequest request, RpcResponder<?> call) {
     if (services.status().view().membership().kind().isIsolated()) {
       // A client would take its endpoints from a list that may be another cluster's.
       throw EtcdError.NO_LEADER;
@@ -111,7 +111,7 @@ public final class ClusterService {
    * non-voting member, so that a node that never starts does not affect the quorum. Unless it is
    * added as a learner, it gets its vote when it has caught up.
    */
-  public CompletionStage<MemberAddResponse> add(MemberAddRequest request, Answers<?> call) {
+  public CompletionStage<MemberAddResponse> add(MemberAddRequest request, RpcResponder<?> call) {
     URI url = peerUrl(request.getPeerURLsList());
     Address address = new Address(Hosts.bare(url.getHost()), url.getPort());
     Set<Role> roles =
@@ -150,7 +150,7 @@ public final class ClusterService {
   }
 
   public CompletionStage<MemberRemoveResponse> remove(
-      MemberRemoveRequest request, Answers<?> call) {
+      MemberRemoveRequest request, RpcResponder<?> call) {
     return change(
             call, EtcdError.TOO_FEW_STARTED, replacing(request.getID(), gone -> Stream.empty()))
         .thenApply(
@@ -162,7 +162,7 @@ public final class ClusterService {
   }
 
   public CompletionStage<MemberPromoteResponse> promote(
-      MemberPromoteRequest request, Answers<?> call) {
+      MemberPromoteRequest request, RpcResponder<?> call) {
     return change(
             call,
             EtcdError.LEARNER_BEHIND,
@@ -183,7 +183,7 @@ public final class ClusterService {
   }
 
   public CompletionStage<MemberUpdateResponse> update(
-      MemberUpdateRequest request, Answers<?> call) {
+      MemberUpdateRequest request, RpcResponder<?> call) {
     URI url = peerUrl(request.getPeerURLsList());
     return change(
             call,
@@ -253,7 +253,7 @@ public final class ClusterService {
    * @param notNow the error to report if the new members are not ready to take over
    */
   private CompletionStage<Members> change(
-      Answers<?> call, EtcdError notNow, Function<Members, Edit> editor) {
+      RpcResponder<?> call, EtcdError notNow, Function<Members, Edit> editor) {
     return change(
         services.members().get(), System.nanoTime() + call.timeout().toNanos(), notNow, editor);
   }

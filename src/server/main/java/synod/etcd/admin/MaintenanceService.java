@@ -28,10 +28,10 @@ import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.messages.StatusRequest;
 import synod.etcd.messages.StatusResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.RpcResponder;
 import synod.model.KeyRange;
 import synod.model.internal.Query;
 import synod.model.internal.Selection;
@@ -74,7 +74,7 @@ public final class MaintenanceService {
     return config.etcdVersion().replaceFirst("[0-9]+$", "0");
   }
 
-  public CompletionStage<StatusResponse> status(StatusRequest request, Answers<?> call) {
+  public CompletionStage<StatusResponse> status(StatusRequest request, RpcResponder<?> call) {
     NodeFacts.View view = services.status().view();
     long bytes = services.status().replica().dataBytes();
     return completedFuture(
@@ -118,7 +118,7 @@ public final class MaintenanceService {
    * Lists or disarms alarms. An alarm clears itself once space is available, so disarming only
    * waits for that to happen, and then lists the alarms that have cleared.
    */
-  public CompletionStage<AlarmResponse> alarm(AlarmRequest request, Answers<?> call) {
+  public CompletionStage<AlarmResponse> alarm(AlarmRequest request, RpcResponder<?> call) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
     }
@@ -126,7 +126,7 @@ public final class MaintenanceService {
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
       return completedFuture(alarms(raised));
     }
-    return FreedSpace.await(resources, call)
+    return SpaceReclaimWaiter.await(resources, call)
         .thenApply(
             freed ->
                 alarms(
@@ -148,25 +148,26 @@ public final class MaintenanceService {
 
   /** The store reclaims space automatically, so defragmenting only waits for that to happen. */
   public CompletionStage<DefragmentResponse> defragment(
-      DefragmentRequest request, Answers<?> call) {
-    return FreedSpace.await(resources, call)
+      DefragmentRequest request, RpcResponder<?> call) {
+    return SpaceReclaimWaiter.await(resources, call)
         .thenApply(freed -> DefragmentResponse.newBuilder().setHeader(ids.header(0)).build());
   }
 
   /** Compacts the history. A physical compaction also waits until the history is deleted. */
-  public CompletionStage<CompactionResponse> compact(CompactionRequest request, Answers<?> call) {
+  public CompletionStage<CompactionResponse> compact(
+      CompactionRequest request, RpcResponder<?> call) {
     CompletionStage<CompactionResponse> compacted = keys.compact(request, call);
     return request.getPhysical()
         ? compacted.thenCompose(
-            done -> FreedSpace.awaitOwn(resources, call).thenApply(freed -> done))
+            done -> SpaceReclaimWaiter.awaitOwn(resources, call).thenApply(freed -> done))
         : compacted;
   }
 
-  public CallHandler<SnapshotRequest> snapshot(Answers<SnapshotResponse> call) {
+  public CallHandler<SnapshotRequest> snapshot(RpcResponder<SnapshotResponse> call) {
     return new SnapshotCall(resources, backups, ids, call);
   }
 
-  public CompletionStage<HashResponse> hash(HashRequest request, Answers<?> call) {
+  public CompletionStage<HashResponse> hash(HashRequest request, RpcResponder<?> call) {
     return hashAt(HashKVRequest.getDefaultInstance(), call)
         .thenApply(
             answer ->
@@ -177,7 +178,7 @@ public final class MaintenanceService {
   }
 
   /** Computes a hash of all keys at a revision. The hash is the same on every node. */
-  public CompletionStage<HashKVResponse> hashAt(HashKVRequest request, Answers<?> call) {
+  public CompletionStage<HashKVResponse> hashAt(HashKVRequest request, RpcResponder<?> call) {
     long revision = request.getRevision() <= 0 ? Query.Range.PRESENT : request.getRevision();
     Query.Range all = new Query.Range(Selection.all(KeyRange.ALL), revision);
     return views
@@ -206,7 +207,7 @@ public final class MaintenanceService {
   }
 
   public CompletionStage<MoveLeaderResponse> moveLeader(
-      MoveLeaderRequest request, Answers<?> call) {
+      MoveLeaderRequest request, RpcResponder<?> call) {
     if (!services.status().view().leading()) {
       throw EtcdError.NOT_LEADER;
     }

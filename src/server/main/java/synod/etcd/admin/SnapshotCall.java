@@ -9,8 +9,8 @@ import synod.etcd.kv.Outcomes;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
+import synod.etcd.rpc.RpcResponder;
 import synod.log.Log;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
@@ -21,8 +21,8 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.state.NodeFacts;
 import synod.server.MemoryBudget;
-import synod.server.Receiver;
 import synod.server.SharedResources;
+import synod.server.SliceSink;
 import synod.server.backup.Backups;
 import synod.storage.backup.BackupWriter;
 
@@ -31,16 +31,19 @@ import synod.storage.backup.BackupWriter;
  * write that was acknowledged before the call. As in etcd, a member without a leader sends the data
  * that it has, which is the first step of a disaster recovery. Confined to the event loop.
  */
-final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<SnapshotResponse> {
+final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<SnapshotResponse> {
   private static final Log LOG = Log.of(SnapshotCall.class);
 
   private final SharedResources resources;
   private final Backups backups;
   private final ResponseHeader header;
-  private final Answers<SnapshotResponse> call;
+  private final RpcResponder<SnapshotResponse> call;
 
   SnapshotCall(
-      SharedResources resources, Backups backups, MemberIds ids, Answers<SnapshotResponse> call) {
+      SharedResources resources,
+      Backups backups,
+      MemberIds ids,
+      RpcResponder<SnapshotResponse> call) {
     this.resources = resources;
     this.backups = backups;
     this.header = ids.header(0);

@@ -23,9 +23,9 @@ import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.RpcResponder;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.KeyRange;
 import synod.model.internal.Command;
@@ -37,10 +37,10 @@ import synod.model.internal.Transaction;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.server.Collector;
-import synod.server.Receiver;
+import synod.server.LastSliceSink;
 import synod.server.Requirement;
 import synod.server.SharedResources;
+import synod.server.SliceSink;
 import synod.server.read.CompactRevision;
 import synod.server.read.Slices;
 import synod.store.ReadView;
@@ -54,13 +54,13 @@ import synod.store.mvcc.TransactionPath;
 public final class KvService {
 
   private final SharedResources resources;
-  private final Cleanups cleanups;
+  private final CleanupWrites cleanups;
   private final ViewResponses views;
   private final MemberIds ids;
 
   public KvService(SharedResources resources, ViewResponses views, MemberIds ids) {
     this.resources = resources;
-    cleanups = new Cleanups(resources.loop()::after);
+    cleanups = new CleanupWrites(resources.loop()::after);
     this.views = views;
     this.ids = ids;
   }
@@ -68,9 +68,9 @@ public final class KvService {
   // Reads
 
   public CompletionStage<ReservedResponse<RangeResponse>> range(
-      RangeRequest request, Answers<?> call) {
+      RangeRequest request, RpcResponder<?> call) {
     Query.Range query = query(request);
-    Answers.Encoding encoding = call.encoding();
+    RpcResponder.Encoding encoding = call.encoding();
     return views
         .read(
             read(query, request.getSerializable()),
@@ -85,7 +85,7 @@ public final class KvService {
    * small limit.
    */
   public CompletionStage<ReservedResponse<RangeResponse>> rangeWhole(
-      RangeRequest request, Answers<?> call) {
+      RangeRequest request, RpcResponder<?> call) {
     Query.Range query = query(request);
     return views.collect(
         read(query, request.getSerializable()),
@@ -107,7 +107,7 @@ public final class KvService {
 
   /** Streams the keys of a range in several messages. */
   public CompletionStage<ReservedResponse<RangeStreamResponse>> rangeStream(
-      RangeRequest request, Answers<?> call) {
+      RangeRequest request, RpcResponder<?> call) {
     Query.Range query = query(request);
     return views
         .read(
@@ -134,7 +134,8 @@ public final class KvService {
 
   // Writes
 
-  public CompletionStage<ReservedResponse<PutResponse>> put(PutRequest request, Answers<?> call) {
+  public CompletionStage<ReservedResponse<PutResponse>> put(
+      PutRequest request, RpcResponder<?> call) {
     checkSize(request);
     Transaction.Put put = TransactionRequest.put(request);
     if (put.keepsValue() || put.keepsLease() || put.wantPrevious()) {
@@ -156,7 +157,7 @@ public final class KvService {
   }
 
   public CompletionStage<ReservedResponse<DeleteRangeResponse>> delete(
-      DeleteRangeRequest request, Answers<?> call) {
+      DeleteRangeRequest request, RpcResponder<?> call) {
     KeyRange range = Conversion.range(request.getKey(), request.getRangeEnd());
     if (!range.isOneKey() || request.getPrevKv()) {
       TxnRequest only = only(RequestOp.newBuilder().setRequestDeleteRange(request));
@@ -190,7 +191,8 @@ public final class KvService {
         DeleteRangeResponse.newBuilder().setHeader(ids.header(revision)).setDeleted(keys).build());
   }
 
-  public CompletionStage<CompactionResponse> compact(CompactionRequest request, Answers<?> call) {
+  public CompletionStage<CompactionResponse> compact(
+      CompactionRequest request, RpcResponder<?> call) {
     return resources
         .requests()
         .submit(Principal.NODE, read(new Query.Revisions(), false), null, call.timeout())
@@ -242,12 +244,13 @@ public final class KvService {
    * Submits a command on behalf of a call. Fails with an {@link EtcdError} if the result is not of
    * the expected type.
    */
-  <R extends Result> CompletionStage<R> write(Command command, Answers<?> call, Class<R> type) {
+  <R extends Result> CompletionStage<R> write(
+      Command command, RpcResponder<?> call, Class<R> type) {
     return write(command, call.principal(), call.timeout())
         .thenApply(result -> Outcomes.expect(type, result));
   }
 
-  private CompletionStage<Outcome> submit(Command command, Answers<?> call) {
+  private CompletionStage<Outcome> submit(Command command, RpcResponder<?> call) {
     return resources
         .requests()
         .submit(call.principal(), new Operation.Write(command), null, call.timeout());
@@ -264,7 +267,7 @@ public final class KvService {
   }
 
   public CompletionStage<ReservedResponse<TxnResponse>> transact(
-      TxnRequest request, Answers<?> call) {
+      TxnRequest request, RpcResponder<?> call) {
     return transact(request, call, response -> response.toTransaction(request));
   }
 
@@ -273,7 +276,7 @@ public final class KvService {
    * ranges must have small limits.
    */
   public CompletionStage<ReservedResponse<TxnResponse>> transactWhole(
-      TxnRequest request, Answers<?> call) {
+      TxnRequest request, RpcResponder<?> call) {
     // Collect the outcome even if the client disconnects: the caller needs it to clean up.
     return transactWhole(request, call, () -> false);
   }
@@ -283,8 +286,8 @@ public final class KvService {
    * is no longer needed.
    */
   public CompletionStage<ReservedResponse<TxnResponse>> transactWhole(
-      TxnRequest request, Answers<?> call, BooleanSupplier isUnneeded) {
-    Collector<TxnResponse> collector = new Collector<>(call.client(), isUnneeded);
+      TxnRequest request, RpcResponder<?> call, BooleanSupplier isUnneeded) {
+    LastSliceSink<TxnResponse> collector = new LastSliceSink<>(call.client(), isUnneeded);
     return transact(
             request,
             call,
@@ -294,8 +297,10 @@ public final class KvService {
   }
 
   private <A> CompletionStage<ReservedResponse<A>> transact(
-      TxnRequest request, Answers<?> call, Function<TransactionResponse, StreamedMessage> message) {
-    Answers.Encoding encoding = call.encoding();
+      TxnRequest request,
+      RpcResponder<?> call,
+      Function<TransactionResponse, StreamedMessage> message) {
+    RpcResponder.Encoding encoding = call.encoding();
     return transact(
             request, call, response -> message.apply(response).slices(encoding), call.slices())
         .thenApply(sent -> ReservedResponse.sent());
@@ -303,9 +308,9 @@ public final class KvService {
 
   private <T> CompletionStage<Void> transact(
       TxnRequest request,
-      Answers<?> call,
+      RpcResponder<?> call,
       Function<TransactionResponse, Slices<T>> encode,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
     checkSize(request);
     TransactionRequest asked = new TransactionRequest(request, resources.limits());
     Transaction transaction = asked.transaction();

@@ -17,10 +17,10 @@ import synod.etcd.messages.LeaseRevokeRequest;
 import synod.etcd.messages.LeaseRevokeResponse;
 import synod.etcd.messages.LeaseTimeToLiveRequest;
 import synod.etcd.messages.LeaseTimeToLiveResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.RpcResponder;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
@@ -63,7 +63,8 @@ public final class LeaseService {
             command -> keys.write(command, Principal.NODE, timeout), resources.loop()::after);
   }
 
-  public CompletionStage<LeaseGrantResponse> grant(LeaseGrantRequest request, Answers<?> call) {
+  public CompletionStage<LeaseGrantResponse> grant(
+      LeaseGrantRequest request, RpcResponder<?> call) {
     if (request.getTTL() > MAX_TTL_SECONDS) {
       return CompletableFuture.failedFuture(EtcdError.TTL_TOO_LARGE);
     }
@@ -84,11 +85,13 @@ public final class LeaseService {
    * @param id the lease ID, or 0 to let the store choose one
    * @param call the call whose client receives the lease
    */
-  public CompletionStage<Result.LeaseGranted> obtain(long id, long ttlMillis, Answers<?> call) {
+  public CompletionStage<Result.LeaseGranted> obtain(
+      long id, long ttlMillis, RpcResponder<?> call) {
     return keys.write(new Command.GrantLease(id, ttlMillis), call, Result.LeaseGranted.class);
   }
 
-  public CompletionStage<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Answers<?> call) {
+  public CompletionStage<LeaseRevokeResponse> revoke(
+      LeaseRevokeRequest request, RpcResponder<?> call) {
     return keys.write(new Command.RevokeLease(request.getID()), call, Result.LeaseRevoked.class)
         .thenApply(
             revoked ->
@@ -99,7 +102,7 @@ public final class LeaseService {
    * Handles a keep-alive stream, on which a client renews all its leases. Responses are sent in
    * request order.
    */
-  public CallHandler<LeaseKeepAliveRequest> renew(Answers<LeaseKeepAliveResponse> answers) {
+  public CallHandler<LeaseKeepAliveRequest> renew(RpcResponder<LeaseKeepAliveResponse> answers) {
     return new CallHandler<>() {
       private CompletionStage<Void> last = DONE;
       private int waiting;
@@ -146,7 +149,7 @@ public final class LeaseService {
   }
 
   /** Renews a lease. Renewals are batched unless the caller's permissions must be checked. */
-  private CompletionStage<Long> renewed(long lease, Answers<?> call) {
+  private CompletionStage<Long> renewed(long lease, RpcResponder<?> call) {
     AccessKnowledge access = resources.services().state().access();
     if (access.isKnown() && access.control().isUnrestricted(call.principal())) {
       return renewals.renew(lease);
@@ -165,7 +168,7 @@ public final class LeaseService {
   }
 
   public CompletionStage<ReservedResponse<LeaseTimeToLiveResponse>> timeToLive(
-      LeaseTimeToLiveRequest request, Answers<?> call) {
+      LeaseTimeToLiveRequest request, RpcResponder<?> call) {
     Query query =
         new Query.GetLease(request.getID(), LeaseResponses.FIRST, request.getKeys() ? 1 : 0);
     return send(
@@ -181,12 +184,12 @@ public final class LeaseService {
   }
 
   public CompletionStage<ReservedResponse<LeaseLeasesResponse>> list(
-      LeaseLeasesRequest request, Answers<?> call) {
+      LeaseLeasesRequest request, RpcResponder<?> call) {
     return send(new Query.ListLeases(0, 1), call, LeaseResponses::leases);
   }
 
   private <A extends Message> CompletionStage<ReservedResponse<A>> send(
-      Query query, Answers<?> call, Function<LeaseResponses, StreamedMessage> message) {
+      Query query, RpcResponder<?> call, Function<LeaseResponses, StreamedMessage> message) {
     Principal client = call.principal();
     return views.send(
         new Operation.LinearizableRead(query),

@@ -3,17 +3,17 @@ package synod.etcd.kv;
 import com.google.protobuf.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.RpcResponder;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.server.Collector;
-import synod.server.Receiver;
+import synod.server.LastSliceSink;
 import synod.server.SharedResources;
+import synod.server.SliceSink;
 import synod.server.read.Slices;
 import synod.store.ReadView;
 
@@ -36,16 +36,16 @@ public final class ViewResponses {
    * @param message builds the message, on any thread
    */
   <A extends Message> CompletionStage<ReservedResponse<A>> send(
-      Operation.Read read, Answers<?> call, Function<ReadView, StreamedMessage> message) {
-    Answers.Encoding encoding = call.encoding();
+      Operation.Read read, RpcResponder<?> call, Function<ReadView, StreamedMessage> message) {
+    RpcResponder.Encoding encoding = call.encoding();
     return read(read, call, view -> message.apply(view).slices(encoding), call.slices())
         .thenApply(sent -> ReservedResponse.sent());
   }
 
   /** Like {@link #send}, but returns the last slice of the response instead of sending it. */
   public <A> CompletionStage<ReservedResponse<A>> collect(
-      Operation.Read read, Answers<?> call, Function<ReadView, Slices<A>> open) {
-    Collector<A> collector = new Collector<>(call.client(), call::isOver);
+      Operation.Read read, RpcResponder<?> call, Function<ReadView, Slices<A>> open) {
+    LastSliceSink<A> collector = new LastSliceSink<>(call.client(), call::isOver);
     return read(read, call, open, collector)
         .thenApply(done -> new ReservedResponse<>(collector.last(), collector.memory()));
   }
@@ -53,9 +53,9 @@ public final class ViewResponses {
   /** Waits until the replica is recent enough for the read, and then reads from the latest view. */
   <T> CompletionStage<Void> read(
       Operation.Read read,
-      Answers<?> call,
+      RpcResponder<?> call,
       Function<ReadView, Slices<T>> open,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
     Query query = read.query();
     return resources
         .requests()
@@ -68,9 +68,9 @@ public final class ViewResponses {
   /** Waits until the replica is recent enough, and then evaluates a read-only transaction. */
   <T> CompletionStage<Void> read(
       TransactionRequest readOnly,
-      Answers<?> call,
+      RpcResponder<?> call,
       Function<ReadView, Slices<T>> open,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
     Principal client = call.principal();
     Command.Transact command = new Command.Transact(readOnly.transaction());
     return resources

@@ -15,10 +15,10 @@ import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.ResignRequest;
 import synod.etcd.messages.ResignResponse;
 import synod.etcd.messages.TxnResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.RpcResponder;
 
 /**
  * The Election service. The first candidate in the queue is the leader; see {@link LockCandidate}.
@@ -40,7 +40,7 @@ public final class ElectionService {
   }
 
   /** Waits until the client is elected or cancels the call. */
-  public CallHandler<CampaignRequest> campaign(Answers<CampaignResponse> answers) {
+  public CallHandler<CampaignRequest> campaign(RpcResponder<CampaignResponse> answers) {
     LockCandidate candidate = new LockCandidate(locks, answers, NOT_LEADER);
     return candidate.handling(
         request ->
@@ -54,7 +54,7 @@ public final class ElectionService {
                 .thenAccept(elected -> answers.end(elected.build(), null)));
   }
 
-  public CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request, Answers<?> call) {
+  public CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request, RpcResponder<?> call) {
     if (!request.hasLeader()) {
       return CompletableFuture.failedFuture(NO_LEADER_GIVEN);
     }
@@ -77,7 +77,7 @@ public final class ElectionService {
             });
   }
 
-  public CompletionStage<ResignResponse> resign(ResignRequest request, Answers<?> call) {
+  public CompletionStage<ResignResponse> resign(ResignRequest request, RpcResponder<?> call) {
     if (!request.hasLeader()) {
       return CompletableFuture.failedFuture(NO_LEADER_GIVEN);
     }
@@ -88,7 +88,7 @@ public final class ElectionService {
   }
 
   public CompletionStage<ReservedResponse<LeaderResponse>> leader(
-      LeaderRequest request, Answers<?> call) {
+      LeaderRequest request, RpcResponder<?> call) {
     return first(request.getName(), call)
         .thenApply(
             found -> {
@@ -101,7 +101,7 @@ public final class ElectionService {
   }
 
   /** Reads the first key in an election's queue, if there is one. */
-  CompletionStage<ReservedResponse<RangeResponse>> first(ByteString name, Answers<?> call) {
+  CompletionStage<ReservedResponse<RangeResponse>> first(ByteString name, RpcResponder<?> call) {
     return keys.rangeWhole(LockCandidate.firstOf(name).build(), call);
   }
 
@@ -114,7 +114,7 @@ public final class ElectionService {
   }
 
   /** Streams the current leader, and then every change of leader. */
-  public CallHandler<LeaderRequest> observe(Answers<LeaderResponse> answers) {
+  public CallHandler<LeaderRequest> observe(RpcResponder<LeaderResponse> answers) {
     return new Observer(this, locks, answers);
   }
 }

@@ -21,10 +21,10 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchCreateRequest.FilterType;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.RpcResponder;
 import synod.model.KeyRange;
 
 /**
@@ -36,7 +36,7 @@ import synod.model.KeyRange;
 final class LockCandidate {
   private final KvService keys;
   private final LockService locks;
-  private final Answers<?> call;
+  private final RpcResponder<?> call;
   private final EtcdError expired;
   private ByteString name = ByteString.EMPTY;
   private ByteString key = ByteString.EMPTY;
@@ -66,7 +66,7 @@ final class LockCandidate {
    * @param call the call of the waiting client
    * @param expired the error to report if the key is deleted during the wait
    */
-  LockCandidate(LockService locks, Answers<?> call, EtcdError expired) {
+  LockCandidate(LockService locks, RpcResponder<?> call, EtcdError expired) {
     this.locks = locks;
     this.keys = locks.keys();
     this.call = call;

@@ -12,9 +12,9 @@ import synod.etcd.messages.UnlockRequest;
 import synod.etcd.messages.UnlockResponse;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.RpcResponder;
 
 /**
  * The Lock service. The first candidate in the queue holds the lock; see {@link LockCandidate}.
@@ -24,7 +24,7 @@ import synod.etcd.rpc.EtcdError;
 public record LockService(
     KvService keys,
     LeaseService leases,
-    Function<Answers<WatchResponse>, CallHandler<WatchRequest>> watching) {
+    Function<RpcResponder<WatchResponse>, CallHandler<WatchRequest>> watching) {
   /** TTL of the lease that is granted when a client supplies no lease. It is never renewed. */
   private static final long DEFAULT_TTL_MILLIS = 60_000;
 
@@ -32,7 +32,7 @@ public record LockService(
       new EtcdError(EtcdError.Code.UNKNOWN, "mutex: session is expired");
 
   /** Waits until the client holds the lock or cancels the call. */
-  public CallHandler<LockRequest> lock(Answers<LockResponse> answers) {
+  public CallHandler<LockRequest> lock(RpcResponder<LockResponse> answers) {
     LockCandidate candidate = new LockCandidate(this, answers, EXPIRED);
     return candidate.handling(
         request ->
@@ -48,7 +48,7 @@ public record LockService(
                             null)));
   }
 
-  public CompletionStage<UnlockResponse> unlock(UnlockRequest request, Answers<?> call) {
+  public CompletionStage<UnlockResponse> unlock(UnlockRequest request, RpcResponder<?> call) {
     return keys.delete(DeleteRangeRequest.newBuilder().setKey(request.getKey()).build(), call)
         .thenApply(
             deleted ->
@@ -56,7 +56,7 @@ public record LockService(
   }
 
   /** Returns the given lease ID, or grants a lease if the ID is 0. */
-  CompletionStage<Long> leaseOf(long given, Answers<?> call) {
+  CompletionStage<Long> leaseOf(long given, RpcResponder<?> call) {
     return given == 0
         ? leases.obtain(0, DEFAULT_TTL_MILLIS, call).thenApply(granted -> granted.id())
         : CompletableFuture.completedFuture(given);

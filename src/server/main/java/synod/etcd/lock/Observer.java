@@ -11,10 +11,10 @@ import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.RpcResponder;
 
 /**
  * Streams the leader of an election to a client. Reads the leader again whenever the queue changes,
@@ -23,7 +23,7 @@ import synod.etcd.rpc.Method.ReservedResponse;
 final class Observer implements CallHandler<LeaderRequest> {
   private final ElectionService elections;
   private final QueueWatch watch;
-  private final Answers<LeaderResponse> answers;
+  private final RpcResponder<LeaderResponse> answers;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private @Nullable LeaderRequest election;
 
@@ -36,7 +36,7 @@ final class Observer implements CallHandler<LeaderRequest> {
   /** The mod revision of the most recently sent leader key; 0 before the first response. */
   private long lastSent;
 
-  Observer(ElectionService elections, LockService locks, Answers<LeaderResponse> answers) {
+  Observer(ElectionService elections, LockService locks, RpcResponder<LeaderResponse> answers) {
     this.elections = elections;
     this.answers = answers;
     watch = new QueueWatch(locks, answers, this::onChange, answers::fail);

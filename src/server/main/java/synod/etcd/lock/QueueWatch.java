@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.RpcResponder;
 import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
 
@@ -18,8 +18,8 @@ import synod.server.MemoryBudget;
  * watch has the call's permissions and counts against the client's limits. Confined to the event
  * loop.
  */
-final class QueueWatch implements Answers<WatchResponse> {
-  private final Answers<?> call;
+final class QueueWatch implements RpcResponder<WatchResponse> {
+  private final RpcResponder<?> call;
   private final Consumer<WatchResponse> onChange;
   private final Consumer<Throwable> onFailure;
   private final CallHandler<WatchRequest> watch;
@@ -29,7 +29,7 @@ final class QueueWatch implements Answers<WatchResponse> {
    */
   QueueWatch(
       LockService locks,
-      Answers<?> call,
+      RpcResponder<?> call,
       Consumer<WatchResponse> onChange,
       Consumer<Throwable> onFailure) {
     this.call = call;

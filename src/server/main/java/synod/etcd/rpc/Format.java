@@ -42,7 +42,7 @@ public interface Format {
 
   byte[] write(Message answer, boolean isStream);
 
-  Answers.Encoding encoding(boolean isStream);
+  RpcResponder.Encoding encoding(boolean isStream);
 
   /** Prepares the response of a call. */
   void begin(Exchange exchange, boolean isStream);

@@ -223,8 +223,8 @@ public final class GrpcFormat implements Format {
   }
 
   @Override
-  public Answers.Encoding encoding(boolean isStream) {
-    return Answers.Encoding.GRPC;
+  public RpcResponder.Encoding encoding(boolean isStream) {
+    return RpcResponder.Encoding.GRPC;
   }
 
   @Override

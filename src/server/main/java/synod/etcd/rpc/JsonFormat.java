@@ -52,8 +52,8 @@ public final class JsonFormat implements Format {
   }
 
   @Override
-  public Answers.Encoding encoding(boolean isStream) {
-    return isStream ? Answers.Encoding.JSON_LINE : Answers.Encoding.JSON;
+  public RpcResponder.Encoding encoding(boolean isStream) {
+    return isStream ? RpcResponder.Encoding.JSON_LINE : RpcResponder.Encoding.JSON;
   }
 
   @Override

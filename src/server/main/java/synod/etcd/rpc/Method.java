@@ -29,7 +29,7 @@ public record Method<Q extends Message, A extends Message>(
     Function<Q, Requirement> needed,
     Requirement least,
     Kind kind,
-    Function<Answers<A>, CallHandler<Q>> service,
+    Function<RpcResponder<A>, CallHandler<Q>> service,
     RpcCounts counts) {
   /** How a method responds. */
   public enum Kind {
@@ -49,7 +49,7 @@ public record Method<Q extends Message, A extends Message>(
       Q example,
       Function<Q, Requirement> needed,
       Kind kind,
-      Function<Answers<A>, CallHandler<Q>> service) {
+      Function<RpcResponder<A>, CallHandler<Q>> service) {
     this(example, needed, needed.apply(example), kind, service, new RpcCounts());
   }
 
@@ -106,7 +106,7 @@ public record Method<Q extends Message, A extends Message>(
   public static <Q extends Message, A extends Message> Method<Q, A> single(
       Q example,
       Function<Q, Requirement> needed,
-      BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> service) {
+      BiFunction<Q, RpcResponder<?>, CompletionStage<ReservedResponse<A>>> service) {
     return new Method<Q, A>(
         example, needed, Kind.UNARY, answers -> new SingleRequest<>(service, answers));
   }
@@ -115,14 +115,15 @@ public record Method<Q extends Message, A extends Message>(
   public static <Q extends Message, A extends Message> Method<Q, A> streamed(
       Q example,
       Requirement needed,
-      BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> service) {
+      BiFunction<Q, RpcResponder<?>, CompletionStage<ReservedResponse<A>>> service) {
     return new Method<Q, A>(
         example, request -> needed, Kind.STREAM, answers -> new SingleRequest<>(service, answers));
   }
 
   /** Answers the first request and ends the call. */
   private record SingleRequest<Q extends Message, A extends Message>(
-      BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> service, Answers<A> answers)
+      BiFunction<Q, RpcResponder<?>, CompletionStage<ReservedResponse<A>>> service,
+      RpcResponder<A> answers)
       implements CallHandler<Q> {
     @Override
     public CompletionStage<Void> take(Q request) {

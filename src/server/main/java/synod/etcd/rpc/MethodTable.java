@@ -57,7 +57,7 @@ public final class MethodTable {
       @Nullable String path,
       Q example,
       Requirement needed,
-      BiFunction<Q, Answers<?>, CompletionStage<A>> handler) {
+      BiFunction<Q, RpcResponder<?>, CompletionStage<A>> handler) {
     large(path, example, needed, handler.andThen(small -> small.thenApply(ReservedResponse::new)));
   }
 
@@ -66,19 +66,25 @@ public final class MethodTable {
       @Nullable String path,
       Q example,
       Requirement needed,
-      BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> handler) {
+      BiFunction<Q, RpcResponder<?>, CompletionStage<ReservedResponse<A>>> handler) {
     add(path, Method.single(example, request -> needed, handler));
   }
 
   /** Adds a unary method that may wait indefinitely. */
   public <Q extends Message, A extends Message> void waiting(
-      String path, Q example, Requirement needed, Function<Answers<A>, CallHandler<Q>> handler) {
+      String path,
+      Q example,
+      Requirement needed,
+      Function<RpcResponder<A>, CallHandler<Q>> handler) {
     add(path, new Method<>(example, request -> needed, Method.Kind.WAITING, handler));
   }
 
   /** Adds a method that streams its responses. */
   public <Q extends Message, A extends Message> void streaming(
-      String path, Q example, Requirement needed, Function<Answers<A>, CallHandler<Q>> handler) {
+      String path,
+      Q example,
+      Requirement needed,
+      Function<RpcResponder<A>, CallHandler<Q>> handler) {
     add(path, new Method<>(example, request -> needed, Method.Kind.STREAM, handler));
   }
 

@@ -13,10 +13,10 @@ import synod.model.internal.Principal;
 import synod.node.health.Refusal;
 import synod.node.request.RequestLog;
 import synod.server.MemoryBudget;
-import synod.server.Receiver;
 import synod.server.RequestMemory;
 import synod.server.Requirement;
 import synod.server.SharedResources;
+import synod.server.SliceSink;
 import synod.server.metrics.RpcCounts;
 import synod.server.net.Exchange;
 import synod.server.net.RequestBody;
@@ -27,7 +27,7 @@ import synod.server.net.RequestBody;
  * ends. Requests are read one at a time. Confined to the event loop.
  */
 public final class RpcCall<Q extends Message, A extends Message>
-    implements Answers<A>, Exchange.Handler, RequestBody.Reader {
+    implements RpcResponder<A>, Exchange.Handler, RequestBody.Reader {
   /** Maximum number of unparsed bytes for an unauthenticated caller; enough for a login. */
   static final int MAX_UNAUTHENTICATED_BYTES = 4 << 10;
 
@@ -367,7 +367,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   public CompletionStage<Void> sendEach(CommonFields<A> common, List<A> own) {
     return encoding() == Encoding.GRPC
         ? send(common.encodedWithEach(own), null)
-        : Answers.super.sendEach(common, own);
+        : RpcResponder.super.sendEach(common, own);
   }
 
   @Override
@@ -377,8 +377,8 @@ public final class RpcCall<Q extends Message, A extends Message>
 
   /** One slice is read while the previous one is written. */
   @Override
-  public Receiver<byte[]> receiver(boolean areMessages) {
-    return new Receiver<>() {
+  public SliceSink<byte[]> receiver(boolean areMessages) {
+    return new SliceSink<>() {
       private CompletionStage<Void> previous = CallHandler.DONE;
 
       @Override

@@ -10,7 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.RpcResponder;
 import synod.server.read.Slices;
 import synod.store.mvcc.PacedIterator;
 
@@ -80,10 +80,10 @@ public final class StreamedMessage implements Element {
   }
 
   /** Encodes the message as response slices in the given encoding. */
-  public Slices<byte[]> slices(Answers.Encoding encoding) {
-    return encoding == Answers.Encoding.GRPC
+  public Slices<byte[]> slices(RpcResponder.Encoding encoding) {
+    return encoding == RpcResponder.Encoding.GRPC
         ? new ProtobufSlices(this)
-        : new JsonSlices(this, encoding == Answers.Encoding.JSON_LINE);
+        : new JsonSlices(this, encoding == RpcResponder.Encoding.JSON_LINE);
   }
 
   /** Builds the whole message as an object, in one slice. Use only for messages with a few keys. */

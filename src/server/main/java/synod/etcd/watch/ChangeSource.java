@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import synod.model.internal.Query;
-import synod.server.Collector;
-import synod.server.Receiver;
+import synod.server.LastSliceSink;
+import synod.server.SliceSink;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
 
@@ -19,11 +19,11 @@ interface ChangeSource {
    *     waiting, and fails if the replica is currently unreadable
    */
   <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver);
+      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> receiver);
 
   /** Like {@link #send}, but reads a single result without reserving memory for it. */
   default <T> CompletionStage<T> read(boolean isShort, Function<KeySpace, T> read) {
-    Collector<T> result = new Collector<>("", () -> false);
+    LastSliceSink<T> result = new LastSliceSink<>("", () -> false);
     return send(isShort, keys -> Slices.single(0, () -> read.apply(keys)), result)
         .thenApply(done -> result.last());
   }
@@ -37,6 +37,6 @@ interface ChangeSource {
   /** Runs a task after a delay, and never before the event loop has polled the network again. */
   void after(Duration delay, Runnable task);
 
-  /** The clock that measures how long {@link Steps} have occupied the event loop. */
+  /** The clock that measures how long {@link WatchScheduler} have occupied the event loop. */
   long nanoTime();
 }

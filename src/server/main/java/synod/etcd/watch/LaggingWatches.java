@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.server.Collector;
+import synod.server.LastSliceSink;
 import synod.server.MemoryBudget;
 import synod.server.read.Slices;
 import synod.store.mvcc.Change;
@@ -23,7 +23,10 @@ import synod.store.mvcc.KeySpace;
  * filter. The reads use the memory budget for large responses. Confined to the event loop.
  */
 final class LaggingWatches {
-  /** Maximum number of concurrent short reads. A short read covers only a small {@link Span}. */
+  /**
+   * Maximum number of concurrent short reads. A short read covers only a small {@link
+   * ChangeIndexRange}.
+   */
   private static final int MAX_LOAD = 128;
 
   /** A long read counts as this many short reads, because its metadata alone can fill a page. */
@@ -37,7 +40,7 @@ final class LaggingWatches {
 
   private final Watches watches;
   private final ChangeSource source;
-  private final Steps steps;
+  private final WatchScheduler steps;
 
   /** The watches that wait for their turn to read, by call, oldest first. No set is empty. */
   private final Map<WatchCall, Set<Watcher>> byCall = new HashMap<>();
@@ -54,7 +57,7 @@ final class LaggingWatches {
   private int load;
   private boolean isStartingReads;
 
-  LaggingWatches(Watches watches, ChangeSource source, Steps steps) {
+  LaggingWatches(Watches watches, ChangeSource source, WatchScheduler steps) {
     this.watches = watches;
     this.source = source;
     this.steps = steps;
@@ -133,13 +136,13 @@ final class LaggingWatches {
   private void read(Watcher watcher) {
     WatchFilter filter = watcher.filter();
     long from = watcher.next();
-    Span span = watcher.span();
+    ChangeIndexRange span = watcher.span();
     boolean isShort = span != null && span.isShort();
     int added = isShort ? 1 : SCAN_LOAD;
     load += added;
     // Attribute the read to the node, not to the client. A read that waited for one client's share
     // of the pinned views would block the watches of all other clients.
-    Collector<Page> result = new Collector<>("", watcher::isClosed);
+    LastSliceSink<Page> result = new LastSliceSink<>("", watcher::isClosed);
     Function<KeySpace, Slices<Page>> page =
         keys -> new Page(keys, from, span, each -> select(each, filter), watcher.call()::memoryFor);
     watcher
@@ -167,7 +170,7 @@ final class LaggingWatches {
     return need == LoadedChange.Need.NOTHING ? null : new LoadedChange(change, need);
   }
 
-  private void take(Watcher watcher, Collector<Page> result) {
+  private void take(Watcher watcher, LastSliceSink<Page> result) {
     MemoryBudget.Reservation reserved = result.memory();
     if (watcher.isClosed()) {
       if (reserved != null) {

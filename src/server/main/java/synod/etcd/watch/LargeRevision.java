@@ -12,7 +12,7 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.RpcResponder;
 import synod.etcd.stream.Element;
 import synod.etcd.stream.StreamedMessage;
 import synod.server.read.Slices;
@@ -31,14 +31,14 @@ final class LargeRevision implements Iterable<Change> {
   private static final int BATCH_BYTES = 32 << 10;
 
   private final KeySpace keys;
-  private final Span span;
+  private final ChangeIndexRange span;
   private final WatchFilter filter;
 
   /** All response fields except the events. */
   private final WatchResponse fields;
 
   /** Requires that the revision is stored and that at least one of its changes matches. */
-  LargeRevision(KeySpace keys, Span span, WatchFilter filter, WatchResponse fields) {
+  LargeRevision(KeySpace keys, ChangeIndexRange span, WatchFilter filter, WatchResponse fields) {
     this.keys = keys;
     this.span = span;
     this.filter = filter;
@@ -90,7 +90,7 @@ final class LargeRevision implements Iterable<Change> {
   }
 
   /** Encodes all events as a single response. */
-  Slices<byte[]> asOneResponse(Answers.Encoding encoding) {
+  Slices<byte[]> asOneResponse(RpcResponder.Encoding encoding) {
     return StreamedMessage.of(fields)
         .with(WatchResponse.EVENTS_FIELD_NUMBER, this, this::event)
         .slices(encoding);
@@ -111,7 +111,7 @@ final class LargeRevision implements Iterable<Change> {
   /**
    * Returns one response per slice. All responses but the last are marked as fragments.
    *
-   * @param memoryFor see {@link Answers#memoryFor}
+   * @param memoryFor see {@link RpcResponder#memoryFor}
    */
   Slices<WatchResponse> asFragments(LongUnaryOperator memoryFor) {
     Iterator<Change> changes = iterator();

@@ -30,7 +30,7 @@ final class Page implements Slices<Page> {
 
   private final KeySpace keys;
   private final long from;
-  private final @Nullable Span span;
+  private final @Nullable ChangeIndexRange span;
   private final Function<Change, LoadedChange> select;
   private final LongUnaryOperator memoryFor;
   private final List<LoadedChange> changes = new ArrayList<>();
@@ -46,7 +46,7 @@ final class Page implements Slices<Page> {
   Page(
       KeySpace keys,
       long from,
-      @Nullable Span span,
+      @Nullable ChangeIndexRange span,
       Function<Change, LoadedChange> select,
       LongUnaryOperator memoryFor) {
     this.keys = keys;

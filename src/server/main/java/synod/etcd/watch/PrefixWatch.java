@@ -12,8 +12,8 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchProgressRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
+import synod.etcd.rpc.RpcResponder;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.internal.Principal;
@@ -25,7 +25,7 @@ import synod.server.SharedResources;
  * Serves one watch of {@link PrefixWatches} by acting as a client of the Watch service. Confined to
  * the event loop.
  */
-public final class PrefixWatch implements PrefixWatches.Watch, Answers<WatchResponse> {
+public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<WatchResponse> {
   private final PrefixWatches.Subscriber subscriber;
   private final Duration timeout;
   private final WatchCall call;

@@ -7,8 +7,8 @@ import synod.etcd.kv.Outcomes;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
-import synod.server.Receiver;
 import synod.server.SharedResources;
+import synod.server.SliceSink;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
 
@@ -19,7 +19,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
 
   @Override
   public <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver) {
+      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> receiver) {
     // Reads are shared between watches, so permissions are checked later, when events are sent.
     return resources
         .reader()

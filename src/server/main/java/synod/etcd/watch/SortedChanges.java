@@ -101,18 +101,20 @@ final class SortedChanges {
    * are few such changes, or if the changes were made in key order. Requires that the changes are
    * of one revision and {@link #concern} the group.
    */
-  Span span(WatchGroup group) {
+  ChangeIndexRange span(WatchGroup group) {
     int from = indexOf(group.start());
     int to = indexOf(group.end());
     if (wereSorted) {
-      return Span.of(byKey[from].version()).union(Span.of(byKey[to - 1].version()));
+      return ChangeIndexRange.of(byKey[from].version())
+          .union(ChangeIndexRange.of(byKey[to - 1].version()));
     }
-    if (to - from > Span.MAX_SHORT_POSITIONS) {
-      return Span.of(inOrder.get(0).version()).union(Span.of(inOrder.get(size() - 1).version()));
+    if (to - from > ChangeIndexRange.MAX_SHORT_POSITIONS) {
+      return ChangeIndexRange.of(inOrder.get(0).version())
+          .union(ChangeIndexRange.of(inOrder.get(size() - 1).version()));
     }
-    Span span = Span.of(byKey[from].version());
+    ChangeIndexRange span = ChangeIndexRange.of(byKey[from].version());
     for (int i = from + 1; i < to; i++) {
-      span = span.union(Span.of(byKey[i].version()));
+      span = span.union(ChangeIndexRange.of(byKey[i].version()));
     }
     return span;
   }

@@ -15,12 +15,12 @@ import synod.store.mvcc.KeySpace;
  * the reader thread is free for other reads between two batches. The result is indexed by {@link
  * WatchGroup#number}, so that it retains no group whose watches have been cancelled.
  */
-final class SpanSearch implements Slices<Map<Long, Span>> {
+final class SpanSearch implements Slices<Map<Long, ChangeIndexRange>> {
   private final KeySpace keys;
   private final long revision;
   private final Supplier<WatchIndex> index;
   private final long firstUnseen;
-  private final Map<Long, Span> spans = new HashMap<>();
+  private final Map<Long, ChangeIndexRange> spans = new HashMap<>();
   private int position;
 
   /**
@@ -39,7 +39,7 @@ final class SpanSearch implements Slices<Map<Long, Span>> {
     SortedChanges batch = new SortedChanges(nextBatch());
     for (WatchGroup group : index.get().candidates(batch)) {
       if (group.number() < firstUnseen && batch.concern(group)) {
-        spans.merge(group.number(), batch.span(group), Span::union);
+        spans.merge(group.number(), batch.span(group), ChangeIndexRange::union);
       }
     }
     position += batch.size();
@@ -67,7 +67,7 @@ final class SpanSearch implements Slices<Map<Long, Span>> {
   }
 
   @Override
-  public Map<Long, Span> read() {
+  public Map<Long, ChangeIndexRange> read() {
     return spans;
   }
 }

@@ -15,9 +15,9 @@ import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.RpcResponder;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
@@ -34,7 +34,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   private final MemoryBudget memory;
   private final LongFunction<ResponseHeader> headers;
   private final Supplier<AccessControl> access;
-  private final Answers<WatchResponse> answers;
+  private final RpcResponder<WatchResponse> answers;
   private final WatchOutbox outbox;
 
   /** A tree, because a hash table would keep its size after the watches are cancelled. */
@@ -52,7 +52,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
       MemoryBudget memory,
       LongFunction<ResponseHeader> headers,
       Supplier<AccessControl> access,
-      Answers<WatchResponse> answers) {
+      RpcResponder<WatchResponse> answers) {
     this.watches = watches;
     this.memory = memory;
     this.headers = headers;
@@ -278,7 +278,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
     return true;
   }
 
-  /** See {@link Answers#memoryFor}. */
+  /** See {@link RpcResponder#memoryFor}. */
   long memoryFor(long bytes) {
     return answers.memoryFor(bytes);
   }
@@ -326,7 +326,8 @@ public final class WatchCall implements CallHandler<WatchRequest> {
       return CompletableFuture.completedFuture(false);
     }
     watcher.setActive(true);
-    Span span = Objects.requireNonNullElse(watcher.span(), Span.whole(watcher.next()));
+    ChangeIndexRange span =
+        Objects.requireNonNullElse(watcher.span(), ChangeIndexRange.whole(watcher.next()));
     WatchResponse fields = answer(watcher.id(), span.revision()).build();
     return outbox.sendLarge(
         source,

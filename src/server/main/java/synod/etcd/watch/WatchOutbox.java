@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.RpcResponder;
 import synod.server.MemoryBudget;
-import synod.server.Receiver;
+import synod.server.SliceSink;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
 
@@ -33,7 +33,7 @@ final class WatchOutbox {
   /** Sending pauses while the large events that the client has not read exceed this size. */
   private static final int MAX_BACKLOG_BYTES = 1 << 20;
 
-  private final Answers<WatchResponse> answers;
+  private final RpcResponder<WatchResponse> answers;
 
   /** Size of the queued events that have no reserved memory. */
   private long waiting;
@@ -48,7 +48,7 @@ final class WatchOutbox {
 
   private boolean isClosed;
 
-  WatchOutbox(Answers<WatchResponse> answers) {
+  WatchOutbox(RpcResponder<WatchResponse> answers) {
     this.answers = answers;
   }
 
@@ -137,7 +137,7 @@ final class WatchOutbox {
     drained = ended;
     List<Runnable> notices = new ArrayList<>();
     deferred = notices;
-    Answers.Encoding encoding = answers.encoding();
+    RpcResponder.Encoding encoding = answers.encoding();
     CompletionStage<Boolean> sent =
         asFragments
             ? transfer(
@@ -152,7 +152,7 @@ final class WatchOutbox {
   }
 
   private <T> CompletionStage<Boolean> transfer(
-      ChangeSource source, Function<KeySpace, Slices<T>> open, Receiver<T> receiver) {
+      ChangeSource source, Function<KeySpace, Slices<T>> open, SliceSink<T> receiver) {
     Delivery<T> delivery = new Delivery<>(receiver);
     return source
         .send(false, open, delivery)
@@ -169,11 +169,11 @@ final class WatchOutbox {
   }
 
   /** A receiver that records whether any slice has been forwarded. */
-  private static final class Delivery<T> implements Receiver<T> {
-    private final Receiver<T> receiver;
+  private static final class Delivery<T> implements SliceSink<T> {
+    private final SliceSink<T> receiver;
     private boolean hasBegun;
 
-    Delivery(Receiver<T> receiver) {
+    Delivery(SliceSink<T> receiver) {
       this.receiver = receiver;
     }
 
@@ -200,7 +200,7 @@ final class WatchOutbox {
     }
   }
 
-  private final class Fragments implements Receiver<WatchResponse> {
+  private final class Fragments implements SliceSink<WatchResponse> {
     @Override
     public CompletionStage<Void> take(
         WatchResponse fragment, MemoryBudget.@Nullable Reservation memory, boolean isLast) {

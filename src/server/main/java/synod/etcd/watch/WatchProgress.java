@@ -17,11 +17,11 @@ import synod.etcd.rpc.CallHandler;
 
 /**
  * Sends progress notifications, on request and periodically. They are sent only in jobs of {@link
- * Steps}, and therefore never in the middle of a delivery. Confined to the event loop.
+ * WatchScheduler}, and therefore never in the middle of a delivery. Confined to the event loop.
  */
 final class WatchProgress {
   private final ChangeSource source;
-  private final Steps steps;
+  private final WatchScheduler steps;
   private final LongSupplier delivered;
   private final Duration interval;
 
@@ -52,7 +52,8 @@ final class WatchProgress {
    * @param delivered supplies the revision up to which the up-to-date watches have been served
    * @param interval the interval between notifications for idle watches that request them
    */
-  WatchProgress(ChangeSource source, Steps steps, LongSupplier delivered, Duration interval) {
+  WatchProgress(
+      ChangeSource source, WatchScheduler steps, LongSupplier delivered, Duration interval) {
     this.source = source;
     this.steps = steps;
     this.delivered = delivered;

@@ -28,7 +28,7 @@ final class Watcher {
   private long next;
 
   /** The positions of the matching changes within a large revision; null if unknown. */
-  private @Nullable Span span;
+  private @Nullable ChangeIndexRange span;
 
   /** Whether events were sent since the last periodic progress check. */
   private boolean isActive;
@@ -115,12 +115,12 @@ final class Watcher {
     next = Math.max(next, to);
   }
 
-  void setSpan(Span span) {
+  void setSpan(ChangeIndexRange span) {
     this.span = span;
   }
 
   /** The positions of the matching changes within revision {@link #next}; null if unknown. */
-  @Nullable Span span() {
+  @Nullable ChangeIndexRange span() {
     return span != null && span.revision() == next ? span : null;
   }
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.model.internal.Query;
-import synod.server.Collector;
-import synod.server.OpenPool;
+import synod.server.ConnectionMemoryPool;
+import synod.server.LastSliceSink;
 
 /**
  * Delivers key changes to all watches of a node. Up-to-date watches share one reader of the
@@ -25,9 +25,9 @@ import synod.server.OpenPool;
  * its client reads slowly, or if it has reached a {@link LargeRevision}. {@link LaggingWatches}
  * serves such a watch until it has caught up. Confined to the event loop.
  *
- * <p>All work that grows with the number of watches runs in {@link Steps}. Events are selected for
- * one group of watches at a time, and only if a client can take them, so their memory does not grow
- * with the number of watches.
+ * <p>All work that grows with the number of watches runs in {@link WatchScheduler}. Events are
+ * selected for one group of watches at a time, and only if a client can take them, so their memory
+ * does not grow with the number of watches.
  */
 public final class Watches {
 
@@ -38,7 +38,7 @@ public final class Watches {
   static final int WATCHES_PER_STEP = 64;
 
   private final ChangeSource source;
-  private final Steps steps;
+  private final WatchScheduler steps;
   private final LaggingWatches lagging;
   private final WatchProgress progress;
 
@@ -68,7 +68,7 @@ public final class Watches {
   /** The store's revision as of the last read. */
   private long revision;
 
-  private final OpenPool retained;
+  private final ConnectionMemoryPool retained;
 
   /** The calls that have had a watch and are still open. */
   private final Set<WatchCall> calls = new HashSet<>();
@@ -82,11 +82,14 @@ public final class Watches {
    *     request them
    */
   public Watches(
-      ChangeSource source, OpenPool retained, AtomicLong open, Duration progressInterval) {
+      ChangeSource source,
+      ConnectionMemoryPool retained,
+      AtomicLong open,
+      Duration progressInterval) {
     this.open = open;
     this.source = source;
     this.retained = retained;
-    steps = new Steps(source, this::failAll);
+    steps = new WatchScheduler(source, this::failAll);
     lagging = new LaggingWatches(this, source, steps);
     progress = new WatchProgress(source, steps, () -> next - 1, progressInterval);
   }
@@ -314,7 +317,7 @@ public final class Watches {
    */
   private CompletionStage<Runnable> findSpans(long large) {
     long firstUnseen = groups;
-    Collector<Map<Long, Span>> spans = new Collector<>("", () -> false);
+    LastSliceSink<Map<Long, ChangeIndexRange>> spans = new LastSliceSink<>("", () -> false);
     return source
         .send(false, keys -> new SpanSearch(keys, large, () -> current, firstUnseen), spans)
         .thenApply(done -> () -> passLarge(large, spans.last(), firstUnseen));
@@ -323,13 +326,16 @@ public final class Watches {
   /**
    * @param firstUnseen the number of the first group that was created after the search had begun
    */
-  private void passLarge(long large, Map<Long, Span> spans, long firstUnseen) {
+  private void passLarge(long large, Map<Long, ChangeIndexRange> spans, long firstUnseen) {
     long from = next;
     next = Math.max(next, large + 1);
     steps.forEach(
         current.all(),
         group -> {
-          Span span = group.number() >= firstUnseen ? Span.whole(large) : spans.get(group.number());
+          ChangeIndexRange span =
+              group.number() >= firstUnseen
+                  ? ChangeIndexRange.whole(large)
+                  : spans.get(group.number());
           if (span != null) {
             forEachPart(
                 group,

@@ -21,7 +21,7 @@ import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.server.MemoryBudget;
-import synod.server.Receiver;
+import synod.server.SliceSink;
 import synod.server.ViewReader;
 import synod.server.net.Exchange;
 import synod.server.read.Slices;
@@ -109,7 +109,7 @@ final class BatchTransactions {
 
   private record Slice(Outcome outcome, MemoryBudget.@Nullable Reservation memory) {}
 
-  private final class Response implements Receiver<Outcome> {
+  private final class Response implements SliceSink<Outcome> {
     private final long id;
 
     /** The gateway's outcome, without entries; null until it has arrived. */

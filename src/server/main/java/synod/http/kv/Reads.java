@@ -20,8 +20,8 @@ import synod.model.request.Outcome;
 import synod.node.request.Requests;
 import synod.node.state.NodeFacts;
 import synod.paxos.Role;
-import synod.server.Collector;
 import synod.server.EventLoop;
+import synod.server.LastSliceSink;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 import synod.server.ViewReader;
@@ -88,7 +88,8 @@ public final class Reads {
       Outcome.Answered reached,
       Query query,
       Function<ReadView, Slices<HttpResponse>> open) {
-    Collector<HttpResponse> response = new Collector<>(request.client(), request::isDisconnected);
+    LastSliceSink<HttpResponse> response =
+        new LastSliceSink<>(request.client(), request::isDisconnected);
     return reader
         .send(reached.appliedSlot(), request.principal(), query, open, response)
         .thenApply(done -> response.last().holding(response.memory()));
@@ -115,7 +116,8 @@ public final class Reads {
               if (!(outcome instanceof Outcome.Answered reached)) {
                 return CompletableFuture.completedFuture(Optional.of(outcome));
               }
-              Collector<Optional<Outcome>> found = new Collector<>(request.client(), () -> false);
+              LastSliceSink<Optional<Outcome>> found =
+                  new LastSliceSink<>(request.client(), () -> false);
               return reader
                   .send(
                       reached.appliedSlot(),

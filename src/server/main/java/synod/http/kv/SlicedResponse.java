@@ -8,14 +8,14 @@ import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.ResponseStream;
 import synod.server.MemoryBudget;
-import synod.server.Receiver;
+import synod.server.SliceSink;
 import synod.server.net.Exchange;
 
 /**
  * A response that arrives in slices. A single slice becomes an ordinary body; several slices are
  * streamed, each after the client has read the previous one. Confined to the event loop.
  */
-public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
+public final class SlicedResponse implements SliceSink<byte[]>, ResponseStream {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
   private final Exchange exchange;

@@ -24,8 +24,8 @@ import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
-import synod.server.Collector;
 import synod.server.EventLoop;
+import synod.server.LastSliceSink;
 import synod.server.MemoryBudget;
 import synod.server.PrefixWatches;
 import synod.server.PrefixWatches.Batch;
@@ -267,7 +267,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   @Override
   public CompletionStage<Piece> again() {
     Extent extent = requireNonNull(last);
-    Collector<byte[]> text = new Collector<>(client(), () -> false);
+    LastSliceSink<byte[]> text = new LastSliceSink<>(client(), () -> false);
     return shared
         .reader()
         .send(

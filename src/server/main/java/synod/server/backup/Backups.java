@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
-import synod.server.Receiver;
 import synod.server.SharedResources;
+import synod.server.SliceSink;
 import synod.server.ViewReader;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
@@ -54,7 +54,7 @@ public final class Backups {
    * Sends a backup of this node's replica.
    *
    * @param minSlot the slot that the backup must contain
-   * @param isSalvage see {@link Receiver#isSalvage}
+   * @param isSalvage see {@link SliceSink#isSalvage}
    * @param permission checks the client against the users and roles in the backup
    * @param convert creates a slice from a part; called on a reader thread
    * @return a stage like that of {@link ViewReader#send}
@@ -64,7 +64,7 @@ public final class Backups {
       boolean isSalvage,
       Function<AccessControl, AccessControl.Verdict> permission,
       Function<Part, T> convert,
-      Receiver<T> receiver) {
+      SliceSink<T> receiver) {
     if (running == MAX_CONCURRENT) {
       return CompletableFuture.failedFuture(
           new ViewLostException(
@@ -113,7 +113,7 @@ public final class Backups {
     }
   }
 
-  private record LongRunning<T>(Receiver<T> receiver, boolean isSalvage) implements Receiver<T> {
+  private record LongRunning<T>(SliceSink<T> receiver, boolean isSalvage) implements SliceSink<T> {
     @Override
     public CompletionStage<Void> take(
         T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {

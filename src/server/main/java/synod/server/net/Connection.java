@@ -400,7 +400,7 @@ final class Connection extends ChannelDuplexHandler {
       return admittedBytes();
     }
     ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
-    return Strangers.CONNECTION_BYTES
+    return UnadmittedConnections.CONNECTION_BYTES
         + (encryption == null ? 0 : TLS_BYTES)
         + exchangeBytes
         + bufferedHeap()

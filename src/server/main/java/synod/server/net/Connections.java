@@ -10,18 +10,19 @@ import java.util.stream.Stream;
 import synod.node.health.Limit;
 import synod.node.health.LimitUse;
 import synod.node.health.Refusal;
+import synod.server.ConnectionMemoryPool;
+import synod.server.ConnectionMemoryPool.Purpose;
 import synod.server.EventLoop;
-import synod.server.OpenPool;
-import synod.server.OpenPool.Purpose;
-import synod.server.Pools;
+import synod.server.MemoryPools;
 import synod.server.RequestMemory;
 
 /**
  * Admits the connections and requests of all ports. Confined to the event loop.
  *
- * <p>A connection belongs to the {@link Strangers} until it sends a request with valid credentials,
- * or one that needs none. It is then <em>admitted</em> to the {@link OpenPool}. If that pool is
- * full, the newcomer is refused, but its probes and the operator's requests are still answered.
+ * <p>A connection belongs to the {@link UnadmittedConnections} until it sends a request with valid
+ * credentials, or one that needs none. It is then <em>admitted</em> to the {@link
+ * ConnectionMemoryPool}. If that pool is full, the newcomer is refused, but its probes and the
+ * operator's requests are still answered.
  *
  * <p>Invariant: an admitted client loses a connection or a request only if it has stalled, or if it
  * holds far more memory than its requests explain.
@@ -40,13 +41,13 @@ final class Connections {
 
   final EventLoop loop;
   final Turns turns;
-  final Pools pools;
+  final MemoryPools pools;
   final Http2Options http2;
 
   private final int maxConnections;
-  private final OpenPool open;
+  private final ConnectionMemoryPool open;
   private final LimitUse limits;
-  private final Strangers strangers = new Strangers();
+  private final UnadmittedConnections strangers = new UnadmittedConnections();
   private final Set<Connection> all = new HashSet<>();
 
   /** The size of {@link #all}, for other threads. */
@@ -59,7 +60,7 @@ final class Connections {
   private boolean isDraining;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  Connections(EventLoop loop, Pools pools, int maxConnections, Http2Options http2) {
+  Connections(EventLoop loop, MemoryPools pools, int maxConnections, Http2Options http2) {
     this.loop = loop;
     this.pools = pools;
     this.maxConnections = maxConnections;
@@ -68,7 +69,8 @@ final class Connections {
     limits = pools.limits();
     turns = new Turns(loop, this::limitUnsent);
     limits.track(Limit.OPEN, open::used, open.limit(Purpose.CONNECTION));
-    limits.track(Limit.STRANGERS, strangers::bytes, Math.min(Strangers.MAX_BYTES, open.size()));
+    limits.track(
+        Limit.STRANGERS, strangers::bytes, Math.min(UnadmittedConnections.MAX_BYTES, open.size()));
     limits.track(Limit.CONNECTIONS, () -> count, maxAdmitted());
     limits.trackWaiting(Limit.REQUESTS, pools.requests()::waiting);
     limits.trackWaiting(
@@ -80,7 +82,10 @@ final class Connections {
         pools.responseBytes());
   }
 
-  /** As in the {@link OpenPool}, a sixteenth of the file descriptors is left to strangers. */
+  /**
+   * As in the {@link ConnectionMemoryPool}, a sixteenth of the file descriptors is left to
+   * strangers.
+   */
   private int maxAdmitted() {
     return maxConnections - maxConnections / 16;
   }
@@ -108,10 +113,10 @@ final class Connections {
       return;
     }
     charge(connection, connection.bytes());
-    long room = Math.min(Strangers.MAX_BYTES, open.size() - open.used());
+    long room = Math.min(UnadmittedConnections.MAX_BYTES, open.size() - open.used());
     while (!strangers.isEmpty() && (strangers.bytes() > room || all.size() > maxConnections)) {
       limits.refused(Refusal.STRANGER_EVICTED);
-      strangers.leastDeserving().abort();
+      strangers.evictionCandidate().abort();
     }
     if (open.used() > open.size()) {
       closeLargestBuffers();
@@ -203,7 +208,7 @@ final class Connections {
       return refuse(exchange, hasDescriptor() ? Refusal.NEW_CLIENT : Refusal.NO_DESCRIPTOR);
     }
     strangers.touch(connection);
-    return connection.exchanges.size() < Strangers.MAX_STREAMS
+    return connection.exchanges.size() < UnadmittedConnections.MAX_STREAMS
         || refuse(exchange, Refusal.STRANGER_REQUEST);
   }
 

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import synod.io.TcpKeepAlive;
 import synod.node.security.ClientTls;
 import synod.server.EventLoop;
-import synod.server.Pools;
+import synod.server.MemoryPools;
 
 /** Accepts clients at any number of addresses, which share one set of limits. Thread-safe. */
 public final class Server {
@@ -58,7 +58,7 @@ public final class Server {
   /**
    * @param maxConnections the maximum number of connections to all ports
    */
-  public Server(EventLoop loop, Pools pools, int maxConnections, Http2Options http2) {
+  public Server(EventLoop loop, MemoryPools pools, int maxConnections, Http2Options http2) {
     this.loop = loop;
     connections = new Connections(loop, pools, maxConnections, http2);
     backlog =

@@ -73,7 +73,7 @@ final class ServerTls {
   private final ClientTls settings;
   private final Handshakes handshakes;
   private final TlsContexts contexts;
-  private final ClientChains<Connection> chains = new ClientChains<>();
+  private final CertificateAccounting<Connection> chains = new CertificateAccounting<>();
 
   ServerTls(ClientTls settings, boolean offersHttp2, Handshakes handshakes) {
     this.settings = settings;

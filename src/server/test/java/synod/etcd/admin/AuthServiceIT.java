@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.messages.ResponseHeader;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
+import synod.etcd.rpc.RpcResponder;
 import synod.http.OneNode;
 import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
@@ -59,7 +59,7 @@ class AuthServiceIT {
   }
 
   /** A call whose client ignores all responses. */
-  private static final class Call implements Answers<ResponseHeader> {
+  private static final class Call implements RpcResponder<ResponseHeader> {
     @Override
     public CompletionStage<Void> send(ResponseHeader answer, MemoryBudget.Reservation memory) {
       return CallHandler.DONE;

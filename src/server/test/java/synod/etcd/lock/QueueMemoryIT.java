@@ -23,9 +23,9 @@ import synod.etcd.kv.ViewResponses;
 import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.LockRequest;
 import synod.etcd.messages.WatchRequest;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.RpcCall;
+import synod.etcd.rpc.RpcResponder;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.model.internal.Principal;
@@ -173,7 +173,7 @@ class QueueMemoryIT {
   }
 
   /** A call whose client ignores all responses. */
-  private final class Call<A extends Message> implements Answers<A> {
+  private final class Call<A extends Message> implements RpcResponder<A> {
     @Override
     public CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory) {
       return CallHandler.DONE;

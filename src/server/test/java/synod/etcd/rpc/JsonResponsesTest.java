@@ -35,7 +35,7 @@ class JsonResponsesTest {
     Slices<byte[]> slices =
         StreamedMessage.of(LeaseTimeToLiveResponse.getDefaultInstance())
             .with(LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, new Element.Bytes(value))
-            .slices(Answers.Encoding.JSON);
+            .slices(RpcResponder.Encoding.JSON);
 
     assertThat(slices.plan()).isGreaterThanOrEqualTo((4 << 20) + slices.read().length);
   }

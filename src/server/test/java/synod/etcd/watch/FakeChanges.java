@@ -20,7 +20,7 @@ import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
-import synod.server.Receiver;
+import synod.server.SliceSink;
 import synod.server.read.Slices;
 import synod.store.KvStateMachine;
 import synod.store.ReadView;
@@ -67,7 +67,7 @@ final class FakeChanges implements ChangeSource {
   Runnable progressTimer;
 
   /** By default, the clock makes the watches yield after every other step. */
-  LongSupplier clock = () -> this.now += Steps.SHARE_NANOS / 2;
+  LongSupplier clock = () -> this.now += WatchScheduler.SHARE_NANOS / 2;
 
   private long now;
 
@@ -137,7 +137,7 @@ final class FakeChanges implements ChangeSource {
    */
   @Override
   public <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver) {
+      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> receiver) {
     reads++;
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (holdsReads) {
@@ -151,7 +151,7 @@ final class FakeChanges implements ChangeSource {
   }
 
   private <T> void step(
-      Slices<T> slices, Receiver<T> receiver, CompletableFuture<Void> done, boolean isFirst) {
+      Slices<T> slices, SliceSink<T> receiver, CompletableFuture<Void> done, boolean isFirst) {
     if (isAway && isFirst) {
       done.completeExceptionally(new IllegalStateException("the replica is not open"));
       return;

@@ -34,9 +34,9 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchProgressRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.RpcResponder;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
@@ -44,10 +44,10 @@ import synod.model.internal.Principal;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Transaction;
 import synod.node.peer.channel.NodeLoop;
+import synod.server.ConnectionMemoryPool;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
-import synod.server.OpenPool;
-import synod.server.Receiver;
+import synod.server.SliceSink;
 import synod.testsupport.Allocation;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
@@ -56,7 +56,7 @@ class WatchesTest {
 
   private final FakeChanges changes = new FakeChanges();
   private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20, refusal -> {});
-  private final OpenPool retained = new OpenPool(14 << 20, refusal -> {});
+  private final ConnectionMemoryPool retained = new ConnectionMemoryPool(14 << 20, refusal -> {});
   private final Watches watches =
       new Watches(changes, retained, new AtomicLong(), EtcdOptions.PROGRESS_INTERVAL);
 
@@ -68,7 +68,7 @@ class WatchesTest {
   private AccessControl access = AccessControl.NONE;
 
   /** A client that reads its responses either immediately or when the test asks it to. */
-  private class Client implements Answers<WatchResponse> {
+  private class Client implements RpcResponder<WatchResponse> {
     private final WatchCall call =
         new WatchCall(
             watches,
@@ -138,10 +138,10 @@ class WatchesTest {
     }
 
     @Override
-    public Receiver<byte[]> slices() {
+    public SliceSink<byte[]> slices() {
       ByteArrayOutputStream message = new ByteArrayOutputStream();
       int before = received.size();
-      return new Receiver<>() {
+      return new SliceSink<>() {
         @Override
         public CompletionStage<Void> take(
             byte[] slice, MemoryBudget.Reservation reserved, boolean isLast) {
@@ -501,7 +501,7 @@ class WatchesTest {
         () -> {
           changes.put("a", "x".repeat(bytes));
           Client client = new Client();
-          client.encoding = Answers.Encoding.JSON_LINE;
+          client.encoding = RpcResponder.Encoding.JSON_LINE;
           client.watch(of("a", "").setStartRevision(2).setFragment(true));
           changes.answerAll();
           assertThat(client.events(0)).hasSize(1);
@@ -855,7 +855,7 @@ class WatchesTest {
           assertThat(client.received)
               .as("responses that the client has not read")
               .hasSizeLessThan(30);
-          assertThat(changes.largestTask).isLessThan(3 * Steps.SHARE_NANOS);
+          assertThat(changes.largestTask).isLessThan(3 * WatchScheduler.SHARE_NANOS);
 
           while (!client.waiting.isEmpty()) {
             client.takeAll();
@@ -863,7 +863,7 @@ class WatchesTest {
           }
           assertThat(client.received).hasSize(1_000).allMatch(each -> each.getEventsCount() == 500);
           assertThat(client.received).map(WatchResponse::getWatchId).doesNotHaveDuplicates();
-          assertThat(changes.largestTask).isLessThan(3 * Steps.SHARE_NANOS);
+          assertThat(changes.largestTask).isLessThan(3 * WatchScheduler.SHARE_NANOS);
         });
   }
 

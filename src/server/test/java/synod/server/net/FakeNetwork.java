@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import synod.node.health.LimitUse;
 import synod.node.health.Refusal;
+import synod.server.ConnectionMemoryPool;
 import synod.server.EventLoop;
-import synod.server.OpenPool;
-import synod.server.Pools;
+import synod.server.MemoryPools;
 import synod.server.RequestMemory;
 
 /** The real server without sockets or threads: everything runs on the calling thread. */
@@ -28,7 +28,7 @@ public final class FakeNetwork implements Dispatcher {
   public final EventLoop loop = new EventLoop(host.eventLoop());
   public final RequestMemory memory;
   final LimitUse limits = new LimitUse(System::nanoTime);
-  final Pools pools;
+  final MemoryPools pools;
   private final Connections connections;
   private Consumer<Exchange> api = exchange -> exchange.end();
 
@@ -41,12 +41,12 @@ public final class FakeNetwork implements Dispatcher {
 
   FakeNetwork(long requestBytes, long openBytes, int maxConnections) {
     // The memory for requests has nothing to borrow, so that tests can fill it.
-    OpenPool empty = new OpenPool(0, limits::refused);
+    ConnectionMemoryPool empty = new ConnectionMemoryPool(0, limits::refused);
     memory = new RequestMemory(loop, requestBytes, empty, () -> limits.refused(Refusal.REQUEST));
-    Pools usual = Pools.of(loop, HEAP, limits);
+    MemoryPools usual = MemoryPools.of(loop, HEAP, limits);
     pools =
-        new Pools(
-            new OpenPool(openBytes, limits::refused),
+        new MemoryPools(
+            new ConnectionMemoryPool(openBytes, limits::refused),
             memory,
             usual.probes(),
             usual.strangerRequests(),

@@ -30,7 +30,7 @@ import synod.node.health.LimitUse;
 import synod.node.peer.channel.NodeLoop;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
-import synod.server.Pools;
+import synod.server.MemoryPools;
 
 /** No number of connections can use up the memory or the time of the event loop. */
 class SocketsIT implements Dispatcher {
@@ -45,7 +45,7 @@ class SocketsIT implements Dispatcher {
   private final AtomicInteger slowRequests = new AtomicInteger();
   private final MemoryBudget budget = new MemoryBudget(loop, 1, refusal -> {});
   private final CompletableFuture<Exchange> large = new CompletableFuture<>();
-  private Pools pools;
+  private MemoryPools pools;
   private Server server;
   private int port;
 
@@ -55,7 +55,7 @@ class SocketsIT implements Dispatcher {
   }
 
   private void listen(int maxConnections) {
-    pools = Pools.of(loop, 192 << 20, new LimitUse(System::nanoTime));
+    pools = MemoryPools.of(loop, 192 << 20, new LimitUse(System::nanoTime));
     server = new Server(loop, pools, maxConnections, Http2Options.DEFAULT);
     port =
         server

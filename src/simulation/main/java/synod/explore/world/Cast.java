@@ -10,8 +10,8 @@ public final class Cast {
   public final World world;
   public final boolean alike;
   public final Messages messages = new Messages();
-  public final Machine acceptors;
-  public final Machine[] proposers = new Machine[2];
+  public final RoleTransitionCache acceptors;
+  public final RoleTransitionCache[] proposers = new RoleTransitionCache[2];
 
   /**
    * @param alike whether states that differ only by the acceptors' names count as one
@@ -21,11 +21,13 @@ public final class Cast {
     // If the epochs have different members, or one disk is special, the acceptors are not
     // interchangeable.
     this.alike = alike && !world.has(World.Option.CHANGE) && !world.has(World.Option.ROLLBACK);
-    acceptors = new Machine(Integer.MAX_VALUE, () -> new AcceptorRole(world, mutant, messages));
+    acceptors =
+        new RoleTransitionCache(Integer.MAX_VALUE, () -> new AcceptorRole(world, mutant, messages));
     for (int place = 0; place < 2; place++) {
       int p = place;
       proposers[p] =
-          new Machine(1 << PROPOSER_BITS, () -> new ProposerRole(p, world, mutant, messages));
+          new RoleTransitionCache(
+              1 << PROPOSER_BITS, () -> new ProposerRole(p, world, mutant, messages));
     }
   }
 
@@ -34,11 +36,11 @@ public final class Cast {
     return proposers[0].isBlind(at.proposers[0]) && proposers[1].isBlind(at.proposers[1]);
   }
 
-  Machine.ReachedState acceptor(Block block) {
+  RoleTransitionCache.ReachedState acceptor(AcceptorSubstate block) {
     return acceptors.state(block.local());
   }
 
-  Machine.ReachedState proposer(Situation at, int place) {
+  RoleTransitionCache.ReachedState proposer(Situation at, int place) {
     return proposers[place].state(at.proposers[place]);
   }
 }

@@ -13,19 +13,21 @@ public final class Packing {
   private static final long P_MASK = (1 << P_BITS) - 1;
 
   private final Cast cast;
-  private final Interner<Block> blocks = new Interner<>("states of an acceptor", 1 << BITS);
-  private final Interner<Header> headers = new Interner<>("sets of bounds", 1 << BITS);
+  private final Interner<AcceptorSubstate> blocks =
+      new Interner<>("states of an acceptor", 1 << BITS);
+  private final Interner<SharedSubstate> headers = new Interner<>("sets of bounds", 1 << BITS);
 
   /**
    * Assigns an id to each combined state of the third and fourth acceptors, which are packed
    * together. Acceptors are never renamed in a model with four acceptors.
    */
-  private final Interner<List<Block>> pairs = new Interner<>("states of two acceptors", 1 << BITS);
+  private final Interner<List<AcceptorSubstate>> pairs =
+      new Interner<>("states of two acceptors", 1 << BITS);
 
   private final int[] numbers = new int[3];
   private long high;
   private long low;
-  private Order order = Order.ALL.get(0);
+  private AcceptorPermutation order = AcceptorPermutation.ALL.get(0);
   private int lookalikes;
 
   /**
@@ -49,19 +51,19 @@ public final class Packing {
     int header = headers.number(state.header);
     high = Long.MAX_VALUE;
     if (!cast.alike) {
-      consider(state, header, Order.ALL.get(0));
+      consider(state, header, AcceptorPermutation.ALL.get(0));
       lookalikes = 1;
     } else if (cast.isBlind(state)) {
-      consider(state, header, Order.ascending(numbers));
-      lookalikes = Order.arrangements(numbers);
+      consider(state, header, AcceptorPermutation.ascending(numbers));
+      lookalikes = AcceptorPermutation.arrangements(numbers);
     } else {
       int same = 0;
-      for (Order candidate : Order.ALL) {
+      for (AcceptorPermutation candidate : AcceptorPermutation.ALL) {
         if (candidate.ascends(numbers)) {
           same = consider(state, header, candidate) ? 1 : same + (isLowest ? 1 : 0);
         }
       }
-      lookalikes = Order.ALL.size() / same;
+      lookalikes = AcceptorPermutation.ALL.size() / same;
     }
   }
 
@@ -70,7 +72,7 @@ public final class Packing {
    * far, adopts it and returns true. Sets {@link #isLowest} if the permutation ties with the best
    * one so far.
    */
-  private boolean consider(Situation state, int header, Order candidate) {
+  private boolean consider(Situation state, int header, AcceptorPermutation candidate) {
     long p = cast.proposers[0].renamed(state.proposers[0], candidate);
     long q = cast.proposers[1].renamed(state.proposers[1], candidate);
     long first = numbers[candidate.oldPlace(0)];
@@ -100,7 +102,7 @@ public final class Packing {
   }
 
   /** The permutation that was applied to the acceptors. */
-  public Order order() {
+  public AcceptorPermutation order() {
     return order;
   }
 
@@ -110,13 +112,13 @@ public final class Packing {
   }
 
   public Situation unpack(long packedHigh, long packedLow) {
-    Block first = blocks.get((int) (packedHigh >>> BITS + P_BITS));
-    Block second = blocks.get((int) (packedHigh >>> P_BITS & MASK));
+    AcceptorSubstate first = blocks.get((int) (packedHigh >>> BITS + P_BITS));
+    AcceptorSubstate second = blocks.get((int) (packedHigh >>> P_BITS & MASK));
     int rest = (int) (packedLow >>> BITS + P_BITS);
-    Block[] all =
+    AcceptorSubstate[] all =
         hasFourth()
-            ? new Block[] {first, second, pairs.get(rest).get(0), pairs.get(rest).get(1)}
-            : new Block[] {first, second, blocks.get(rest)};
+            ? new AcceptorSubstate[] {first, second, pairs.get(rest).get(0), pairs.get(rest).get(1)}
+            : new AcceptorSubstate[] {first, second, blocks.get(rest)};
     int[] proposers = {(int) (packedHigh & P_MASK), (int) (packedLow >>> BITS & P_MASK)};
     return new Situation(all, proposers, headers.get((int) (packedLow & MASK)));
   }

@@ -26,7 +26,7 @@ public final class Rules {
     for (int number : votes) {
       Messages.Vote vote = messages.voteOf(number);
       int count = 0;
-      for (Block block : state.blocks) {
+      for (AcceptorSubstate block : state.blocks) {
         for (int held : block.votes()) {
           count += held == number ? 1 : 0;
           if (!harmOnly && messages.voteOf(held).isRivalOf(vote)) {

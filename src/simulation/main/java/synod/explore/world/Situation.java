@@ -4,23 +4,26 @@ import java.util.Arrays;
 
 /** The global state of the model, unpacked so that it can be modified. */
 public final class Situation {
-  public final Block[] blocks;
+  public final AcceptorSubstate[] blocks;
   public final int[] proposers;
-  public Header header;
+  public SharedSubstate header;
 
-  public Situation(Block[] blocks, int[] proposers, Header header) {
+  public Situation(AcceptorSubstate[] blocks, int[] proposers, SharedSubstate header) {
     this.blocks = blocks;
     this.proposers = proposers;
     this.header = header;
   }
 
   public static Situation first(World world) {
-    Block[] blocks = new Block[world.acceptors()];
-    Arrays.fill(blocks, Block.FIRST);
-    return new Situation(blocks, new int[] {Machine.ROOT, Machine.ROOT}, Header.first(world));
+    AcceptorSubstate[] blocks = new AcceptorSubstate[world.acceptors()];
+    Arrays.fill(blocks, AcceptorSubstate.FIRST);
+    return new Situation(
+        blocks,
+        new int[] {RoleTransitionCache.ROOT, RoleTransitionCache.ROOT},
+        SharedSubstate.first(world));
   }
 
-  Situation with(Header changed) {
+  Situation with(SharedSubstate changed) {
     return new Situation(blocks.clone(), proposers.clone(), changed);
   }
 }

@@ -17,7 +17,7 @@ public final class Successors {
   private final World world;
   private final Messages messages;
   private final Rules rules;
-  private final Forgetting forgetting;
+  private final ObsoleteStatePruner forgetting;
   private final Packing packing;
 
   private Situation base = null;
@@ -45,7 +45,7 @@ public final class Successors {
     this.world = cast.world;
     this.messages = cast.messages;
     this.rules = new Rules(cast);
-    this.forgetting = new Forgetting(cast);
+    this.forgetting = new ObsoleteStatePruner(cast);
     this.packing = packing;
   }
 
@@ -74,7 +74,7 @@ public final class Successors {
   // Acceptors
 
   private void acceptorMoves(int place) {
-    Block block = base.blocks[place];
+    AcceptorSubstate block = base.blocks[place];
     ofAcceptor = true;
     actor = place;
     if (place == World.HEARING
@@ -108,23 +108,23 @@ public final class Successors {
     }
   }
 
-  private void acceptor(int input, Header header) {
+  private void acceptor(int input, SharedSubstate header) {
     inputs[0] = input;
     inputCount = 1;
-    Block block = base.blocks[actor];
-    Machine.Step step = cast.acceptors.step(block.local(), input);
+    AcceptorSubstate block = base.blocks[actor];
+    RoleTransitionCache.Step step = cast.acceptors.step(block.local(), input);
     if (step.broken() != null) {
       stopped(step.broken());
       return;
     }
-    int[] out = Block.with(block.out(), step.sent());
+    int[] out = AcceptorSubstate.with(block.out(), step.sent());
     if (step.to() == block.local() && out == block.out()) {
       return; // a duplicate message or a crash that changes nothing
     }
     Situation next = base.with(header);
     int[] counted = world.has(World.Option.ROLLBACK) ? new int[0] : step.votes();
-    int[] votes = Block.with(block.votes(), counted);
-    next.blocks[actor] = new Block(step.to(), block.in(), out, votes);
+    int[] votes = AcceptorSubstate.with(block.votes(), counted);
+    next.blocks[actor] = new AcceptorSubstate(step.to(), block.in(), out, votes);
     try {
       rules.voted(next, counted);
     } catch (RuleBroken e) {
@@ -147,7 +147,7 @@ public final class Successors {
           int input = Input.receive(i, message);
           inputs[depth] = input;
           inputCount = depth + 1;
-          Machine.Step step = cast.proposers[actor].step(local, input);
+          RoleTransitionCache.Step step = cast.proposers[actor].step(local, input);
           if (!step.isSilent()) {
             proposer(local, step, base.header);
           } else if (!seen.get(step.to())) {
@@ -186,7 +186,7 @@ public final class Successors {
 
   private void campaign(int local, int depth, int from, int heardOf) {
     int epoch = epoch(from - 1);
-    Header after = base.header.afterCampaign(actor);
+    SharedSubstate after = base.header.afterCampaign(actor);
     own(local, depth, Input.campaign(from, heardOf, epoch, false), after);
     if (epoch == 0 && world.has(World.Option.CHANGE)) {
       own(local, depth, Input.campaign(from, heardOf, epoch, true), after);
@@ -203,16 +203,16 @@ public final class Successors {
     return 0;
   }
 
-  private void own(int local, int depth, int input, Header header) {
+  private void own(int local, int depth, int input, SharedSubstate header) {
     inputs[depth] = input;
     inputCount = depth + 1;
-    Machine.Step step = cast.proposers[actor].step(local, input);
+    RoleTransitionCache.Step step = cast.proposers[actor].step(local, input);
     if (!step.isSilent() || step.to() != local) {
       proposer(local, step, header);
     }
   }
 
-  private void proposer(int from, Machine.Step step, Header header) {
+  private void proposer(int from, RoleTransitionCache.Step step, SharedSubstate header) {
     if (step.broken() != null) {
       stopped(step.broken());
       return;
@@ -227,9 +227,9 @@ public final class Successors {
           rules.leads(base, message);
         }
         int to = step.receivers()[k];
-        Block block = next.blocks[to];
-        int[] in = Block.with(block.in(), message);
-        next.blocks[to] = new Block(block.local(), in, block.out(), block.votes());
+        AcceptorSubstate block = next.blocks[to];
+        int[] in = AcceptorSubstate.with(block.in(), message);
+        next.blocks[to] = new AcceptorSubstate(block.local(), in, block.out(), block.votes());
       }
       rules.claimed(next, step.claims());
     } catch (RuleBroken e) {

@@ -19,13 +19,13 @@ import synod.node.state.NodeFacts;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.sim.base.Lines;
 import synod.sim.base.SimulationFailure;
+import synod.sim.base.TraceFormatter;
 import synod.sim.node.Computer;
-import synod.sim.node.MembershipLife;
 import synod.sim.node.ReportLinks;
 import synod.sim.node.SimDisk;
-import synod.store.Lineage;
+import synod.sim.node.SimMembership;
+import synod.store.LeaderHistory;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 import synod.store.log.EntryCodec;
@@ -147,7 +147,7 @@ final class Host extends Computer {
   }
 
   @Override
-  public Lineage lineage() {
+  public LeaderHistory lineage() {
     return isUp() ? node().state().membership().lineage() : null;
   }
 
@@ -277,7 +277,7 @@ final class Host extends Computer {
             != null)) {
       return true;
     }
-    Members next = MembershipLife.proposed(new MembershipEffect.Submit(send.node(), submit));
+    Members next = SimMembership.proposed(new MembershipEffect.Submit(send.node(), submit));
     sim.trace().say("%s  submits %s", this, next);
     if (changes.stream().noneMatch(request -> request.nodes().equals(next.nodes()))) {
       sim.watch().decided(this, next);
@@ -302,7 +302,10 @@ final class Host extends Computer {
     sim.trace()
         .add(from.hashCode() * 100L + index(), send.message().getClass().getName().hashCode());
     if (sim.trace().isReadable()) {
-      sim.trace().say("%s -> %s %s  %s", from, this, send.role().label(), Lines.of(send.message()));
+      sim.trace()
+          .say(
+              "%s -> %s %s  %s",
+              from, this, send.role().label(), TraceFormatter.of(send.message()));
     }
     node().deliver(from, send.role(), send.message());
   }

@@ -14,7 +14,7 @@ import synod.node.message.RoleMessage;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Effect;
 import synod.paxos.Role;
-import synod.sim.base.Lines;
+import synod.sim.base.TraceFormatter;
 import synod.sim.node.SimDisk;
 
 /**
@@ -157,7 +157,7 @@ final class Machine {
       return true;
     }
     if (sim.trace().isReadable()) {
-      sim.trace().say("%s  %s", host, Lines.of(here.message()));
+      sim.trace().say("%s  %s", host, TraceFormatter.of(here.message()));
     }
     return host.admits(
         new Effect.Send(host.name(), Role.valueOf(actor.toUpperCase(Locale.ROOT)), here.message()));

@@ -186,7 +186,7 @@ public final class Client {
   private static boolean isHousekeeping(Command command) {
     return !(command instanceof Command.Put
         || command instanceof Command.Delete
-        || (command instanceof Command.Transact transact && !Churn.owns(transact)));
+        || (command instanceof Command.Transact transact && !MultiStepCommands.owns(transact)));
   }
 
   /**

@@ -16,7 +16,7 @@ import synod.sim.base.Payloads;
 
 /**
  * Generates client requests on a few keys: plain and conditional writes, transactions, all kinds of
- * reads, and some {@link Churn}.
+ * reads, and some {@link MultiStepCommands}.
  */
 public final class Workload {
   private final SplittableRandom random;
@@ -64,7 +64,7 @@ public final class Workload {
       Condition condition = choice < 54 ? Condition.NONE : condition();
       return write(new Command.Delete(key, condition, random.nextBoolean()));
     } else if (choice < 65) {
-      return write(Churn.next(random, lastSeen));
+      return write(MultiStepCommands.next(random, lastSeen));
     } else if (choice < 88) {
       return Optional.of(new Operation.LinearizableRead(new Query.Get(key)));
     } else if (choice < 95) {

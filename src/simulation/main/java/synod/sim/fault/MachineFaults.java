@@ -22,12 +22,12 @@ import synod.sim.node.World;
 import synod.store.KvStateMachine;
 import synod.store.Replica;
 
-/** Destroys, damages, copies and exchanges disks and machines, within the {@link Limits}. */
+/** Destroys, damages, copies and exchanges disks and machines, within the {@link FaultLimits}. */
 public final class MachineFaults {
   private final World sim;
   private final SplittableRandom random;
   private final Epochs epochs;
-  private final Limits limits;
+  private final FaultLimits limits;
 
   /** For each node, an earlier copy of its disk. */
   private final Map<Computer, SimDisk.Image> copies = new HashMap<>();
@@ -37,7 +37,7 @@ public final class MachineFaults {
 
   private boolean isHiding;
 
-  MachineFaults(World sim, Limits limits) {
+  MachineFaults(World sim, FaultLimits limits) {
     this.limits = limits;
     this.sim = sim;
     this.random = sim.random();

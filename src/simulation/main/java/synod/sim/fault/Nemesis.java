@@ -40,7 +40,7 @@ public final class Nemesis {
   private final SplittableRandom random;
   private final MachineFaults machines;
 
-  public Nemesis(World sim, Limits limits) {
+  public Nemesis(World sim, FaultLimits limits) {
     this.machines = new MachineFaults(sim, limits);
     this.sim = sim;
     this.random = sim.random();

@@ -25,7 +25,8 @@ final class ElectionMutants {
         if (effect instanceof Effect.Send send
             && send.message() instanceof Message.PreCampaign question) {
           Message yes = new Message.PreCampaignReply(question.nonce(), true, Ballot.NONE);
-          node.here(() -> node.proposer().ifPresent(life -> life.deliver(send.node(), yes)));
+          node.here(
+              () -> node.proposer().ifPresent(instance -> instance.deliver(send.node(), yes)));
         }
       }
       return effects;
@@ -80,7 +81,8 @@ final class ElectionMutants {
             && send.message() instanceof Message.Heartbeat beat) {
           // The forged ack counts as a response from the acceptor, but confirms no read round.
           Message ack = new Message.HeartbeatAck(beat.ballot(), -1, beat.ballot());
-          node.here(() -> node.proposer().ifPresent(life -> life.deliver(send.node(), ack)));
+          node.here(
+              () -> node.proposer().ifPresent(instance -> instance.deliver(send.node(), ack)));
         }
       }
       return effects;

@@ -17,9 +17,9 @@ import synod.paxos.Role;
 import synod.paxos.ValueInspector;
 import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
-import synod.sim.node.AcceptorLife;
 import synod.sim.node.Epochs;
 import synod.sim.node.Mutant;
+import synod.sim.node.SimAcceptor;
 import synod.sim.node.SimNode;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -55,7 +55,7 @@ final class EpochMutants {
       Message nothing = new Message.Promise(prepare.ballot(), prepare.from(), List.of(), 0, 1);
       SimNode leader = node.peer(prepare.ballot().proposer());
       for (String name : leader.configuration().quorums().acceptors()) {
-        leader.here(() -> leader.proposer().ifPresent(life -> life.deliver(name, nothing)));
+        leader.here(() -> leader.proposer().ifPresent(instance -> instance.deliver(name, nothing)));
       }
     }
   }
@@ -88,10 +88,10 @@ final class EpochMutants {
     public void deliver(
         SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
       long epoch = role == Role.ACCEPTOR ? epochOf(message, node.epoch()) : node.epoch();
-      AcceptorLife life = node.acceptor().orElse(null);
+      SimAcceptor instance = node.acceptor().orElse(null);
       Epochs epochs = node.sim().epochs();
       if (epoch <= node.epoch()
-          || life.isWriting()
+          || instance.isWriting()
           || node.disk().acceptorLog().promised().epoch() > epoch
           || !epochs.members(epoch).admits(node.name(), node.disk().id())) {
         core.accept(from, message);
@@ -101,7 +101,7 @@ final class EpochMutants {
           new Acceptor(
               node.name(), node.sim().swarm().settings(), node.disk().acceptorLog(), node.now());
       other.enter(epochs.of(epoch), VotingRight.FULL);
-      long lastWrite = lastWrites.getOrDefault(node.name() + life.number, 0L);
+      long lastWrite = lastWrites.getOrDefault(node.name() + instance.number, 0L);
       List<Effect> effects = new ArrayList<>();
       for (Effect effect : other.receive(from, message, node.now())) {
         effects.add(
@@ -109,7 +109,7 @@ final class EpochMutants {
                 ? new Effect.Persist(lastWrite, write.records(), write.release())
                 : effect);
       }
-      life.execute(effects);
+      instance.execute(effects);
     }
 
     /**
@@ -117,7 +117,7 @@ final class EpochMutants {
      */
     @Override
     public void written(SimNode node) {
-      node.acceptor().filter(life -> !life.isWriting()).ifPresent(AcceptorLife::recover);
+      node.acceptor().filter(instance -> !instance.isWriting()).ifPresent(SimAcceptor::recover);
     }
 
     private static long epochOf(Message message, long otherwise) {

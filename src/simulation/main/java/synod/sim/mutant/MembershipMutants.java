@@ -20,12 +20,12 @@ import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
 import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
-import synod.membership.Progress;
+import synod.membership.RoleProgress;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
-import synod.sim.node.MembershipLife;
 import synod.sim.node.Mutant;
+import synod.sim.node.SimMembership;
 import synod.sim.node.SimNode;
 
 /** Bugs in the membership protocol, one class each. */
@@ -188,14 +188,14 @@ final class MembershipMutants {
   static final class AdmitsALaggard implements Mutant {
     @Override
     public PeerReport heard(SimNode node, PeerReport report) {
-      Progress real = report.progress();
+      RoleProgress real = report.progress();
       if (report.state() != MemberState.Kind.CATCHING_UP || !node.isLeading()) {
         return report;
       }
       return with(
           report,
           report.members(),
-          new Progress(
+          new RoleProgress(
               node.epoch(),
               node.servesUpTo(),
               real.chosen(),
@@ -397,7 +397,7 @@ final class MembershipMutants {
         .map(
             effect ->
                 effect instanceof MembershipEffect.Submit submit
-                    ? with(submit, change.apply(MembershipLife.proposed(submit)))
+                    ? with(submit, change.apply(SimMembership.proposed(submit)))
                     : effect)
         .toList();
   }
@@ -405,7 +405,7 @@ final class MembershipMutants {
   private static MembershipEffect with(MembershipEffect.Submit submit, Members next) {
     Message.Submit sent = submit.message();
     return new MembershipEffect.Submit(
-        submit.leader(), MembershipLife.submission(next, sent.incarnation(), sent.id()));
+        submit.leader(), SimMembership.submission(next, sent.incarnation(), sent.id()));
   }
 
   private static Members with(Members old, List<Member> nodes, List<Member> former) {
@@ -423,7 +423,7 @@ final class MembershipMutants {
         old.losses());
   }
 
-  private static PeerReport with(PeerReport old, Members members, Progress progress) {
+  private static PeerReport with(PeerReport old, Members members, RoleProgress progress) {
     return with(old, members, progress, old.observations());
   }
 
@@ -463,7 +463,7 @@ final class MembershipMutants {
   }
 
   private static PeerReport with(
-      PeerReport old, Members members, Progress progress, PeerObservations observations) {
+      PeerReport old, Members members, RoleProgress progress, PeerObservations observations) {
     return new PeerReport(
         old.self(),
         old.process(),

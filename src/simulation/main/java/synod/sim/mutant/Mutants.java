@@ -18,8 +18,8 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.acceptor.MemoryAcceptorLog;
-import synod.sim.node.AcceptorLife;
 import synod.sim.node.Mutant;
+import synod.sim.node.SimAcceptor;
 import synod.sim.node.SimNode;
 
 /**
@@ -158,7 +158,7 @@ final class Mutants {
 
     @Override
     public void written(SimNode node) {
-      node.acceptor().ifPresent(AcceptorLife::recover);
+      node.acceptor().ifPresent(SimAcceptor::recover);
     }
   }
 
@@ -247,8 +247,8 @@ final class Mutants {
                 () ->
                     node.proposer()
                         .ifPresent(
-                            life ->
-                                life.deliver(
+                            instance ->
+                                instance.deliver(
                                     send.node(),
                                     new Message.HeartbeatAck(
                                         beat.ballot(), beat.nonce(), beat.ballot()))));
@@ -304,7 +304,8 @@ final class Mutants {
         Message index =
             new Message.ReadIndex(request.incarnation(), request.id(), recovery.chosenUpTo);
         node.proposer()
-            .ifPresent(life -> life.execute(List.of(new Effect.Send(from, Role.GATEWAY, index))));
+            .ifPresent(
+                instance -> instance.execute(List.of(new Effect.Send(from, Role.GATEWAY, index))));
       } else {
         core.accept(from, message);
       }
@@ -456,12 +457,12 @@ final class Mutants {
   }
 
   /**
-   * A role restarts immediately, and mistakes the completion of writes issued before the restart
-   * for the completion of its own writes.
+   * A role restarts immediately, and bugs the completion of writes issued before the restart for
+   * the completion of its own writes.
    */
-  static final class MixesLives implements Mutant {
+  static final class MixesIncarnations implements Mutant {
     @Override
-    public boolean mixesLives() {
+    public boolean mixesIncarnations() {
       return true;
     }
   }

@@ -94,14 +94,14 @@ final class StateMutants {
    * The number of the last applied slot is written after the state changes, instead of atomically
    * with them.
    */
-  static final class AppliedSlotApart implements Mutant {
+  static final class CommitsAppliedSlotSeparately implements Mutant {
     @Override
     public OrderedStore store(SimNode node, OrderedStore store) {
       return new ForwardingStore(store) {
         @Override
         public void commit(List<Change> changes) {
           store.commit(changes.stream().filter(change -> !isState(change)).toList());
-          store.commit(changes.stream().filter(AppliedSlotApart::isState).toList());
+          store.commit(changes.stream().filter(CommitsAppliedSlotSeparately::isState).toList());
         }
       };
     }

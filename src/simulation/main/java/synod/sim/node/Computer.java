@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import synod.membership.Address;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
-import synod.membership.Clusters;
+import synod.membership.ClusterDiscovery;
 import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.Members;
@@ -17,7 +17,7 @@ import synod.membership.PeerReport;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
@@ -172,7 +172,7 @@ public abstract class Computer {
             .map(other -> other.links().latest())
             .filter(Objects::nonNull)
             .toList();
-    Clusters.repair(member(), disk().membership().clusterId(), reports, disk().newId())
+    ClusterDiscovery.repair(member(), disk().membership().clusterId(), reports, disk().newId())
         .ifPresent(disk()::replace);
     return disk().damage() == SimDisk.Damage.NONE;
   }
@@ -300,7 +300,7 @@ public abstract class Computer {
   protected abstract ReportLinks links();
 
   /** The lineage of the applied log; null until the current process has read its state. */
-  public abstract Lineage lineage();
+  public abstract LeaderHistory lineage();
 
   /** Makes the current process read its configuration again. */
   public abstract void reconfigure();

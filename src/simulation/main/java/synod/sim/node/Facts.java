@@ -1,13 +1,13 @@
 package synod.sim.node;
 
 import synod.membership.LocalState;
-import synod.membership.Progress;
+import synod.membership.RoleProgress;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.learner.Learner;
 import synod.store.Epoch;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 
 /** What the roles of one process have published. The values outlive the roles' incarnations. */
 final class Facts {
@@ -16,7 +16,7 @@ final class Facts {
 
   private final SimNode node;
   Epoch reached = Epoch.FIRST;
-  Lineage lineage;
+  LeaderHistory lineage;
   long accepted;
   long trimmedBelow = 1;
   private long applied;
@@ -25,7 +25,7 @@ final class Facts {
   private Ballot leader = Ballot.NONE;
 
   /** The learner that has last heard from the leader, and when that stops counting. */
-  private RoleLife heardBy;
+  private SimRole heardBy;
 
   private long heardUntil;
 
@@ -43,16 +43,16 @@ final class Facts {
   }
 
   /** Notes that a learner is about to receive a message. */
-  void receives(RoleLife life, Learner learner, Message message) {
+  void receives(SimRole instance, Learner learner, Message message) {
     if (message instanceof Message.Chosen notice && !notice.ballot().isBelow(learner.leader())) {
-      heardBy = life;
+      heardBy = instance;
       heardUntil =
           node.now()
               + LEADER_SILENCE * node.sim().swarm().settings().electionTimeoutMax().toNanos();
     }
   }
 
-  void learned(Learner learner, Lineage log) {
+  void learned(Learner learner, LeaderHistory log) {
     lineage = log;
     applied = log.applied();
     chosen = learner.chosenUpTo();
@@ -61,11 +61,11 @@ final class Facts {
   }
 
   private boolean hearsLeader() {
-    return heardBy != null && heardBy == node.life(Role.LEARNER) && node.now() < heardUntil;
+    return heardBy != null && heardBy == node.instance(Role.LEARNER) && node.now() < heardUntil;
   }
 
   private boolean accepts() {
-    return node.life(Role.ACCEPTOR) != null && !node.isSpaceLow();
+    return node.instance(Role.ACCEPTOR) != null && !node.isSpaceLow();
   }
 
   /** Whether anything other than a slot number has changed since the last call. */
@@ -74,7 +74,7 @@ final class Facts {
         (node.isLeading() ? 1 : 0)
             | (hearsLeader() ? 2 : 0)
             | (accepts() ? 4 : 0)
-            | (node.life(Role.LEARNER) != null ? 8 : 0);
+            | (node.instance(Role.LEARNER) != null ? 8 : 0);
     boolean isSame = flags == noticedFlags && reached == noticedEpoch && leader == noticedLeader;
     noticedFlags = flags;
     noticedEpoch = reached;
@@ -84,8 +84,8 @@ final class Facts {
 
   LocalState local() {
     boolean isDamaged = node.disk().damage() != SimDisk.Damage.NONE;
-    Progress progress =
-        new Progress(
+    RoleProgress progress =
+        new RoleProgress(
             reached.number(),
             Math.max(applied, reached.from() - 1),
             chosen,
@@ -95,8 +95,8 @@ final class Facts {
             node.isLeading(),
             hearsLeader(),
             accepts(),
-            node.life(Role.LEARNER) != null,
-            lineage == null && isDamaged ? Lineage.EMPTY : lineage);
+            node.instance(Role.LEARNER) != null,
+            lineage == null && isDamaged ? LeaderHistory.EMPTY : lineage);
     return new LocalState(
         reached,
         progress,

@@ -18,11 +18,11 @@ import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
-import synod.sim.base.Lines;
 import synod.sim.base.SimulationFailure;
+import synod.sim.base.TraceFormatter;
 import synod.store.Epoch;
 import synod.store.KvStateMachine;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
@@ -38,8 +38,8 @@ public final class SimNode extends Computer {
 
   private final World sim;
   private final Set<Role> roles;
-  private final RoleLife[] lives = new RoleLife[Role.values().length];
-  private final int[] livesBegun = new int[Role.values().length];
+  private final SimRole[] instances = new SimRole[Role.values().length];
+  private final int[] instancesStarted = new int[Role.values().length];
   private boolean up;
   private long incarnation;
   private long effectsUntilCrash = -1;
@@ -52,7 +52,7 @@ public final class SimNode extends Computer {
   private Facts facts = new Facts(this);
 
   /** The membership core of the current process; null if no process runs. */
-  private MembershipLife membership;
+  private SimMembership membership;
 
   public SimNode(World sim, String name, int index, Set<Role> roles) {
     super(sim, name, index);
@@ -66,7 +66,7 @@ public final class SimNode extends Computer {
   }
 
   /** Returns the membership core of the current process, or null if no process runs. */
-  public MembershipLife membership() {
+  public SimMembership membership() {
     return membership;
   }
 
@@ -75,7 +75,7 @@ public final class SimNode extends Computer {
   }
 
   @Override
-  public Lineage lineage() {
+  public LeaderHistory lineage() {
     return facts.lineage;
   }
 
@@ -106,7 +106,7 @@ public final class SimNode extends Computer {
 
   @Override
   public boolean hasSynced() {
-    return witness().filter(WitnessLife::isSettled).isPresent();
+    return witness().filter(SimWitness::isSettled).isPresent();
   }
 
   /** Passes a change of the roles' state on to the membership core. */
@@ -125,9 +125,9 @@ public final class SimNode extends Computer {
     disk().snapshots().install(snapshot);
     note("installs a snapshot of slot " + snapshot.slot());
     sim.published(this, new ProtocolEvent.SnapshotInstalled(snapshot.slot()));
-    LearnerLife life = new LearnerLife(this, ++livesBegun[Role.LEARNER.ordinal()]);
-    lives[Role.LEARNER.ordinal()] = life;
-    life.proceed();
+    SimLearner instance = new SimLearner(this, ++instancesStarted[Role.LEARNER.ordinal()]);
+    instances[Role.LEARNER.ordinal()] = instance;
+    instance.proceed();
   }
 
   /** The random ID of the current process, by which epochs name it. */
@@ -141,43 +141,47 @@ public final class SimNode extends Computer {
   }
 
   /** Returns the current incarnation of a role, or null if the role is down. */
-  public RoleLife life(Role role) {
-    return lives[role.ordinal()];
+  public SimRole instance(Role role) {
+    return instances[role.ordinal()];
   }
 
-  public Optional<LearnerLife> learner() {
-    return isWitness() ? Optional.empty() : Optional.ofNullable((LearnerLife) life(Role.LEARNER));
+  public Optional<SimLearner> learner() {
+    return isWitness()
+        ? Optional.empty()
+        : Optional.ofNullable((SimLearner) instance(Role.LEARNER));
   }
 
-  public Optional<WitnessLife> witness() {
-    return isWitness() ? Optional.ofNullable((WitnessLife) life(Role.LEARNER)) : Optional.empty();
+  public Optional<SimWitness> witness() {
+    return isWitness()
+        ? Optional.ofNullable((SimWitness) instance(Role.LEARNER))
+        : Optional.empty();
   }
 
-  Optional<GatewayLife> gateway() {
-    return Optional.ofNullable((GatewayLife) life(Role.GATEWAY));
+  Optional<SimGateway> gateway() {
+    return Optional.ofNullable((SimGateway) instance(Role.GATEWAY));
   }
 
-  public Optional<ProposerLife> proposer() {
-    return Optional.ofNullable((ProposerLife) life(Role.PROPOSER));
+  public Optional<SimProposer> proposer() {
+    return Optional.ofNullable((SimProposer) instance(Role.PROPOSER));
   }
 
-  public Optional<AcceptorLife> acceptor() {
-    return Optional.ofNullable((AcceptorLife) life(Role.ACCEPTOR));
+  public Optional<SimAcceptor> acceptor() {
+    return Optional.ofNullable((SimAcceptor) instance(Role.ACCEPTOR));
   }
 
   @Override
   public long proposerIncarnation() {
-    return process() * 1_000_000L + livesBegun[Role.PROPOSER.ordinal()];
+    return process() * 1_000_000L + instancesStarted[Role.PROPOSER.ordinal()];
   }
 
   @Override
   public boolean isLeading() {
-    return life(Role.PROPOSER) instanceof ProposerLife proposer && proposer.leads();
+    return instance(Role.PROPOSER) instanceof SimProposer proposer && proposer.leads();
   }
 
   @Override
   public void handOver() {
-    proposer().ifPresent(ProposerLife::handOver);
+    proposer().ifPresent(SimProposer::handOver);
   }
 
   @Override
@@ -193,11 +197,11 @@ public final class SimNode extends Computer {
     KvStateMachine machine = learner().orElseThrow().machine();
     sim.watch().compared(this, machine);
     for (String name : sim.swarm().witnesses()) {
-      Optional<Lineage> other =
+      Optional<LeaderHistory> other =
           peer(name)
               .witness()
-              .filter(life -> !life.node.disk().isForeign())
-              .map(life -> life.state().lineage());
+              .filter(instance -> !instance.node.disk().isForeign())
+              .map(instance -> instance.state().lineage());
       if (other.isPresent() && other.get().forkWith(machine.lineage()).isPresent()) {
         throw new SimulationFailure("replicas agree", "the logs of %s and %s fork", this, name);
       }
@@ -258,14 +262,14 @@ public final class SimNode extends Computer {
     for (Role role : roles) {
       if (mayRun(role) && standingBy.remove(role)) {
         begin(role);
-      } else if (!mayRun(role) && life(role) != null) {
+      } else if (!mayRun(role) && instance(role) != null) {
         end(role);
         standingBy.add(role);
       }
     }
-    acceptor().ifPresent(AcceptorLife::enter);
-    proposer().ifPresent(ProposerLife::guard);
-    witness().ifPresent(WitnessLife::follow);
+    acceptor().ifPresent(SimAcceptor::enter);
+    proposer().ifPresent(SimProposer::guard);
+    witness().ifPresent(SimWitness::follow);
   }
 
   private boolean mayRun(Role role) {
@@ -327,7 +331,7 @@ public final class SimNode extends Computer {
 
   @Override
   protected void deliver(String from, Effect.Send send) {
-    RoleLife life = life(send.role());
+    SimRole instance = instance(send.role());
     sim.trace()
         .add(from.hashCode() * 100L + index(), send.message().getClass().getName().hashCode());
     if (sim.trace().isReadable()) {
@@ -337,12 +341,12 @@ public final class SimNode extends Computer {
               from,
               this,
               send.role().label(),
-              Lines.of(send.message()),
-              life == null ? "  (down)" : "");
+              TraceFormatter.of(send.message()),
+              instance == null ? "  (down)" : "");
     }
-    if (life != null) {
+    if (instance != null) {
       sim.watch().received(this, send.role(), from, send.message());
-      life.deliver(from, send.message());
+      instance.deliver(from, send.message());
     }
   }
 
@@ -365,10 +369,10 @@ public final class SimNode extends Computer {
   }
 
   /** Called when a write issued by the given incarnation of a role becomes durable. */
-  void written(RoleLife life, long id) {
-    RoleLife present = life(life.role);
-    if (present == life || (present != null && sim.mutant().mixesLives())) {
-      life(life.role).durable(id);
+  void written(SimRole instance, long id) {
+    SimRole present = instance(instance.role);
+    if (present == instance || (present != null && sim.mutant().mixesIncarnations())) {
+      instance(instance.role).durable(id);
     }
   }
 
@@ -383,7 +387,7 @@ public final class SimNode extends Computer {
     incarnation = sim.random().nextLong(1, Long.MAX_VALUE);
     sim.mutant().starting(this);
     facts = new Facts(this);
-    membership = new MembershipLife(this);
+    membership = new SimMembership(this);
     membership.planTick();
     roles.forEach(this::begin);
   }
@@ -393,37 +397,37 @@ public final class SimNode extends Computer {
    * completed.
    */
   private void begin(Role role) {
-    int number = ++livesBegun[role.ordinal()];
+    int number = ++instancesStarted[role.ordinal()];
     Runnable resume =
         () -> {
-          if (number == livesBegun[role.ordinal()] && !mayRun(role)) {
+          if (number == instancesStarted[role.ordinal()] && !mayRun(role)) {
             standingBy.add(role);
-          } else if (number == livesBegun[role.ordinal()]) {
+          } else if (number == instancesStarted[role.ordinal()]) {
             note(role.label() + " resumes");
-            RoleLife life = newLife(role, number);
-            lives[role.ordinal()] = life;
-            life.proceed();
+            SimRole instance = newInstance(role, number);
+            instances[role.ordinal()] = instance;
+            instance.proceed();
           }
         };
-    if (sim.mutant().mixesLives()) {
+    if (sim.mutant().mixesIncarnations()) {
       here(resume);
     } else {
       disk().barrier(resume);
     }
   }
 
-  private RoleLife newLife(Role role, int number) {
+  private SimRole newInstance(Role role, int number) {
     return switch (role) {
-      case ACCEPTOR -> new AcceptorLife(this, number);
-      case PROPOSER -> new ProposerLife(this, number);
-      case LEARNER -> isWitness() ? new WitnessLife(this, number) : new LearnerLife(this, number);
-      case GATEWAY -> new GatewayLife(this, number);
+      case ACCEPTOR -> new SimAcceptor(this, number);
+      case PROPOSER -> new SimProposer(this, number);
+      case LEARNER -> isWitness() ? new SimWitness(this, number) : new SimLearner(this, number);
+      case GATEWAY -> new SimGateway(this, number);
     };
   }
 
   @Override
   public void stop(Role role, long downtime) {
-    if (up && life(role) != null) {
+    if (up && instance(role) != null) {
       end(role);
       later(downtime, () -> begin(role));
     }
@@ -432,18 +436,18 @@ public final class SimNode extends Computer {
   private void end(Role role) {
     note(role.label() + " stops");
     if (role == Role.PROPOSER) {
-      proposer().ifPresent(ProposerLife::resign);
+      proposer().ifPresent(SimProposer::resign);
     }
-    lives[role.ordinal()] = null;
+    instances[role.ordinal()] = null;
     noticeFacts();
   }
 
   @Override
   protected void storageFailed() {
-    lives[Role.ACCEPTOR.ordinal()] = null;
-    lives[Role.PROPOSER.ordinal()] = null;
-    livesBegun[Role.ACCEPTOR.ordinal()]++;
-    livesBegun[Role.PROPOSER.ordinal()]++;
+    instances[Role.ACCEPTOR.ordinal()] = null;
+    instances[Role.PROPOSER.ordinal()] = null;
+    instancesStarted[Role.ACCEPTOR.ordinal()]++;
+    instancesStarted[Role.PROPOSER.ordinal()]++;
     noticeFacts();
   }
 
@@ -451,7 +455,7 @@ public final class SimNode extends Computer {
   protected void ended() {
     up = false;
     effectsUntilCrash = -1;
-    Arrays.fill(lives, null);
+    Arrays.fill(instances, null);
     standingBy.clear();
 
     membership = null;

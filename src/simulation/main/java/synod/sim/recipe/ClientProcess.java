@@ -45,7 +45,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
   private final World sim;
   private final SplittableRandom random;
   private final String name;
-  private final RecipeMistake mistake;
+  private final RecipeMutant bug;
   private final ClientCore core;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -57,20 +57,20 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
   private long muteUntil;
   private long deafUntil;
 
-  public ClientProcess(World sim, String name, RecipeMistake mistake) {
-    this(sim, name, mistake, true);
+  public ClientProcess(World sim, String name, RecipeMutant bug) {
+    this(sim, name, bug, true);
   }
 
   /** Returns a process that suffers only the faults that a test injects. */
   public static ClientProcess withoutFaults(World sim, String name) {
-    return new ClientProcess(sim, name, RecipeMistake.NONE, false);
+    return new ClientProcess(sim, name, RecipeMutant.NONE, false);
   }
 
-  private ClientProcess(World sim, String name, RecipeMistake mistake, boolean hasFaults) {
+  private ClientProcess(World sim, String name, RecipeMutant bug, boolean hasFaults) {
     this.sim = sim;
     this.random = sim.random();
     this.name = name;
-    this.mistake = mistake;
+    this.bug = bug;
     clockRate = random.nextInt(950, 1_051);
     clockOffset = random.nextLong(-1L << 50, 1L << 50);
     ClientSettings.Builder settings =
@@ -93,8 +93,8 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     deafUntil = muteUntil;
   }
 
-  RecipeMistake mistake() {
-    return mistake;
+  RecipeMutant bug() {
+    return bug;
   }
 
   private void planFault() {
@@ -112,7 +112,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     switch (fault) {
       case PAUSE -> {
         pausedUntil = end;
-        clockOffset -= mistake == RecipeMistake.PAUSES_NOT_COUNTED ? lasting : 0;
+        clockOffset -= bug == RecipeMutant.PAUSES_NOT_COUNTED ? lasting : 0;
       }
       case PARTITION -> disconnect(lasting);
       case LOST_ANSWERS -> deafUntil = end;
@@ -171,7 +171,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
 
   @Override
   public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-    after(0, () -> core.submit(mistake.sent(operation), timeout, whenDone));
+    after(0, () -> core.submit(bug.sent(operation), timeout, whenDone));
   }
 
   @Override
@@ -227,7 +227,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     void ask(SimNode node, Request request) {
       Consumer<Outcome> asker =
           outcome -> {
-            Reply reply = new Reply(request.id(), mistake.received(outcome));
+            Reply reply = new Reply(request.id(), bug.received(outcome));
             sim.network().carryForClient(() -> whenAwake(() -> answered(reply)));
           };
       if (!node.request(withClient(request), asker)) {

@@ -68,8 +68,8 @@ public final class RecipeRules implements Watcher {
       ClientProcess process, GroupMembership group, Supplier<GroupView> notified) {}
 
   /**
-   * @param isChecked selects the rules, so that a test can show that a rule catches a mistake even
-   *     if another rule would catch it earlier
+   * @param isChecked selects the rules, so that a test can show that a rule catches a bug even if
+   *     another rule would catch it earlier
    */
   public RecipeRules(Watchers watchers, Predicate<String> isChecked) {
     this.isChecked = isChecked;

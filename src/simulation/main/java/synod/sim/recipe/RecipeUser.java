@@ -118,7 +118,7 @@ public final class RecipeUser {
 
   private void giveUp(String name, SimulatedWaiter waiter) {
     sim.trace().say("%s gives up", process);
-    if (process.mistake() != RecipeMistake.REQUEST_ABANDONED) {
+    if (process.bug() != RecipeMutant.REQUEST_ABANDONED) {
       waiter.withdraw();
     }
     within(200, () -> acquire(name));
@@ -196,7 +196,7 @@ public final class RecipeUser {
       rules.require(term != null, "listener calls alternate", "%s was not elected", process);
       rules.released(term);
       term = null;
-      if (process.mistake() == RecipeMistake.CANDIDATE_LEAVES) {
+      if (process.bug() == RecipeMutant.CANDIDATE_LEAVES) {
         election.closeAsync();
       }
     }

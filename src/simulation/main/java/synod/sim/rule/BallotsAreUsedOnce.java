@@ -21,12 +21,12 @@ public final class BallotsAreUsedOnce implements Watcher {
 
   private static final class Use {
     final Computer node;
-    final long life;
+    final long instance;
     final Map<Long, byte[]> proposals = new HashMap<>();
 
-    Use(Computer node, long life) {
+    Use(Computer node, long instance) {
       this.node = node;
-      this.life = life;
+      this.instance = instance;
     }
   }
 
@@ -46,7 +46,7 @@ public final class BallotsAreUsedOnce implements Watcher {
 
   private Use use(Computer from, Ballot ballot) {
     Use use = uses.computeIfAbsent(ballot, any -> new Use(from, from.proposerIncarnation()));
-    if (use.node != from || use.life != from.proposerIncarnation()) {
+    if (use.node != from || use.instance != from.proposerIncarnation()) {
       throw new SimulationFailure(RULE, "%s used by %s and again by %s", ballot, use.node, from);
     }
     return use;

@@ -11,8 +11,8 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.sim.base.SimulationFailure;
-import synod.sim.node.AcceptorLife;
 import synod.sim.node.Computer;
+import synod.sim.node.SimAcceptor;
 import synod.sim.node.SimNode;
 import synod.sim.node.Watcher;
 
@@ -46,7 +46,7 @@ public final class CampaignsAreGranted implements Watcher {
 
   private record Question(long nonce, Set<String> missing) {}
 
-  private record Heard(AcceptorLife life, String leader, long at) {}
+  private record Heard(SimAcceptor instance, String leader, long at) {}
 
   public CampaignsAreGranted(PaxosSettings settings) {
     this.timeoutNanos = settings.electionTimeoutMin().toNanos();
@@ -71,16 +71,16 @@ public final class CampaignsAreGranted implements Watcher {
         count(node, questions.get(node), progress.configuration().quorums());
       }
     } else if (message instanceof Message.Heartbeat beat && role == Role.ACCEPTOR) {
-      AcceptorLife life = node.acceptor().orElseThrow();
-      if (!beat.ballot().isBelow(life.promised()) && beat.ballot().epoch() >= node.epoch()) {
-        heard.put(node, new Heard(life, from, node.now()));
+      SimAcceptor instance = node.acceptor().orElseThrow();
+      if (!beat.ballot().isBelow(instance.promised()) && beat.ballot().epoch() >= node.epoch()) {
+        heard.put(node, new Heard(instance, from, node.now()));
       }
     } else if (role == Role.ACCEPTOR && heard.containsKey(node)) {
       Heard last = heard.get(node);
       if (message instanceof Message.ProposerDown && from.equals(last.leader())) {
         heard.remove(node);
       } else if (message instanceof Message.Prepare prepare
-          && !prepare.ballot().isBelow(last.life().promised())
+          && !prepare.ballot().isBelow(last.instance().promised())
           && !from.equals(last.leader())) {
         heard.remove(node); // the candidate may have replaced the leader
       }
@@ -104,7 +104,7 @@ public final class CampaignsAreGranted implements Watcher {
       Heard last = heard.get(from);
       boolean hears =
           last != null
-              && last.life() == ((SimNode) from).life(Role.ACCEPTOR)
+              && last.instance() == ((SimNode) from).instance(Role.ACCEPTOR)
               && !send.node().equals(last.leader())
               && from.now() - last.at() < timeoutNanos;
       if (hears && reply.missesLeader()) {

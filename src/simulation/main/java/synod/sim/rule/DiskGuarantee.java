@@ -25,7 +25,7 @@ import synod.sim.node.Watcher;
  * The guarantee about disks that lose data, as one predicate. docs/guarantees.md says the same in
  * words. Other rules detect that a chosen value is lost, and {@link #excuses} then decides whether
  * the page allows the loss. This class only observes, and keeps its own record of what each process
- * has heard, so that it does not repeat a mistake of the cores.
+ * has heard, so that it does not repeat a bug of the cores.
  */
 public final class DiskGuarantee implements Watcher {
   /** The rules that a lost value breaks first. */

@@ -23,7 +23,7 @@ public final class LaggardsCatchUpFirst implements Watcher {
 
   /** The replica's progress, as reported to one incarnation of a proposer. */
   private static final class Replica {
-    private long life;
+    private long instance;
     private long firstUnchosen;
     private long chosenUpTo;
 
@@ -78,9 +78,9 @@ public final class LaggardsCatchUpFirst implements Watcher {
 
   private Replica replica(SimNode node) {
     Replica replica = replicas.get(node);
-    if (replica == null || replica.life != node.proposerIncarnation()) {
+    if (replica == null || replica.instance != node.proposerIncarnation()) {
       replica = new Replica();
-      replica.life = node.proposerIncarnation();
+      replica.instance = node.proposerIncarnation();
       replicas.put(node, replica);
     }
     return replica;

@@ -4,7 +4,7 @@ import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
 import synod.sim.node.SimDisk;
 import synod.sim.node.Watcher;
-import synod.store.Lineage;
+import synod.store.LeaderHistory;
 
 /**
  * Checks that a node moves intact data aside only if its cluster has all of its writes, or if an
@@ -24,7 +24,7 @@ public final class LostWritesAreKept implements Watcher {
   }
 
   private static boolean hasWrites(Computer other, Computer node) {
-    Lineage log = other.lineage();
+    LeaderHistory log = other.lineage();
     long last = node.lineage().lastWrite();
     return log != null
         && other.disk().membership().clusterId().equals(node.disk().membership().clusterId())

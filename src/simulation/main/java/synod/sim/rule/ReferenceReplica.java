@@ -16,7 +16,7 @@ import synod.store.backend.MemoryStore;
  */
 public final class ReferenceReplica implements Watcher {
   private final ReplicasAgree replicas;
-  private final Chronicle chronicle;
+  private final ExactlyOnceChecker exactlyOnce;
   private final MemoryStore store = new MemoryStore();
   private final ReadViews views = new ReadViews();
   private final KvStateMachine machine = new KvStateMachine(store, FormatVersion.LATEST, views);
@@ -24,9 +24,9 @@ public final class ReferenceReplica implements Watcher {
   /** Chosen values that cannot be applied yet because an earlier slot is not chosen. */
   private final TreeMap<Long, byte[]> waiting = new TreeMap<>();
 
-  public ReferenceReplica(ReplicasAgree replicas, Chronicle chronicle) {
+  public ReferenceReplica(ReplicasAgree replicas, ExactlyOnceChecker exactlyOnce) {
     this.replicas = replicas;
-    this.chronicle = chronicle;
+    this.exactlyOnce = exactlyOnce;
   }
 
   @Override
@@ -37,7 +37,7 @@ public final class ReferenceReplica implements Watcher {
     while (!waiting.isEmpty() && waiting.firstKey() == machine.applied() + 1) {
       long next = machine.applied() + 1;
       List<byte[]> values = List.of(waiting.remove(next));
-      chronicle.learn(next, values, Replica.applyWithPrevious(machine, views, values));
+      exactlyOnce.learn(next, values, Replica.applyWithPrevious(machine, views, values));
       store.flush();
       replicas.compare("the log", machine);
     }

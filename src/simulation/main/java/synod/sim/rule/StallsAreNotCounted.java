@@ -8,7 +8,7 @@ import java.util.Set;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
-import synod.paxos.proposer.ProgressClock;
+import synod.paxos.proposer.PausingLeaderClock;
 import synod.sim.base.SimulationFailure;
 import synod.sim.base.Swarm;
 import synod.sim.node.Computer;
@@ -19,9 +19,9 @@ import synod.store.log.EntryCodec;
 /**
  * Checks that log time does not advance while a leader is stalled. Between two entries of the same
  * leader, log time may advance by at most the time elapsed on the leader's clock, excluding stalls.
- * A stall begins when the leader has had an entry in flight for {@link ProgressClock#GRACE} without
- * getting any slot chosen. As a result, leases do not expire early, and their TTL does not run down
- * while they cannot be renewed.
+ * A stall begins when the leader has had an entry in flight for {@link PausingLeaderClock#GRACE}
+ * without getting any slot chosen. As a result, leases do not expire early, and their TTL does not
+ * run down while they cannot be renewed.
  */
 public final class StallsAreNotCounted implements Watcher {
   private final Map<Ballot, Term> terms = new HashMap<>();
@@ -72,7 +72,7 @@ public final class StallsAreNotCounted implements Watcher {
       }
     }
     if (term.inFlight.isEmpty()) {
-      term.stallsAt = node.now() + ProgressClock.GRACE.toNanos();
+      term.stallsAt = node.now() + PausingLeaderClock.GRACE.toNanos();
     }
     term.inFlight.add(entry);
     term.timestamp = timestamp;
@@ -85,7 +85,7 @@ public final class StallsAreNotCounted implements Watcher {
       Term term = terms.get(chosen.ballot());
       term.update(from.now());
       term.inFlight.remove(chosen.value());
-      term.stallsAt = from.now() + ProgressClock.GRACE.toNanos();
+      term.stallsAt = from.now() + PausingLeaderClock.GRACE.toNanos();
     }
   }
 }

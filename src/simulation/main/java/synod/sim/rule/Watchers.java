@@ -34,7 +34,7 @@ public final class Watchers implements Watcher {
   private final Ledger ledger;
   private final ReplicasAgree replicas;
   private final WitnessesHoldTheLog witnesses;
-  private final Chronicle chronicle = new Chronicle();
+  private final ExactlyOnceChecker exactlyOnce = new ExactlyOnceChecker();
   private final List<Watcher> all = new ArrayList<>();
   private final DiskGuarantee guarantee;
   private SimulationFailure broken;
@@ -60,7 +60,7 @@ public final class Watchers implements Watcher {
             new TrimmedIsHeld(epochs),
             witnesses,
             new PrimaryOrder(),
-            chronicle));
+            exactlyOnce));
   }
 
   /** Adds the rules that inspect the nodes' internal state. */
@@ -91,7 +91,9 @@ public final class Watchers implements Watcher {
     allowsForks = true;
   }
 
-  /** Whether a story has allowed forks, or a value was lost as the {@link DiskGuarantee} allows. */
+  /**
+   * Whether a scenario has allowed forks, or a value was lost as the {@link DiskGuarantee} allows.
+   */
   public boolean allowsForks() {
     return allowsForks;
   }
@@ -107,12 +109,12 @@ public final class Watchers implements Watcher {
 
   /** Adds a reference replica, for runs in which the nodes' applied entries can't be observed. */
   public void addReplica() {
-    all.add(new ReferenceReplica(replicas, chronicle));
+    all.add(new ReferenceReplica(replicas, exactlyOnce));
   }
 
-  /** See {@link Chronicle#firstResult}. */
+  /** See {@link ExactlyOnceChecker#firstResult}. */
   public Result.Applied firstResult(long revision) {
-    return chronicle.firstResult(revision);
+    return exactlyOnce.firstResult(revision);
   }
 
   /**

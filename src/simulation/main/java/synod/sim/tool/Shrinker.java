@@ -8,7 +8,7 @@ import synod.sim.Simulation;
 import synod.sim.base.Reduction;
 import synod.sim.base.SimulationFailure;
 import synod.sim.base.Swarm;
-import synod.sim.mutant.Mistake;
+import synod.sim.mutant.KnownBug;
 import synod.sim.node.Mutant;
 
 /**
@@ -17,17 +17,17 @@ import synod.sim.node.Mutant;
  */
 public final class Shrinker {
   private final long seed;
-  private final Mistake mistake;
+  private final KnownBug bug;
   private final String rule;
   private Reduction smallest;
 
   /**
-   * @param mistake the bug injected in the failed run; null for none
+   * @param bug the bug injected in the failed run; null for none
    * @param reduction the reduction of the failed run
    */
-  Shrinker(long seed, Mistake mistake, Reduction reduction, SimulationFailure failure) {
+  Shrinker(long seed, KnownBug bug, Reduction reduction, SimulationFailure failure) {
     this.seed = seed;
-    this.mistake = mistake;
+    this.bug = bug;
     this.smallest = reduction;
     this.rule = failure.rule();
   }
@@ -86,8 +86,7 @@ public final class Shrinker {
   private boolean tries(Set<String> without, int operations, int clients) {
     Reduction reduction = new Reduction(smallest.small(), without, operations, clients);
     try {
-      Simulation.run(
-          seed, mistake == null ? Mutant.NONE : mistake.mutant().get(), reduction, false);
+      Simulation.run(seed, bug == null ? Mutant.NONE : bug.mutant().get(), reduction, false);
       return false;
     } catch (SimulationFailure again) {
       if (!again.rule().equals(rule)) {

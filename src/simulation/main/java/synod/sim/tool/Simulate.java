@@ -20,7 +20,7 @@ import synod.sim.Schedules;
 import synod.sim.Simulation;
 import synod.sim.base.Reduction;
 import synod.sim.base.SimulationFailure;
-import synod.sim.mutant.Mistake;
+import synod.sim.mutant.KnownBug;
 import synod.sim.node.Mutant;
 
 /**
@@ -226,12 +226,12 @@ final class Simulate implements Callable<Integer> {
     int missed = 0;
     out.println("| mutant | caught in | median | most | rule that shows it first |");
     out.println("| --- | ---: | ---: | ---: | --- |");
-    for (Mistake mistake : Mistake.ALL) {
+    for (KnownBug bug : KnownBug.ALL) {
       List<Integer> needed = new ArrayList<>();
       List<String> rules = new ArrayList<>();
       for (int round = 0; round < rounds; round++) {
-        Mistake.Caught caught =
-            mistake.hunt(1 + 1_000L * times * round, times * mistake.budget(), size());
+        KnownBug.Caught caught =
+            bug.findFailingSeed(1 + 1_000L * times * round, times * bug.budget(), size());
         if (caught != null) {
           needed.add(caught.schedules());
           rules.add(caught.rule());
@@ -241,7 +241,7 @@ final class Simulate implements Callable<Integer> {
       Collections.sort(needed);
       out.printf(
           "| %s | %d of %d | %s | %s | %s |%n",
-          mistake,
+          bug,
           needed.size(),
           rounds,
           needed.isEmpty() ? "-" : needed.get(needed.size() / 2),

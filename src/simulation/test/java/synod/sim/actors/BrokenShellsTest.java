@@ -37,16 +37,16 @@ class BrokenShellsTest {
     LOG.setLevel(LEVEL);
   }
 
-  static Stream<Arguments> mistakes() {
+  static Stream<Arguments> bugs() {
     return Stream.of(
-        mistake(
+        bug(
             "a reply released before the write completes",
             "nothing leaves ahead of the disk",
             20,
             "Journal",
             "    writing.add(persist);",
             "    writing.add(persist); completion.run();"),
-        mistake(
+        bug(
             "completions of an earlier incarnation taken for this one's",
             // The role also recovers before the write completes, so either rule may be broken
             // first.
@@ -57,14 +57,14 @@ class BrokenShellsTest {
             "this.number = 1;",
             "if ((role == Role.ACCEPTOR || role == Role.PROPOSER) && failure == null) {",
             "if (false) {"),
-        mistake(
+        bug(
             "a record that is reported as durable, but never written",
             "each slot has one epoch",
             20,
             "MembershipActor",
             "node.storage().save(stored)",
             "{}"),
-        mistake(
+        bug(
             "an acceptor that votes whatever its right is",
             // Any rule counts, because the first one to break depends on the disk that votes.
             ".",
@@ -72,28 +72,28 @@ class BrokenShellsTest {
             "AcceptorActor",
             "view.state().right()",
             "synod.paxos.VotingRight.FULL"),
-        mistake(
+        bug(
             "a flush that is asked for only once",
             "what is pending comes to its end",
             20,
             "Reminders",
             "flushQueued = false;",
             ""),
-        mistake(
+        bug(
             "a role that stays away after its downtime",
             "what is pending comes to its end",
             50,
             "RoleIncarnation",
             "over -> recover()",
             "over -> Behaviors.same()"),
-        mistake(
+        bug(
             "a restarted proposer that has forgotten its round",
             "the disk never goes back",
             200,
             "ProposerActor",
             "env.node().storage().round()",
             "0L"),
-        mistake(
+        bug(
             "an earlier incarnation's read taken for this one's",
             // Two incarnations of a learner then work on one state, which can also corrupt it.
             "roles don't fail|replicas agree",
@@ -103,14 +103,14 @@ class BrokenShellsTest {
             "CompletableFuture.completedStage((Object) null)\n"));
   }
 
-  private static Arguments mistake(
+  private static Arguments bug(
       String what, String rule, int budget, String className, String... words) {
     return Arguments.of(what, rule, budget, className, words);
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("mistakes")
-  void aMistakeIsCaughtWithinItsBudget(
+  @MethodSource("bugs")
+  void aBugIsCaughtWithinItsBudget(
       String what, String rule, int budget, String className, String[] words) {
     SabotagedNode node = new SabotagedNode(className, directory, words);
     Optional<String> broken = Optional.empty();

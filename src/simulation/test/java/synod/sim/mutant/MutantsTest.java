@@ -14,15 +14,15 @@ import synod.sim.base.Reduction;
  */
 @Tag("slow")
 class MutantsTest {
-  static List<Mistake> mistakes() {
-    return Mistake.ALL;
+  static List<KnownBug> bugs() {
+    return KnownBug.ALL;
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("mistakes")
-  void aMistakeIsCaughtWithinItsBudget(Mistake mistake) {
-    assertThat(mistake.hunt(1, mistake.budget(), Reduction.NONE))
-        .as("%s breaks \"%s\"", mistake, mistake.rule())
+  @MethodSource("bugs")
+  void aBugIsCaughtWithinItsBudget(KnownBug bug) {
+    assertThat(bug.findFailingSeed(1, bug.budget(), Reduction.NONE))
+        .as("%s breaks \"%s\"", bug, bug.rule())
         .isNotNull();
   }
 }

@@ -8,35 +8,34 @@ import synod.sim.Simulation;
 import synod.sim.base.Reduction;
 import synod.sim.base.SimulationFailure;
 import synod.sim.base.Swarm;
-import synod.sim.mutant.Mistake;
+import synod.sim.mutant.KnownBug;
 
 /** Checks that a failing schedule is minimized and still breaks the same rule. */
 class ShrinkerTest {
   @Test
   void theShrunkScheduleBreaksTheSameRule() {
-    Mistake mistake =
-        Mistake.ALL.stream()
+    KnownBug bug =
+        KnownBug.ALL.stream()
             .filter(any -> any.toString().equals("IgnoresFailedWrites"))
             .findFirst()
             .orElseThrow();
     long seed = 1;
     SimulationFailure failure = null;
     while (failure == null) {
-      failure = failure(++seed, mistake, Reduction.NONE);
+      failure = failure(++seed, bug, Reduction.NONE);
     }
 
-    Reduction smallest = new Shrinker(seed, mistake, Reduction.NONE, failure).shrink();
+    Reduction smallest = new Shrinker(seed, bug, Reduction.NONE, failure).shrink();
 
-    assertThat(failure(seed, mistake, smallest).rule()).isEqualTo(failure.rule());
+    assertThat(failure(seed, bug, smallest).rule()).isEqualTo(failure.rule());
     Swarm whole = Simulation.swarm(seed);
     assertThat(Reduction.on(smallest.of(whole))).contains(Swarm.Fault.FAILED_WRITE.name());
     assertThat(Reduction.on(smallest.of(whole)).size() + smallest.of(whole).operations())
         .isLessThan(Reduction.on(whole).size() + whole.operations());
   }
 
-  private static SimulationFailure failure(long seed, Mistake mistake, Reduction reduction) {
+  private static SimulationFailure failure(long seed, KnownBug bug, Reduction reduction) {
     return catchThrowableOfType(
-        SimulationFailure.class,
-        () -> Simulation.run(seed, mistake.mutant().get(), reduction, false));
+        SimulationFailure.class, () -> Simulation.run(seed, bug.mutant().get(), reduction, false));
   }
 }

@@ -9,7 +9,7 @@ import synod.model.internal.FormatVersion;
  * record.
  *
  * @param applied the last applied slot; 0 if there is none
- * @param lastWrite see {@link synod.store.Lineage#lastWrite}
+ * @param lastWrite see {@link synod.store.LeaderHistory#lastWrite}
  * @param revision the store's revision; 1 before the first change, as in etcd
  * @param logTime the log time in milliseconds; {@link #NO_TIME} before the first entry
  * @param version the cluster's format version: see {@link FormatVersion}

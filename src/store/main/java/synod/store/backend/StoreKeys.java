@@ -16,7 +16,7 @@ import synod.model.internal.SessionId;
  *   b lease key          present if the key is attached to the lease
  *   c attributes         {@link synod.store.MemberAttributes}
  *   c epoch              {@link synod.store.Epoch}, from the first membership change on
- *   c lineage            the runs of the {@link synod.store.Lineage}
+ *   c lineage            the runs of the {@link synod.store.LeaderHistory}
  *   e lease              an open lease: {@link synod.store.expiry.Leases}
  *   h revision position  {@link synod.store.mvcc.Change}
  *   k key                the key's latest {@link synod.store.mvcc.KeyVersion}

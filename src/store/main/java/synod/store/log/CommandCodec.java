@@ -127,7 +127,7 @@ public final class CommandCodec {
       return FieldCodec.readSessionId(from);
     }
     if (kind > SAME_SESSION || (kind == SAME_SESSION && last == null)) {
-      throw from.malformed("no session is meant by " + kind + " here");
+      throw from.malformed("a command has the invalid session marker " + kind);
     }
     return kind == SAME_SESSION ? last : null;
   }

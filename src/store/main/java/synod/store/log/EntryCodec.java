@@ -26,7 +26,8 @@ public final class EntryCodec {
    * The contents of an entry.
    *
    * @param timestampMillis the log's time, as {@link LogClock} measures it for the leader
-   * @param author identifies the leadership that created the entry: see {@link synod.store.Lineage}
+   * @param author identifies the leadership that created the entry: see {@link
+   *     synod.store.LeaderHistory}
    */
   public record Contents(long timestampMillis, long author, List<CommandCodec.Batch> batches) {
     public Contents {

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
  * Computes the log time during one leader's term: the log time when the term began, plus the time
  * elapsed since then on a monotonic clock. No wall clock is used, so an incorrect wall clock on any
  * leader can neither expire a session early nor keep it open. Time without a leader is not counted,
- * and the leader's {@link synod.paxos.proposer.ProgressClock} excludes stalls. Time between two
- * entries is counted only up to {@link #MAX_STEP_MILLIS}, because later entries would otherwise
+ * and the leader's {@link synod.paxos.proposer.PausingLeaderClock} excludes stalls. Time between
+ * two entries is counted only up to {@link #MAX_STEP_MILLIS}, because later entries would otherwise
  * catch up immediately and expire sessions that had just been used.
  *
  * <p>An entry that was never chosen may therefore have a later timestamp than the next leader's
@@ -39,7 +39,7 @@ public final class LogClock {
    *     be called on a thread other than the replica's
    * @param nanoTime a monotonic clock, in nanoseconds
    * @param random a random number that identifies this term as the author of its entries: see
-   *     {@link synod.store.Lineage}
+   *     {@link synod.store.LeaderHistory}
    */
   public LogClock(LongSupplier logTime, LongSupplier nanoTime, long random) {
     this.author = Math.max(1, random & Long.MAX_VALUE);

@@ -33,7 +33,10 @@ final class Frame {
   /** Returns the content of a {@link #PING}, which is a reading of its sender's clock. */
   static final int ECHO = 9;
 
-  /** Takes the place of a {@link #HELLO} on a connection for reports: see {@link Inquiry}. */
+  /**
+   * Takes the place of a {@link #HELLO} on a connection for reports: see {@link
+   * ReportSubscription}.
+   */
   static final int INQUIRY = 10;
 
   /** An encoded {@link synod.membership.PeerReport}. */

@@ -139,7 +139,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
               + ProtocolRange.SUPPORTED);
       return;
     } else if (kind == Frame.INQUIRY) {
-      onInquiry(context, Inquiry.read(reader));
+      onInquiry(context, ReportSubscription.read(reader));
       return;
     }
     Hello hello = Hello.read(reader);
@@ -162,7 +162,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     channels.loop().write(context.channel(), welcome.varint(ticket).toBytes());
   }
 
-  private void onInquiry(ChannelHandlerContext context, Inquiry inquiry) {
+  private void onInquiry(ChannelHandlerContext context, ReportSubscription inquiry) {
     Optional<String> refusal = channels.refusal(inquiry.fingerprint());
     if (refusal.isPresent()) {
       channels.local().refused(inquiry.from().toString(), refusal.get());

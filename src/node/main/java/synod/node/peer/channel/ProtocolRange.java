@@ -9,8 +9,8 @@ import synod.bytes.ByteWriter;
  * connection's first frame, and the connection uses the highest version that both nodes speak.
  *
  * <p>The handshake is the same in every version: a later release may only append fields to a {@link
- * Hello}, an {@link Inquiry} or a {@link Frame#WELCOME}, and readers ignore the bytes that follow
- * the fields that they know.
+ * Hello}, an {@link ReportSubscription} or a {@link Frame#WELCOME}, and readers ignore the bytes
+ * that follow the fields that they know.
  */
 record ProtocolRange(int lowest, int highest) {
   /** The range of this release. It must overlap with the range of the previous release. */

@@ -59,7 +59,7 @@ public final class ReportChannels {
 
   // These fields are confined to the loop's thread.
   private final Map<Address, ReportConnection> outbound = new HashMap<>();
-  private final Map<Channel, Inquiry> inbound = new LinkedHashMap<>();
+  private final Map<Channel, ReportSubscription> inbound = new LinkedHashMap<>();
   private final Map<Address, ConnectionLimit> known = new HashMap<>();
   private final ConnectionLimit unknown = new ConnectionLimit(MAX_UNKNOWN);
   private List<Address> contacts = List.of();
@@ -114,8 +114,8 @@ public final class ReportChannels {
   }
 
   /** Takes over an inbound connection, or notes that its inquiry has changed. */
-  void inquired(Channel connection, Inquiry inquiry) {
-    Inquiry before = inbound.put(connection, inquiry);
+  void inquired(Channel connection, ReportSubscription inquiry) {
+    ReportSubscription before = inbound.put(connection, inquiry);
     if (before == null) {
       port.identified(connection);
       connection
@@ -150,7 +150,8 @@ public final class ReportChannels {
       }
     }
     for (Address address : wanted) {
-      Inquiry inquiry = new Inquiry(fingerprint, self, !contacts.contains(address));
+      ReportSubscription inquiry =
+          new ReportSubscription(fingerprint, self, !contacts.contains(address));
       outbound
           .computeIfAbsent(address, any -> new ReportConnection(this, address, inquiry))
           .update(inquiry);

@@ -28,19 +28,19 @@ final class ReportConnection {
 
   private final ReportChannels channels;
   private final Address address;
-  private Inquiry inquiry;
+  private ReportSubscription inquiry;
   private @Nullable Channel channel;
   private @Nullable Future<?> retry;
   private boolean isClosed;
 
-  ReportConnection(ReportChannels channels, Address address, Inquiry inquiry) {
+  ReportConnection(ReportChannels channels, Address address, ReportSubscription inquiry) {
     this.channels = channels;
     this.address = address;
     this.inquiry = inquiry;
     connect();
   }
 
-  void update(Inquiry next) {
+  void update(ReportSubscription next) {
     if (!next.equals(inquiry) && channel != null) {
       channel.writeAndFlush(next.toBytes());
     }

@@ -16,7 +16,7 @@ import synod.log.Log;
 /**
  * Keeps strangers' bytes away from Akka if there is no TLS. Akka trusts its input: a single frame
  * can make it loop forever, exhaust the heap or overflow the stack. Each connection therefore
- * begins with one of the receiver's {@link Tickets}, and is closed unless that ticket is valid.
+ * begins with one of the receiver's {@link PeerTickets}, and is closed unless that ticket is valid.
  *
  * <p>The TLS engine is Akka's only public way to see a connection's bytes, so this class provides
  * engines that encrypt nothing. They never throw: Akka would call a failed engine again,
@@ -26,14 +26,14 @@ public final class PlainEngines implements SSLEngineProvider {
   /** A stranger can connect many times per second, so the limit is low. */
   private final Log log = Log.limited(PlainEngines.class, 1);
 
-  private final Tickets tickets;
+  private final PeerTickets tickets;
 
-  PlainEngines(Tickets tickets) {
+  PlainEngines(PeerTickets tickets) {
     this.tickets = tickets;
   }
 
   /** Adds these engines to the setup of an actor system. */
-  public static ActorSystemSetup addTo(ActorSystemSetup setup, Tickets tickets) {
+  public static ActorSystemSetup addTo(ActorSystemSetup setup, PeerTickets tickets) {
     return setup.and(SSLEngineProviderSetup.create(system -> new PlainEngines(tickets)));
   }
 
@@ -106,7 +106,7 @@ public final class PlainEngines implements SSLEngineProvider {
     /** A peer has no ticket until its channel is up, and Akka then connects again by itself. */
     private void refuse(long presented) {
       closeInbound();
-      if (presented != Tickets.NONE) {
+      if (presented != PeerTickets.NONE) {
         log.warn(
             "a connection to the akka-port is closed, because it does not come from a node that is connected to the peer-port. Only the other nodes should reach these ports");
       }

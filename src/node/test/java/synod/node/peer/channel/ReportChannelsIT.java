@@ -39,7 +39,7 @@ class ReportChannelsIT {
 
   /** Connects under the given address, and waits for the first report. */
   private Socket inquire(TestPeer peer, Address from) throws IOException {
-    Socket socket = peer.call(new Inquiry("fingerprint", from, true).toBytes());
+    Socket socket = peer.call(new ReportSubscription("fingerprint", from, true).toBytes());
     sockets.add(socket);
     TestPeer.read(socket, Frame.REPORT);
     return socket;
@@ -103,7 +103,7 @@ class ReportChannelsIT {
     TestPeer b = peer("b");
 
     try (Socket socket =
-        b.call(new Inquiry("other", new Address("127.0.0.1", 1), false).toBytes())) {
+        b.call(new ReportSubscription("other", new Address("127.0.0.1", 1), false).toBytes())) {
       assertThat(TestPeer.refusal(socket)).contains("fingerprint other", "same cluster name");
     }
     assertThat(b.refusals).hasSize(1);

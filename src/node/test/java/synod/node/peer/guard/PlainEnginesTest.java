@@ -16,7 +16,7 @@ class PlainEnginesTest {
   /** The ticket of each peer equals its port. */
   private final PlainEngines engines =
       new PlainEngines(
-          new Tickets() {
+          new PeerTickets() {
             @Override
             public long issuedBy(String host, int port) {
               return port;
@@ -40,7 +40,7 @@ class PlainEnginesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {(int) Tickets.NONE, VALID + 1})
+  @ValueSource(ints = {(int) PeerTickets.NONE, VALID + 1})
   void anotherTicketClosesTheConnectionBeforeAnyBytePasses(int ticket) throws SSLException {
     ByteBuffer wire = send(ticket);
     server.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(0)); // Ends the handshake.

@@ -41,7 +41,7 @@ public final class ChannelFuzzTargets {
     int kind = from.oneByte();
     if (kind == Frame.INQUIRY) {
       ProtocolRange.read(from);
-      Inquiry.read(from);
+      ReportSubscription.read(from);
     } else if (kind == Frame.HELLO) {
       ProtocolRange.read(from);
       Hello.read(from);

@@ -1,0 +1,206 @@
+package synod.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import com.typesafe.config.Config;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2FrameWriter;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import synod.cli.io.CancellableWaits;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Streams;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.cli.node.EtcdCommand;
+import synod.concurrent.Causes;
+import synod.endpoint.ClientEndpoint;
+import synod.etcd.messages.PutRequest;
+import synod.etcd.rpc.GrpcFormat;
+import synod.node.Synod;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.config.Ports;
+import synod.node.health.AkkaStatus;
+import synod.node.health.NodeStatus;
+import synod.storage.file.DurableFiles;
+
+/**
+ * {@code synod rehearse}: runs a two-node cluster in this process and performs one write, so that
+ * the JVM can record the loaded classes in a class data archive (see {@code scripts/archive}). The
+ * command deletes its files afterwards.
+ */
+@Command(
+    name = "rehearse",
+    hidden = true,
+    description = "Run a cluster of two nodes briefly, to create the class data archive.")
+final class CdsTrainingCommand implements Runnable {
+  /** Two nodes are started, so that the classes for inter-node messages are also loaded. */
+  private static final int NODES = 2;
+
+  /** Short commands that are run so that their classes are included in the class data archive. */
+  private static final List<String> COMMANDS =
+      List.of("put rehearsal 1", "get rehearsal", "list rehearsal", "status", "console");
+
+  private static final String CONSOLE_LINES = "put rehearsal 2\nget rehearsal\n";
+
+  private static final String SETTINGS =
+      """
+      synod.limits.low-space-bytes = 0
+      synod.timing.drain-time = 1 ms
+      akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
+      """;
+
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+  @Override
+  public void run() {
+    try {
+      Path directory = Files.createTempDirectory("synod-rehearse-");
+      try {
+        EtcdCommand.rehearse(List.of("--data-dir", directory.resolve("etcd").toString()));
+        List<Ports> ports = Ports.free(NODES);
+        rehearse(
+            LocalCluster.create(directory, ports, SETTINGS, NodeLauncher.REAL),
+            ports.get(0).etcd());
+      } finally {
+        DurableFiles.deleteTree(directory);
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "can't create or delete a temporary directory: " + Causes.message(e), e);
+    }
+  }
+
+  private static void rehearse(LocalCluster cluster, int etcdPort) {
+    LocalFiles files = new LocalFiles(cluster.directory());
+    Config config = files.load();
+    List<Synod> running = cluster.nodes().stream().map(node -> start(config, node)).toList();
+    try {
+      awaitServing(cluster.nodes(), START_TIMEOUT);
+
+      for (String command : COMMANDS) {
+        Streams streams =
+            new Streams(
+                new ByteArrayInputStream(CONSOLE_LINES.getBytes(UTF_8)),
+                OutputStream.nullOutputStream(),
+                Streams.Format.RAW);
+        Main.commandLine(streams).execute((command + " --cluster " + files.cluster()).split(" "));
+      }
+      putOverGrpc(etcdPort);
+      // The classes of the routes through Akka are loaded only after the nodes have joined.
+      NodeStatus status = running.get(0).services().status();
+      running
+          .get(0)
+          .services()
+          .state()
+          .facts()
+          .waiters()
+          .until(
+              () -> status.routes().values().stream().allMatch(AkkaStatus.Route::usesAkka),
+              START_TIMEOUT)
+          .join();
+    } finally {
+      running.forEach(Synod::stop);
+      running.forEach(Synod::awaitEnd);
+    }
+  }
+
+  /**
+   * Waits until all nodes serve reads and writes.
+   *
+   * @throws CommandFailedException if the timeout elapses; the message explains why a node is
+   *     unavailable
+   */
+  static void awaitServing(List<LocalNode> nodes, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (LocalNode node : nodes) {
+      Optional<String> reason;
+      while ((reason = node.whyNotServing()).isPresent()) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new CommandFailedException(
+              "the rehearsal failed: %s did not serve within %d s (%s)"
+                  .formatted(node.name(), timeout.toSeconds(), reason.get()));
+        }
+        CancellableWaits.pause(POLL);
+      }
+      // Request the status, so that the classes for status reporting are loaded.
+      node.status();
+    }
+  }
+
+  /**
+   * Sends a put over gRPC, to load the hundreds of classes that would otherwise delay a node's
+   * first gRPC call.
+   */
+  private static void putOverGrpc(int port) {
+    byte[] put =
+        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("rehearsal")).build().toByteArray();
+    Http2Headers headers =
+        new DefaultHttp2Headers()
+            .method("POST")
+            .scheme("http")
+            .path("/etcdserverpb.KV/Put")
+            .add("content-type", "application/grpc");
+    EmbeddedChannel frames = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+    ChannelHandlerContext to = frames.pipeline().firstContext();
+    try (Socket socket = new Socket("127.0.0.1", port);
+        Http2FrameWriter writer = new DefaultHttp2FrameWriter()) {
+      to.write(Http2CodecUtil.connectionPrefaceBuf());
+      writer.writeSettings(to, new Http2Settings(), to.newPromise());
+      writer.writeHeaders(to, 1, headers, 0, false, to.newPromise());
+      writer.writeData(
+          to,
+          1,
+          Unpooled.wrappedBuffer(GrpcFormat.prefix(put.length), put),
+          0,
+          true,
+          to.newPromise());
+
+      to.flush();
+      for (ByteBuf frame = frames.readOutbound(); frame != null; frame = frames.readOutbound()) {
+        frame.readBytes(socket.getOutputStream(), frame.readableBytes()).release();
+      }
+      socket.setSoTimeout((int) START_TIMEOUT.toMillis());
+      DataInputStream from = new DataInputStream(socket.getInputStream());
+      // A frame begins with its length and type. The response begins with a HEADERS frame.
+      for (int head = from.readInt();
+          (head & 0xff) != Http2FrameTypes.HEADERS;
+          head = from.readInt()) {
+        from.skipNBytes(Http2CodecUtil.FRAME_HEADER_LENGTH - Integer.BYTES + (head >>> 8));
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "the rehearsal failed: a gRPC call got no response: " + Causes.message(e), e);
+    }
+  }
+
+  private static Synod start(Config config, LocalNode local) {
+    NodeConfig node = ConfigReader.read(config, local.name());
+    return Synod.start(
+        node, ConfigReader.akkaConfig(config, node), () -> List.of(new ClientEndpoint()));
+  }
+}

@@ -1,0 +1,51 @@
+package synod.node.role;
+
+import java.time.Duration;
+import synod.node.message.RoleProtocol;
+
+/**
+ * Schedules the two messages that a role sends to itself on behalf of its core, so that at most one
+ * of each is pending. Used only by the role's actor.
+ */
+final class RoleTimers {
+  /** The messages that were queued before this one are handled, so their batch is complete. */
+  record Flush() implements RoleProtocol.Internal {}
+
+  /** A timeout of the core may have expired. */
+  record WakeUp() implements RoleProtocol.Internal {}
+
+  private final RoleIncarnation incarnation;
+  private boolean flushQueued;
+  private long timerDue = Long.MAX_VALUE;
+
+  RoleTimers(RoleIncarnation incarnation) {
+    this.incarnation = incarnation;
+  }
+
+  /** Queues a {@link Flush} after all messages received so far, so that it covers them all. */
+  void flushIf(boolean isWanted) {
+    if (isWanted && !flushQueued) {
+      flushQueued = true;
+      incarnation.context().getSelf().tell(new Flush());
+    }
+  }
+
+  void flushArrived() {
+    flushQueued = false;
+  }
+
+  /**
+   * Schedules a {@link WakeUp} for a time of the node's clock, unless an earlier one is pending.
+   */
+  void wakeUpAt(long due) {
+    if (due < timerDue) {
+      timerDue = due;
+      long delay = Math.max(1_000_000, due - incarnation.env().node().now());
+      incarnation.timers().startSingleTimer(new WakeUp(), Duration.ofNanos(delay));
+    }
+  }
+
+  void wakeUpArrived() {
+    timerDue = Long.MAX_VALUE;
+  }
+}

@@ -1,0 +1,112 @@
+package synod.etcd.admin;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.etcd.kv.Outcomes;
+import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.RpcResponder;
+import synod.model.internal.Principal;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
+import synod.node.health.NodeStatus;
+import synod.node.state.ReplicaView;
+import synod.server.SharedResources;
+
+/**
+ * Delays a maintenance call until earlier compactions have freed their space. The store deletes
+ * compacted history and clears its alarms in the background, but an operator expects a smaller size
+ * and accepted puts as soon as the call returns. The wait has no time limit, because it grows with
+ * the history. Confined to the event loop.
+ */
+final class SpaceReclaimWaiter {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  /**
+   * Maximum wait for the members to clear their alarms once the data is small enough. An alarm that
+   * lasts longer has another cause, such as a full disk.
+   */
+  private static final Duration CLEARED_WITHIN = Duration.ofSeconds(1);
+
+  private final SharedResources resources;
+  private final NodeStatus status;
+  private final RpcResponder<?> call;
+
+  /** When this node last had a leader, without which no history is deleted. */
+  private long ledAt = System.nanoTime();
+
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  private SpaceReclaimWaiter(SharedResources resources, RpcResponder<?> call) {
+    this.resources = resources;
+    this.call = call;
+    status = resources.services().status();
+  }
+
+  /**
+   * Waits for all compactions that any member has acknowledged. The stage fails if there is no
+   * leader for the maximum request timeout.
+   */
+  static CompletionStage<Void> await(SharedResources resources, RpcResponder<?> call) {
+    SpaceReclaimWaiter space = new SpaceReclaimWaiter(resources, call);
+    return space.catchUp().thenCompose(space::awaitSweep);
+  }
+
+  /**
+   * Like {@link #await}, for a compaction that this node has just applied. The stage never fails
+   * with an error that clients retry, because a repeated compaction would be refused.
+   */
+  static CompletionStage<Void> awaitOwn(SharedResources resources, RpcResponder<?> call) {
+    return new SpaceReclaimWaiter(resources, call).awaitSweep(0);
+  }
+
+  /**
+   * Applies compactions that other members have acknowledged. Without a leader, none can arrive.
+   *
+   * @return the compacted revision, or 0 without a leader
+   */
+  private CompletionStage<Long> catchUp() {
+    if (!status.view().ready()) {
+      return CompletableFuture.completedFuture(0L);
+    }
+    Operation read = new Operation.LinearizableRead(new Query.Revisions());
+    return resources
+        .requests()
+        .submit(Principal.NODE, read, null, call.timeout())
+        .thenApply(outcome -> ((Query.RevisionsAnswer) Outcomes.answer(outcome)).compacted());
+  }
+
+  /**
+   * @param compacted a revision that the status must show as compacted, because the status may be
+   *     older than the view that was read
+   */
+  private CompletionStage<Void> awaitSweep(long compacted) {
+    long now = System.nanoTime();
+    ledAt = status.view().leadership().isHeard() ? now : ledAt;
+    ReplicaView replica = status.replica();
+    Duration leaderTimeout = resources.services().config().timing().requestTimeoutMax();
+    if (replica.compacted() >= compacted && !replica.sweeping()) {
+      awaitAlarms(now + Math.min(CLEARED_WITHIN.toNanos(), call.timeout().toNanos() / 4));
+    } else if (now - ledAt >= leaderTimeout.toNanos() || call.isOver()) {
+      // Clients would repeat the call indefinitely after UNAVAILABLE.
+      done.completeExceptionally(
+          EtcdError.of(
+              EtcdError.Code.DEADLINE_EXCEEDED,
+              "the compacted history is not deleted yet; the deletion continues while there is a leader"));
+    } else {
+      resources.loop().after(POLL_INTERVAL, () -> awaitSweep(compacted));
+    }
+    return done;
+  }
+
+  private void awaitAlarms(long until) {
+    ReplicaView replica = status.replica();
+    if (status.overQuota().isEmpty()
+        || resources.services().config().limits().isOverQuota(replica.dataBytes(), true)
+        || System.nanoTime() - until >= 0) {
+      done.complete(null);
+    } else {
+      resources.loop().after(POLL_INTERVAL, () -> awaitAlarms(until));
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package synod.sim;
+
+import static synod.sim.Script.FOREVER;
+import static synod.sim.base.Swarm.MILLI;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import synod.membership.Members;
+import synod.membership.MembershipView;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Role;
+import synod.sim.node.Operator;
+import synod.sim.node.SimDisk;
+import synod.sim.node.SimNode;
+
+/** The steps of the scenarios about the log: elections, trimming, reads and the end of an epoch. */
+final class LogScenarios extends MembershipScenarios {
+  private final SimNode leader;
+
+  /** The two members that do not lead when the scenario begins. */
+  private final SimNode second;
+
+  private final SimNode third;
+
+  LogScenarios(Script script) {
+    super(script);
+    script.write(a, "first");
+    List<SimNode> nodes =
+        Stream.of(a, b, c).sorted(Comparator.comparing(node -> !node.isLeading())).toList();
+    leader = nodes.get(0);
+    second = nodes.get(1);
+    third = nodes.get(2);
+  }
+
+  /** The two acceptors of the last election have different values, and one of them is chosen. */
+  void laterValueWins() {
+    script.pass(50 * MILLI);
+    script.isolate(leader);
+    script.refuses(leader, Script.put("lost"), 50 * MILLI);
+    stop(third, Role.LEARNER, Role.PROPOSER);
+    script.write(second, "paid");
+    script.isolate(second);
+    script.reconnect(leader);
+    script.read(leader, "paid", true);
+  }
+
+  /** Only a has trimmed its log. The candidate gets its promise, but could get votes from b. */
+  void candidateNeedsTrimmedSlots() {
+    script.isolate(c);
+    stop(b, Role.PROPOSER);
+    b.stop(Role.LEARNER, 1_500 * MILLI);
+    write(a, 20);
+    b.stop(Role.ACCEPTOR, 2_500 * MILLI);
+    script.await("a trims its log", () -> a.disk().acceptorLog().trimmedBelow() > 15);
+    Stream.of(a, b).forEach(node -> stop(node, Role.PROPOSER, Role.LEARNER));
+    script.await("the acceptor of b resumes", () -> b.acceptor().isPresent());
+    sim.network().cut(b, c, 1);
+    script.reconnect(c);
+    script.refuses(c, Script.get("key"), 1_500 * MILLI);
+    sim.network().cut(b, c, -1);
+    script.restart(a);
+    script.read(c, "key", true);
+  }
+
+  void replicaAndTrimming() {
+    script.change(
+        a, nodes -> Stream.concat(nodes, Stream.of(d.member().withRoles(Operator.REPLICA))));
+    d.start();
+    script.awaitVotes(a, b, c);
+    script.isolate(c);
+    stop(b, Role.LEARNER, Role.PROPOSER);
+    write(d, 20);
+  }
+
+  void temporaryDiskAndTrimming() {
+    script.isolate(c);
+    stop(b, Role.LEARNER, Role.PROPOSER);
+    write(a, 20);
+    stop(a, Role.PROPOSER);
+    script.restart(c, SimDisk::toggleMount);
+    script.reconnect(c);
+    script.await("c catches up", () -> c.servesUpTo() == a.servesUpTo());
+    script.pass(500 * MILLI);
+  }
+
+  void changeArrivesTwice() {
+    Members before = leader.membership().view().members();
+    script.endEpoch(leader, before);
+    script.await("the epoch ends", () -> leader.epoch() > before.epoch());
+    script.write(leader, "paid");
+    Stream.of(a, b, c).forEach(node -> script.endEpoch(node, before));
+    write(leader, 2);
+    script.require("a change is applied once", leader.epoch() == before.epoch() + 1);
+  }
+
+  void catchingUpWithoutALeader() {
+    script.isolate(c);
+    script.write(a, "paid");
+    Stream.of(a, b, c).forEach(node -> stop(node, Role.PROPOSER));
+    script.reconnect(c);
+    script.await("c catches up", () -> c.servesUpTo() == a.servesUpTo());
+  }
+
+  void laggardCampaigns() {
+    script.isolate(c);
+    write(a, PaxosSettings.CAUGHT_UP_SLOTS + 10);
+    for (SimNode node : List.of(a, b)) {
+      stop(node, Role.PROPOSER);
+      sim.network().lag(node, c, 30 * MILLI);
+    }
+    script.reconnect(c);
+    script.write(c, "later");
+  }
+
+  /** The index for the first read arrives after a write, when the second read is waiting too. */
+  void readAfterASlowRead() {
+    script.pass(50 * MILLI);
+    sim.network().lag(leader, second, 100 * MILLI);
+    sim.network().cut(third, second, 1);
+    script.refuses(second, Script.get("paid"), 10 * MILLI);
+    script.write(leader, "paid");
+    script.read(second, "paid", true);
+  }
+
+  /** Only the successor has applied the change, so a quorum still answers in the old epoch. */
+  void handoverAtTheEndOfAnEpoch() {
+    Members before = leader.membership().view().members();
+    Ballot ballot = leader.proposer().orElseThrow().ballot();
+    Stream.of(leader, third).forEach(node -> node.stop(Role.LEARNER, 500 * MILLI));
+    script.endEpoch(leader, before);
+    script.await("the epoch ends", () -> second.epoch() > before.epoch());
+    leader.send(new Effect.Send(second.name(), Role.PROPOSER, new Message.Handover(ballot)));
+    script.write(second, "paid");
+  }
+
+  /** The witness is asked for a promise in an epoch before it hears of that epoch. */
+  void witnessMissesAChange() {
+    script.isolate(c);
+    long epoch = a.epoch();
+    script.restart(a);
+    script.await("a is confirmed", () -> a.epoch() > epoch);
+    script.awaitVotes(a, b);
+    script.isolate(b);
+    c.stop(Role.LEARNER, 1_000 * MILLI);
+    script.reconnect(c);
+    script.pass(1_000 * MILLI);
+    script.write(a, "paid");
+  }
+
+  /** The voter b may hold the slots only in its state, so the witness must not wait for them. */
+  void onlyTheWitnessHasTrimmed() {
+    stop(b, Role.ACCEPTOR, Role.PROPOSER);
+    stop(c, Role.LEARNER);
+    write(a, 20);
+    script.await("c trims its log", () -> c.disk().acceptorLog().trimmedBelow() > 15);
+    script.restart(a, SimDisk::replace);
+    script.pass(1_500 * MILLI);
+    MembershipView.VoterAhead ahead = c.membership().view().ahead();
+    script.require("c may skip the trimmed slots", ahead != null && ahead.trimmedUpTo() >= 15);
+  }
+
+  private void write(SimNode gateway, int count) {
+    for (int i = 0; i < count; i++) {
+      script.write(gateway, "key");
+    }
+  }
+
+  private static void stop(SimNode node, Role... roles) {
+    Stream.of(roles).forEach(role -> node.stop(role, FOREVER));
+  }
+}

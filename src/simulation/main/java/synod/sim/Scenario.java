@@ -1,0 +1,146 @@
+package synod.sim;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import synod.sim.base.SimulationFailure;
+import synod.sim.fault.FaultLimits;
+import synod.sim.node.Mutant;
+
+/**
+ * Directed schedules. They cover what random schedules find too rarely, and what lies beyond their
+ * {@link FaultLimits}. Each scenario begins with a cluster of a, b and c that has acknowledged the
+ * key "first".
+ */
+public enum Scenario {
+  A_POWER_CUT(Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::powerCut),
+  A_RESTART_WITH_ONE_MEMBER_DEAD(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::restartWithOneDead),
+  A_SLOW_MEMBER_IS_AWAITED(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::slowMember),
+  REPORTED_WRITES_SURVIVE(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::reportedWrites),
+  REPORTED_WRITES_SURVIVE_A_COPY_WITHOUT_A_VOTE(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::copyFromBeforeTheVote),
+  SLOTS_OF_A_PAST_EPOCH_ARE_LEARNED(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::slotsOfAPastEpoch),
+  THE_ONLY_COPY_RETURNS(Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::onlyCopy),
+  A_COPY_FROM_BEFORE_GROWTH_CATCHES_UP(
+      Start.GROWN, MembershipScenarios::new, MembershipScenarios::copyFromBeforeGrowth),
+  A_COPY_FROM_BEFORE_GROWTH_IS_REACHED_LATE(
+      Start.GROWN, MembershipScenarios::new, MembershipScenarios::copyReachedLate),
+  THE_FIRST_MEMBER_IS_WIPED(
+      Start.GROWN, MembershipScenarios::new, MembershipScenarios::firstMemberWiped),
+  THE_WIPED_FIRST_MEMBER_IS_REACHED_LATE(
+      Start.GROWN, MembershipScenarios::new, MembershipScenarios::wipedAndReachedLate),
+  A_FOREIGN_DISK_IS_FENCED(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::foreignDisk),
+  DAMAGE_WAITS_FOR_A_QUORUM(Start.GROWN, MembershipScenarios::new, MembershipScenarios::damage),
+  DAMAGE_WAITS_FOR_THE_NEW_VOTERS(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::damageAfterGrowth),
+  A_REPLACED_DISK_RETURNS(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::replacedDisk),
+  A_FROZEN_MEMBER_RETURNS(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::frozenMember),
+  A_TWIN_GETS_NOTHING(Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::twin),
+  A_TWIN_OF_THE_ONLY_VOTER_FORMS_NO_CLUSTER(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::twinOfTheOnlyVoter),
+  ONLY_LISTED_NODES_JOIN(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::onlyListedNodesJoin),
+  AN_INTACT_NODE_HEARS_THE_HOLDER(
+      Start.WITNESSED, RollbackScenarios::new, RollbackScenarios::holderIsHeard),
+  ONLY_THE_CANDIDATE_HEARS_THE_HOLDER(
+      Start.FOUNDED, RollbackScenarios::new, RollbackScenarios::candidateHearsHolder),
+  ANNOUNCED_WRITES_SURVIVE(
+      Start.FOUNDED, RollbackScenarios::new, RollbackScenarios::announcedWrites),
+  A_FORK_ENDS_A_GUARD(Start.FOUNDED, RollbackScenarios::new, RollbackScenarios::forkEndsGuard),
+  A_PEER_REMEMBERS_A_LATER_EPOCH(
+      Start.FOUNDED, RollbackScenarios::new, RollbackScenarios::laterEpoch),
+  A_PEER_REMEMBERS_A_LATER_VOTE(
+      Start.FOUNDED, RollbackScenarios::new, RollbackScenarios::laterVote),
+  THE_STRICTEST_WAIT_LOSES_NOTHING(
+      Start.FOUNDED, RollbackScenarios::new, RollbackScenarios::strictestWait),
+  A_LONGER_WAIT_ENDS(Start.FOUNDED, RollbackScenarios::new, RollbackScenarios::longerWait),
+  A_WITNESS_RESTARTS_BETWEEN_SITES(
+      Start.WITNESSED, RollbackScenarios::new, RollbackScenarios::restartBetweenSites),
+  A_FOREIGN_DISK_WAITS_FOR_THE_LISTED(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::foreignDiskAndLateNetwork),
+  A_SHRUNK_CLUSTER_KEEPS_ITS_FLAGS(
+      Start.FOUNDED, MembershipScenarios::new, MembershipScenarios::shrunkCluster),
+  LATE_MEMBERS_JOIN_AFTER_A_BOOTSTRAP(
+      Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::lateMembers),
+  A_FOUNDER_VANISHES(Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::vanishedFounder),
+  BOOTSTRAPS_COMPETE(
+      Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::competingCommands),
+  A_DISK_MEETS_THREE_PROPOSALS(
+      Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::threeProposals),
+  A_DISK_IS_EMPTIED_AFTER_A_BOOTSTRAP(
+      Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::diskEmptiedAfterTheCommand),
+  A_BOOTSTRAP_WAS_WRONG(
+      Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::wrongStatement),
+  A_BACKUP_IS_RESTORED(Start.FOUNDED, RestoreScenarios::new, RestoreScenarios::restoreAll),
+  A_BACKUP_IS_RESTORED_WITH_A_WITNESS(
+      Start.WITNESSED, RestoreScenarios::new, RestoreScenarios::restoreAll),
+  A_SURVIVOR_FORCES_A_NEW_CLUSTER(
+      Start.FOUNDED, RestoreScenarios::new, RestoreScenarios::forceNewCluster),
+  A_LATER_VALUE_WINS(Start.FOUNDED, LogScenarios::new, LogScenarios::laterValueWins),
+  A_CANDIDATE_NEEDS_TRIMMED_SLOTS(
+      Start.FOUNDED, LogScenarios::new, LogScenarios::candidateNeedsTrimmedSlots),
+  A_REPLICA_DOES_NOT_COUNT_FOR_TRIMMING(
+      Start.FOUNDED, LogScenarios::new, LogScenarios::replicaAndTrimming),
+  A_TEMPORARY_DISK_DOES_NOT_COUNT_FOR_TRIMMING(
+      Start.FOUNDED, LogScenarios::new, LogScenarios::temporaryDiskAndTrimming),
+  A_CHANGE_ARRIVES_TWICE(Start.FOUNDED, LogScenarios::new, LogScenarios::changeArrivesTwice),
+  A_LEARNER_CATCHES_UP_WITHOUT_A_LEADER(
+      Start.FOUNDED, LogScenarios::new, LogScenarios::catchingUpWithoutALeader),
+  A_LAGGARD_IS_THE_ONLY_CANDIDATE(Start.FOUNDED, LogScenarios::new, LogScenarios::laggardCampaigns),
+  A_READ_FOLLOWS_A_SLOW_READ(Start.FOUNDED, LogScenarios::new, LogScenarios::readAfterASlowRead),
+  A_HANDOVER_MEETS_THE_END_OF_AN_EPOCH(
+      Start.FOUNDED, LogScenarios::new, LogScenarios::handoverAtTheEndOfAnEpoch),
+  A_WITNESS_MISSES_A_CHANGE(Start.WITNESSED, LogScenarios::new, LogScenarios::witnessMissesAChange),
+  A_WITNESS_SKIPS_WHAT_NO_VOTER_HAS_TRIMMED(
+      Start.WITNESSED, LogScenarios::new, LogScenarios::onlyTheWitnessHasTrimmed);
+
+  /** How the cluster of a, b and c came about. */
+  private enum Start {
+    FOUNDED,
+    /** The cluster has grown from a, whose configuration still lists only itself. */
+    GROWN,
+    /** Like {@link #FOUNDED}, but c is a witness. */
+    WITNESSED,
+    /** The nodes a to e have just started for the first time. */
+    UNFORMED
+  }
+
+  private final Start start;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The function has no state.
+  private final Consumer<Script> body;
+
+  <P> Scenario(Start start, Function<Script, P> cast, Consumer<P> steps) {
+    this.start = start;
+    body = script -> steps.accept(cast.apply(script));
+  }
+
+  /**
+   * @param readable whether a failure includes a readable trace
+   * @throws SimulationFailure if a rule was broken, or if the scenario has taken another course
+   */
+  public void run(long seed, Mutant mutant, boolean readable) {
+    List<String> all = List.of("a", "b", "c", "d", "e");
+    int founders = start == Start.GROWN ? 1 : start == Start.UNFORMED ? 5 : 3;
+    Script script =
+        new Script(
+            seed,
+            mutant,
+            readable,
+            all.subList(0, founders),
+            all.subList(founders, Math.max(founders, 4)),
+            start == Start.WITNESSED ? List.of("c") : List.of());
+    script.sim.checked(
+        () -> {
+          body.accept(script);
+          return this;
+        });
+  }
+}

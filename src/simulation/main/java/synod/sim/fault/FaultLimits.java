@@ -1,0 +1,156 @@
+package synod.sim.fault;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.PeerReport;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Quorums;
+import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.SimDisk;
+import synod.sim.node.World;
+import synod.sim.rule.Watchers;
+
+/**
+ * Keeps the bad disks of a random schedule a minority, as the guarantee assumes. A scenario lifts
+ * these limits.
+ *
+ * <p>A quorum of intact disks remains in every epoch that may still be needed:
+ *
+ * <ul>
+ *   <li>the latest epoch;
+ *   <li>the previous epoch, until the latest has a leader;
+ *   <li>submitted epochs that may still be chosen, since any acceptor may hold them.
+ * </ul>
+ *
+ * <p>No promise, vote or report is ever withheld. {@link synod.sim.rule.DiskGuarantee} judges the
+ * losses that result.
+ */
+public final class FaultLimits {
+  private final World sim;
+  private final Epochs epochs;
+  private final Watchers watchers;
+  private final Set<Members> submitted = new LinkedHashSet<>();
+
+  /** The number of mounts at which each node was last seen with its full vote. */
+  private final Map<Computer, Integer> confirmedAt = new HashMap<>();
+
+  /** The highest epoch in which a leader has been elected. */
+  private long led;
+
+  private boolean areLifted;
+
+  public FaultLimits(World sim, Watchers watchers) {
+    this.watchers = watchers;
+    this.sim = sim;
+    this.epochs = sim.epochs();
+  }
+
+  public void lift() {
+    areLifted = true;
+  }
+
+  public void published(ProtocolEvent event) {
+    if (event instanceof ProtocolEvent.LeaderElected elected && epochs.isFormed()) {
+      led = Math.max(led, Math.min(elected.ballot().epoch(), epochs.latest().epoch()));
+    }
+  }
+
+  /**
+   * Whether a change may reach the leader. The reports on which it rests may come from disks that
+   * have been destroyed since.
+   */
+  public boolean admit(Computer from, Members next) {
+    if (areLifted || from.disk().isForeign()) {
+      return areLifted;
+    }
+    // A machine with a copied disk may have become the member, instead of the one with the
+    // original.
+    Members latest = epochs.latest();
+    sim.present().stream()
+        .filter(node -> node.isIn(latest))
+        .forEach(node -> node.disk().hasNoTwinAfter(latest.epoch()));
+    if (!hasQuorums(next, null)) {
+      return false;
+    }
+    submitted.add(next);
+    return true;
+  }
+
+  /** Whether clients use a node. They notice if it has another cluster's ID. */
+  public boolean admitClients(Computer node) {
+    return areLifted || !node.disk().isForeign();
+  }
+
+  /** Whether the cluster survives the loss of a node's disk. */
+  boolean canDoWithout(Computer victim) {
+    if (!epochs.isFormed()) {
+      // The founder may be about to form the cluster with the disks that it has heard of.
+      Quorums quorums = sim.swarm().quorums();
+      return Math.max(quorums.phase1(), quorums.phase2()) < quorums.size()
+          && sim.nodes().stream().allMatch(node -> node.disk().mounts() == 0);
+    }
+    submitted.removeIf(next -> next.epoch() <= epochs.latest().epoch());
+    return Stream.concat(epochs.since(led).stream(), submitted.stream())
+        .allMatch(members -> hasQuorums(members, victim));
+  }
+
+  private boolean hasQuorums(Members members, Computer without) {
+    Set<String> left = new HashSet<>();
+    for (Computer node : sim.present()) {
+      if (node != without
+          && isIntact(node, members)
+          && (!node.disk().mayHaveForgotten(0)
+              || hasBeenConfirmed(node)
+              || (without == null && isNamed(node, members)))
+          && (!node.isWitness() || without == null || canRelyOn(node, members, without))) {
+        left.add(node.name());
+      }
+    }
+    return members.quorums().isPhase1(left)
+        && members.quorums().isPhase2(left)
+        && members.configuration().proposers().stream().anyMatch(left::contains);
+  }
+
+  private static boolean isIntact(Computer node, Members members) {
+    SimDisk disk = node.disk();
+    return node.isIn(members)
+        && disk.membership().isFormed()
+        && members.admits(node.name(), disk.id())
+        && disk.damage() == SimDisk.Damage.NONE
+        && !disk.mayHaveForgotten(members.epoch());
+  }
+
+  /**
+   * Until an epoch has named a process on an old copy, that process may wait for every acceptor.
+   */
+  private boolean hasBeenConfirmed(Computer node) {
+    if (node.is(MemberState.Kind.VOTING) && !node.disk().membership().isRolledBack()) {
+      confirmedAt.put(node, node.disk().mounts());
+    }
+    return confirmedAt.getOrDefault(node, -1) == node.disk().mounts();
+  }
+
+  private static boolean isNamed(Computer node, Members members) {
+    PeerReport own = node.isUp() ? node.view().reports().get(node.name()) : null;
+    return own != null
+        && new Members.Vote(own.disk(), own.process()).equals(members.votes().get(node.name()));
+  }
+
+  /**
+   * Whether a witness can stand in for a voter. The witness must have entered the epoch, and a
+   * remaining voter must hold the state before the witness's log.
+   */
+  private boolean canRelyOn(Computer witness, Members members, Computer without) {
+    return witness.epoch() == members.epoch()
+        && sim.present().stream()
+            .filter(node -> node != without && !node.isWitness() && isIntact(node, members))
+            .anyMatch(node -> node.disk().snapshots().held() >= watchers.trimmedBelow() - 1);
+  }
+}

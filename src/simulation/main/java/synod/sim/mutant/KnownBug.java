@@ -1,0 +1,263 @@
+package synod.sim.mutant;
+
+import java.util.List;
+import java.util.function.Supplier;
+import synod.paxos.Role;
+import synod.sim.Scenario;
+import synod.sim.Simulation;
+import synod.sim.base.Reduction;
+import synod.sim.base.SimulationFailure;
+import synod.sim.node.Mutant;
+
+/**
+ * A known bug in Paxos-based stores, with the mutant that injects it.
+ *
+ * @param rule the invariant, or the step of the scenario, that must detect the bug
+ * @param budget the number of schedules, starting at seed 1, within which the simulation must
+ *     detect the bug
+ * @param scenario the scenario that these schedules follow; null for random schedules
+ */
+public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Mutant> mutant) {
+  /**
+   * All injectable bugs in the protocol cores, in session handling, and in the cores' assumptions
+   * about their disks.
+   */
+  public static final List<KnownBug> ALL =
+      List.of(
+          new KnownBug("nothing leaves ahead of the disk", 20, Mutants.RepliesBeforeDurable::new),
+          new KnownBug("campaigns are granted", 100, Mutants.QuorumOfReachable::new),
+          new KnownBug("the disk never goes back", 300, Mutants.ForgetsItsRound::new),
+          new KnownBug(
+              "one value per slot", Scenario.A_LATER_VALUE_WINS, Mutants.TakesTheLowestBallot::new),
+          new KnownBug("nothing leaves ahead of the disk", 50, Mutants.AcceptDoesNotPromise::new),
+          new KnownBug("leaders have their promises", 50, Mutants.CountsPromisesTwice::new),
+          new KnownBug("replicas agree", 50, Mutants.CountsVotesTwice::new),
+          new KnownBug("the disk never goes back", 100, Mutants.VotesAfterForgetting::new),
+          new KnownBug("one value per slot", 150, Mutants.TakesAPartForTheWhole::new),
+          new KnownBug(
+              "one value per slot",
+              Scenario.A_CANDIDATE_NEEDS_TRIMMED_SLOTS,
+              SnapshotMutants.FillsWhatWasTrimmed::new),
+          new KnownBug("sessions apply once", 50, StateMutants.AppliesRetries::new),
+          new KnownBug("replicas agree", 300, SnapshotMutants.LeavesSessionsOut::new),
+          new KnownBug("reads are confirmed", 50, Mutants.ReadsWithoutConfirming::new),
+          new KnownBug("reads are confirmed", 150, Mutants.ReadsBeforeRecovery::new),
+          new KnownBug("what is trimmed is held", 300, SnapshotMutants.TrimsOneTooMany::new),
+          new KnownBug("what is trimmed is held", 300, SnapshotMutants.TrimsWhatOneHolds::new),
+          new KnownBug(
+              "what is trimmed is held",
+              Scenario.A_REPLICA_DOES_NOT_COUNT_FOR_TRIMMING,
+              SnapshotMutants.CountsLearnersAlone::new),
+          new KnownBug(
+              "acknowledged writes stay", 300, SnapshotMutants.InstallsWithoutTheSlot::new),
+          new KnownBug(
+              "entries are committed whole", 300, StateMutants.CommitsAppliedSlotSeparately::new),
+          new KnownBug("acknowledged writes stay", 300, StateMutants.AppliesByItsOwnClock::new),
+          new KnownBug("leaders have their promises", 50, Mutants.OtherAcceptors::new),
+          new KnownBug("what is pending comes to its end", 300, ElectionMutants.DuelsForEver::new),
+          new KnownBug("campaigns are granted", 50, ElectionMutants.CampaignsUnasked::new),
+          new KnownBug("campaigns are granted", 50, ElectionMutants.AlwaysMissesTheLeader::new),
+          new KnownBug("nothing leaves ahead of the disk", 300, Mutants.HidesFailedWrites::new),
+          new KnownBug("nothing leaves ahead of the disk", 300, Mutants.IgnoresFailedWrites::new),
+          new KnownBug("nothing leaves ahead of the disk", 20, Mutants.LocalVoteBeforeDurable::new),
+          new KnownBug("the history is linearizable", 50, Mutants.ReadsWithoutTheProtocol::new),
+          new KnownBug("leaders have their promises", 300, Mutants.MixesBallots::new),
+          new KnownBug("replicas agree", 150, Mutants.LearnsWhatWasOnlyAccepted::new),
+          new KnownBug("the disk never goes back", 300, Mutants.MixesIncarnations::new),
+          new KnownBug("reads are confirmed", 300, Mutants.MixesRoundsOfReads::new),
+          new KnownBug("acknowledged writes stay", 300, StateMutants.AppliesExpired::new),
+          new KnownBug("deaf leaders fall silent", 300, ElectionMutants.LeadsDeaf::new),
+          new KnownBug("each slot has one epoch", 300, EpochMutants.ProposesAfterTheEnd::new),
+          new KnownBug("leaders have their promises", 300, EpochMutants.AsksForNoPromises::new),
+          new KnownBug("replicas agree", 300, EpochMutants.AnyDiskVotes::new),
+          new KnownBug(
+              "a witness holds the log before its epoch",
+              300,
+              EpochMutants.AnswersLaterEpochs::new),
+          new KnownBug("a crash leaves enough state", 300, EpochMutants.EntersBeforeTheDisk::new),
+          new KnownBug("what is trimmed is held", 300, EpochMutants.CountsLaterReports::new),
+          new KnownBug(
+              "each slot has one epoch",
+              Scenario.A_HANDOVER_MEETS_THE_END_OF_AN_EPOCH,
+              EpochMutants.MixesMoments::new),
+          new KnownBug(
+              "each slot has one epoch",
+              Scenario.A_CHANGE_ARRIVES_TWICE,
+              EpochMutants.ChangesAnyEpoch::new),
+          new KnownBug(
+              "c catches up",
+              Scenario.A_LEARNER_CATCHES_UP_WITHOUT_A_LEADER,
+              EpochMutants.OnlyLeadersNotify::new),
+          new KnownBug("stalls are not counted", 300, StateMutants.FollowsAWallClock::new),
+          new KnownBug("stalls are not counted", 300, StateMutants.CountsStalls::new),
+          new KnownBug(
+              "who is far behind catches up first",
+              Scenario.A_LAGGARD_IS_THE_ONLY_CANDIDATE,
+              ElectionMutants.CampaignsFarBehind::new),
+          new KnownBug("learners are notified", 50, ElectionMutants.NotifiesOnlyWithAccepts::new),
+          new KnownBug("the disk never goes back", 300, Mutants.VotesWithAnOlderCopy::new),
+          new KnownBug(
+              "leaders' values keep their order", 300, ElectionMutants.IgnoresPrimaryOrder::new),
+          new KnownBug("replicas agree", 300, LogMutants.ReplaysWhatWasOnlyAccepted::new),
+          new KnownBug("a crash leaves enough state", 50, LogMutants.TrimsBeyondTheFlush::new),
+          new KnownBug("entries are committed whole", 300, StateMutants.CommitsEachStep::new),
+          new KnownBug(
+              "reserved views keep previous values", 300, StateMutants.ViewsWithoutSnapshots::new),
+          new KnownBug("sessions apply once", 50, StateMutants.AppliesItsOwnLimit::new),
+          new KnownBug(
+              "paid exists",
+              Scenario.A_READ_FOLLOWS_A_SLOW_READ,
+              Mutants.SharesAnEarlierBarrier::new),
+          new KnownBug("what is trimmed is held", 150, WitnessMutants.CountsForTrimming::new),
+          new KnownBug(
+              "a witness holds the log before its epoch",
+              Scenario.A_WITNESS_MISSES_A_CHANGE,
+              WitnessMutants.EntersWithoutTheEntries::new),
+          new KnownBug(
+              "a removed node stays out",
+              Scenario.ONLY_LISTED_NODES_JOIN,
+              MembershipMutants.ForgetsRemovals::new),
+          new KnownBug(
+              "only members join",
+              Scenario.A_TWIN_GETS_NOTHING,
+              MembershipMutants.BelievesTheName::new),
+          new KnownBug("a repair removes nobody", 150, MembershipMutants.RemovesTheSilent::new),
+          new KnownBug(
+              "damaged data is kept without a quorum",
+              Scenario.DAMAGE_WAITS_FOR_A_QUORUM,
+              MembershipMutants.AssumesAQuorum::new),
+          new KnownBug(
+              "a disk catches up before it gets a vote",
+              150,
+              MembershipMutants.AdmitsALaggard::new),
+          new KnownBug(
+              "leaders have their promises",
+              Scenario.A_REPLACED_DISK_RETURNS,
+              MembershipMutants.AReplacedDiskVotes::new),
+          new KnownBug(
+              "what is trimmed is held",
+              Scenario.A_TEMPORARY_DISK_DOES_NOT_COUNT_FOR_TRIMMING,
+              MembershipMutants.ReportsForALostDisk::new),
+          new KnownBug(
+              "b does not serve",
+              Scenario.A_SLOW_MEMBER_IS_AWAITED,
+              MembershipMutants.TrustsItsDisk::new),
+          new KnownBug(
+              "only one cluster forms",
+              Scenario.THE_FIRST_MEMBER_IS_WIPED,
+              MembershipMutants.ForgetsClaims::new),
+          new KnownBug(
+              "paid exists",
+              Scenario.A_COPY_FROM_BEFORE_GROWTH_CATCHES_UP,
+              MembershipMutants.IgnoresUnknownPeers::new),
+          new KnownBug(
+              "only members join",
+              Scenario.ONLY_LISTED_NODES_JOIN,
+              MembershipMutants.JoinsUninvited::new),
+          new KnownBug(
+              "the members decide who joins",
+              Scenario.ONLY_LISTED_NODES_JOIN,
+              MembershipMutants.BelievesTheApplicantsList::new),
+          new KnownBug(
+              "b does not serve",
+              Scenario.REPORTED_WRITES_SURVIVE,
+              MembershipMutants.IgnoresReportedSlots::new),
+          new KnownBug(
+              "lost writes are kept",
+              Scenario.THE_ONLY_COPY_RETURNS,
+              MembershipMutants.DiscardsLostWrites::new),
+          new KnownBug(
+              "a writes second",
+              Scenario.A_RESTART_WITH_ONE_MEMBER_DEAD,
+              MembershipMutants.WaitsForTheDead::new),
+          new KnownBug("every wait has a deadline", 150, MembershipMutants.AwaitsTheOutcome::new),
+          new KnownBug(
+              "c does not serve",
+              Scenario.A_FOREIGN_DISK_IS_FENCED,
+              MembershipMutants.ServesWhileIsolated::new),
+          new KnownBug(
+              "one value per slot",
+              Scenario.AN_INTACT_NODE_HEARS_THE_HOLDER,
+              () -> new MembershipMutants.GuardsNothing(Role.ACCEPTOR, Role.PROPOSER)),
+          new KnownBug(
+              "one value per slot",
+              Scenario.AN_INTACT_NODE_HEARS_THE_HOLDER,
+              () -> new MembershipMutants.GuardsNothing(Role.ACCEPTOR)),
+          new KnownBug(
+              "one value per slot",
+              Scenario.ONLY_THE_CANDIDATE_HEARS_THE_HOLDER,
+              () -> new MembershipMutants.GuardsNothing(Role.PROPOSER)),
+          new KnownBug(
+              "b does not serve",
+              Scenario.ANNOUNCED_WRITES_SURVIVE,
+              MembershipMutants.IgnoresAnnouncements::new),
+          new KnownBug(
+              "b writes meanwhile",
+              Scenario.A_FORK_ENDS_A_GUARD,
+              MembershipMutants.GuardsBeyondAFork::new),
+          new KnownBug(
+              "leaders' values keep their order",
+              Scenario.A_PEER_REMEMBERS_A_LATER_EPOCH,
+              MembershipMutants.IgnoresProofOfRollback::new),
+          new KnownBug(
+              "one value per slot",
+              Scenario.A_PEER_REMEMBERS_A_LATER_VOTE,
+              MembershipMutants.ForgetsProofOfRollback::new),
+          new KnownBug(
+              "an intact disk is not accused", 150, MembershipMutants.ReportsVolatileSlots::new),
+          new KnownBug(
+              "one value per slot",
+              Scenario.THE_STRICTEST_WAIT_LOSES_NOTHING,
+              MembershipMutants.IgnoresTheWait::new),
+          new KnownBug(
+              "the pause is short",
+              Scenario.A_WITNESS_RESTARTS_BETWEEN_SITES,
+              MembershipMutants.WaitsForTheOtherSite::new),
+          new KnownBug(
+              "the foreign data is not served",
+              Scenario.A_FOREIGN_DISK_WAITS_FOR_THE_LISTED,
+              MembershipMutants.IgnoresListedMembers::new),
+          new KnownBug(
+              "only one cluster forms",
+              Scenario.A_FOUNDER_VANISHES,
+              MembershipMutants.ForgetsAgreements::new));
+
+  private KnownBug(String rule, int budget, Supplier<Mutant> mutant) {
+    this(rule, budget, null, mutant);
+  }
+
+  private KnownBug(String rule, Scenario scenario, Supplier<Mutant> mutant) {
+    this(rule, 10, scenario, mutant);
+  }
+
+  /**
+   * The number of schedules that ran until a bug was detected, and the rule that the bug violated.
+   */
+  public record Caught(int schedules, String rule) {}
+
+  /**
+   * Runs schedules with consecutive seeds until one of them breaks the {@link #rule}. Returns null
+   * if none does.
+   */
+  public Caught findFailingSeed(long firstSeed, int schedules, Reduction reduction) {
+    for (int run = 0; run < schedules; run++) {
+      try {
+        if (scenario == null) {
+          Simulation.run(firstSeed + run, mutant.get(), reduction, false);
+        } else {
+          scenario.run(firstSeed + run, mutant.get(), false);
+        }
+      } catch (SimulationFailure caught) {
+        if (caught.rule().equals(rule)) {
+          return new Caught(run + 1, caught.rule());
+        }
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public String toString() {
+    return mutant.get().name();
+  }
+}

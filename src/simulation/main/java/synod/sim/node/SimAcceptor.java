@@ -1,0 +1,103 @@
+package synod.sim.node;
+
+import java.util.List;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Invariant;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.acceptor.Acceptor;
+import synod.testsupport.WatchedReads;
+
+/** One incarnation of an acceptor, from its start until it stops. */
+public final class SimAcceptor extends SimRole {
+  private Acceptor acceptor;
+
+  /**
+   * Whether the acceptor has declared that it may read its log while handling the current message.
+   */
+  private boolean mayRead;
+
+  SimAcceptor(SimNode node, int number) {
+    super(node, Role.ACCEPTOR, number);
+    recover();
+  }
+
+  /** Recovers the acceptor's state from disk. */
+  public void recover() {
+    acceptor =
+        new Acceptor(
+            node.name(),
+            sim.swarm().settings(),
+            new WatchedReads(
+                node.disk().acceptorLog(),
+                () -> Invariant.check(mayRead, "the log was read unannounced")),
+            node.now());
+    acceptor.setLowSpace(node.isSpaceLow());
+    enter();
+  }
+
+  /** Enters the epoch of the node's view, with the right that the view grants. */
+  void enter() {
+    acceptor.guard(sim.mutant().guarded(Role.ACCEPTOR, node.view()));
+    acceptor
+        .enter(node.configuration(), sim.mutant().right(node, node.membership().view()))
+        .ifPresent(early -> node.here(() -> again(early)));
+  }
+
+  @Override
+  void publish(Facts facts) {
+    facts.accepted = acceptor.lastSlot();
+    facts.trimmedBelow = acceptor.trimmedBelow();
+  }
+
+  private void again(Message.Prepare early) {
+    String from = early.ballot().proposer();
+    node.acceptor()
+        .ifPresent(
+            instance -> {
+              sim.watch().received(node, Role.ACCEPTOR, from, early);
+              instance.deliver(from, early);
+            });
+  }
+
+  /** The highest ballot promised, even if the promise isn't durable yet. */
+  public Ballot promised() {
+    return acceptor.promised();
+  }
+
+  void setLowSpace(boolean low) {
+    acceptor.setLowSpace(low);
+  }
+
+  @Override
+  List<Effect> receive(String from, Message message, long now) {
+    mayRead = acceptor.readsLog(message);
+    return acceptor.receive(from, message, now);
+  }
+
+  @Override
+  boolean wantsFlush() {
+    return acceptor.wantsFlush();
+  }
+
+  @Override
+  List<Effect> flush(long now) {
+    return acceptor.flush(now);
+  }
+
+  @Override
+  List<Effect> tick(long now) {
+    return List.of();
+  }
+
+  @Override
+  long wakeUpAt() {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  void persisted(long id) {
+    acceptor.persisted(id);
+  }
+}

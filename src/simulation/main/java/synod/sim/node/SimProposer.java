@@ -1,0 +1,124 @@
+package synod.sim.node;
+
+import java.util.List;
+import java.util.function.Function;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.proposer.Proposer;
+import synod.store.log.LogClock;
+
+/** One incarnation of a proposer, from its start until it stops. */
+public final class SimProposer extends SimRole {
+  private final Proposer proposer;
+  private Configuration known;
+
+  SimProposer(SimNode node, int number) {
+    super(node, Role.PROPOSER, number);
+    known = node.configuration();
+    proposer =
+        new Proposer(
+            node.name(),
+            node.incarnation(),
+            sim.mutant().roundFound(node, node.disk().round()),
+            node.configuration(),
+            sim.swarm().settings(),
+            this::newEncoder,
+            sim.mutant().values(node),
+            bound -> sim.random().nextLong(bound),
+            node.now());
+    proposer.start(node.now());
+    proposer.guard(sim.mutant().guarded(Role.PROPOSER, node.view()), node.now());
+  }
+
+  /** Follows the node's view. */
+  void guard() {
+    execute(proposer.guard(sim.mutant().guarded(Role.PROPOSER, node.view()), node.now()));
+    proceed();
+  }
+
+  private Function<List<byte[]>, byte[]> newEncoder() {
+    long author = node.incarnation() + node.now(); // The incarnation is random.
+    LogClock clock = new LogClock(node::logTime, () -> proposer.clock().read(node.now()), author);
+    return sim.mutant()
+        .clock(node, clock::entry)
+        .andThen(
+            entry -> {
+              sim.watch().created(node, ballot(), entry);
+              return entry;
+            });
+  }
+
+  @Override
+  void publish(Facts facts) {
+    facts.leader(proposer.leader());
+  }
+
+  boolean leads() {
+    return proposer.phase() == Proposer.Phase.LEADING;
+  }
+
+  /** Whether this proposer is the leader of an epoch that precedes the epoch of {@code next}. */
+  public boolean leadsBefore(Configuration next) {
+    return leads() && ballot().epoch() < next.epoch();
+  }
+
+  /**
+   * Returns the latest configuration that this proposer has received. The node may already know a
+   * later configuration.
+   */
+  public Configuration configuration() {
+    return known;
+  }
+
+  public Ballot ballot() {
+    return proposer.ballot();
+  }
+
+  /** Announces that this proposer is stopping. */
+  void resign() {
+    proposer.stop().forEach(effect -> node.send((Effect.Send) effect));
+  }
+
+  void handOver() {
+    execute(proposer.handOver(node.now()));
+    proceed();
+  }
+
+  @Override
+  List<Effect> receive(String from, Message message, long now) {
+    if (message instanceof Message.Progress progress
+        && progress.configuration() != null
+        && progress.configuration().epoch() > known.epoch()) {
+      known = progress.configuration();
+    }
+    return proposer.receive(from, message, now);
+  }
+
+  @Override
+  boolean wantsFlush() {
+    return proposer.wantsFlush();
+  }
+
+  @Override
+  List<Effect> flush(long now) {
+    return proposer.flush(now);
+  }
+
+  @Override
+  List<Effect> tick(long now) {
+    return proposer.tick(now);
+  }
+
+  @Override
+  long wakeUpAt() {
+    return proposer.wakeUpAt();
+  }
+
+  @Override
+  void persisted(long id) {
+    proposer.persisted(id);
+  }
+}

@@ -1,0 +1,196 @@
+package synod.membership;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records what the peers' reports prove about a node that belongs to a cluster. The node's own disk
+ * may be old or foreign, so evidence from outside always wins, and is durable.
+ */
+final class PeerEvidence {
+  private PeerEvidence() {}
+
+  /**
+   * Returns the next record, and changes nothing.
+   *
+   * @param hasListened whether the node's own peers have had the time to report
+   * @param loaded the position of the disk when this process started; null until it is known
+   */
+  static NodeRecord next(StepInputs known, boolean hasListened, @Nullable DiskPosition loaded) {
+    NodeRecord stored = withLatestEpoch(known);
+    stored = withChosenElsewhere(known.with(stored));
+    stored = withRollback(known.with(stored), loaded);
+    stored = withFence(known.with(stored), hasListened);
+    return withFork(known.with(stored));
+  }
+
+  /** Returns the record without what the node has only heard, perhaps from the other side. */
+  static NodeRecord afterFork(NodeRecord stored, Members reached) {
+    return stored.withMembers(reached, stored.founding()).withChosenElsewhere(0);
+  }
+
+  private static NodeRecord withLatestEpoch(StepInputs known) {
+    Members reached = known.reached();
+    Members latest =
+        reached != null && reached.epoch() >= known.latest().epoch() ? reached : known.latest();
+    for (Peer peer : known.ownPeers()) {
+      Members reported = peer.report.cluster().orElseThrow();
+      if (reported.epoch() > latest.epoch() && peer.isVerified(latest.cluster(), known.process())) {
+        latest = reported;
+      }
+    }
+    boolean isInEpochZero = known.progress().epoch() == 0;
+    return known.stored().withMembers(latest, isInEpochZero ? known.stored().founding() : null);
+  }
+
+  /**
+   * A peer's first report after it has heard of this process covers all votes of earlier processes.
+   * Only its applied slots count, because chosen slots may have gaps.
+   */
+  private static NodeRecord withChosenElsewhere(StepInputs known) {
+    long slot = known.stored().chosenElsewhere();
+    for (Peer peer : known.ownPeers()) {
+      if (peer.isCompared && !peer.isNoted) {
+        // An old copy may be from before this disk got its vote.
+        boolean mayHaveVoted =
+            known.holdsVotes()
+                || peer.report.cluster().orElseThrow().admits(known.name(), known.stored().disk());
+        if (mayHaveVoted
+            && !known.isConfirmed()
+            && peer.progress().applied() > known.progress().applied()) {
+          slot = Math.max(slot, peer.progress().applied());
+        }
+      }
+    }
+    return known.stored().withChosenElsewhere(slot);
+  }
+
+  /** The proof is void once an epoch names this process, which has never voted in that epoch. */
+  private static NodeRecord withRollback(StepInputs known, @Nullable DiskPosition loaded) {
+    NodeRecord stored = known.stored();
+    boolean isProved =
+        loaded != null
+            && known.verifiedPeers().stream()
+                .flatMap(peer -> peer.report.observations().disks().stream())
+                .anyMatch(seen -> seen.provesRollbackOf(loaded));
+    return stored.withRolledBack((stored.isRolledBack() || isProved) && !known.isConfirmed());
+  }
+
+  // Claims of other clusters
+
+  /**
+   * Returns the claim on this node, given the stored claim and the recent reports. Only a later
+   * epoch of the claiming cluster withdraws a claim, never silence.
+   */
+  static NodeRecord.@Nullable Claim claim(StepInputs known) {
+    NodeRecord stored = known.stored();
+    List<PeerReport> reports =
+        known.fresh().stream()
+            .filter(peer -> !stored.isFormed() || !stored.latest().hasRemoved(peer.address))
+            .map(peer -> peer.report)
+            .toList();
+    SortedMap<String, Members> clusters = ClusterDiscovery.latest(reports);
+    clusters.remove(stored.clusterId());
+    stored.ignored().forEach(clusters::remove);
+    NodeRecord.Claim before = stored.claim();
+    List<Members> candidates = new ArrayList<>(clusters.values());
+    if (before != null) {
+      Members reported = clusters.getOrDefault(before.members().cluster(), before.members());
+      candidates.remove(reported);
+      candidates.add(0, reported.epoch() > before.members().epoch() ? reported : before.members());
+    }
+    return candidates.stream()
+        .filter(members -> members.claims(known.address()))
+        .findFirst()
+        .map(
+            members ->
+                new NodeRecord.Claim(members, wasServing(members.cluster(), before, reports)))
+        .orElse(null);
+  }
+
+  private static boolean wasServing(
+      String cluster, NodeRecord.@Nullable Claim before, List<PeerReport> reports) {
+    return (before != null && before.wasServing() && before.members().cluster().equals(cluster))
+        || reports.stream()
+            .anyMatch(report -> report.isOf(cluster) && report.progress().hearsLeader());
+  }
+
+  /**
+   * A claim fences a node unless a member of its own cluster confirms it, and a quorum lifts the
+   * fence. A peer that a serving cluster claims too is on a foreign disk itself, and confirms
+   * nothing.
+   */
+  private static NodeRecord withFence(StepInputs known, boolean hasListened) {
+    NodeRecord.Claim claim = claim(known);
+    if (claim == null) {
+      return known.stored().withClaim(null);
+    }
+    Members own = known.latest();
+    List<String> confirming =
+        own.nodes().stream()
+            .filter(node -> !node.name().equals(known.name()))
+            .filter(node -> !claim.wasServing() || !claim.members().claims(node.address()))
+            .filter(
+                node ->
+                    known
+                        .freshAt(node.address())
+                        .filter(peer -> peer.report.isOf(own.cluster()))
+                        .isPresent())
+            .map(Member::name)
+            .toList();
+    long votes =
+        Stream.concat(confirming.stream(), Stream.of(known.name())).filter(own::hasVote).count();
+    boolean isFenced =
+        known.stored().claim() == null
+            ? confirming.isEmpty() && (hasListened || own.nodes().size() == 1)
+            : confirming.isEmpty() || votes < own.quorum();
+    return known.stored().withClaim(isFenced ? claim : null);
+  }
+
+  // Forks of the log
+
+  private static NodeRecord withFork(StepInputs known) {
+    NodeRecord stored = known.stored();
+    for (Peer peer : known.fresh()) {
+      if (stored.fork() == null && peer.fork != null && yieldsTo(known, peer)) {
+        return stored.withFork(peer.fork);
+      }
+    }
+    return stored;
+  }
+
+  /**
+   * Whether this node is on the side of a fork that must give way. Normally only one side has a
+   * leader. Both can have one only if their members differ, because old disks from before a change
+   * were a quorum by themselves.
+   */
+  private static boolean yieldsTo(StepInputs known, Peer peer) {
+    Members own = known.latest();
+    Members other = peer.report.cluster().orElseThrow();
+    String name = peer.report.name();
+    if (peer.report.state().isIsolated() || hasOutgrown(own, other)) {
+      return false;
+    } else if (hasOutgrown(other, own) && other.node(known.name()).isPresent()) {
+      return true;
+    } else if (own.hasRemoved(name)) {
+      return false;
+    } else if (other.node(known.name()).isEmpty() || own.node(name).isEmpty()) {
+      // One side has never heard of a change that the other side has made.
+      return other.hasRemoved(known.name()) || other.node(known.name()).isPresent();
+    }
+    boolean isLarger = other.quorums().size() > own.quorums().size();
+    return peer.progress().hearsLeader() && (isLarger || !known.progress().hearsLeader());
+  }
+
+  /**
+   * Whether a quorum of an earlier member list is only a minority of a later one. Such a quorum may
+   * consist of old disks, so neither its leader nor its removals count against the later members.
+   */
+  private static boolean hasOutgrown(Members later, Members earlier) {
+    return later.listedSince() > earlier.listedSince()
+        && 2 * earlier.quorum() < later.quorums().size();
+  }
+}

@@ -1,0 +1,89 @@
+package synod.membership;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.paxos.Ballot;
+import synod.store.LeaderHistory;
+
+/**
+ * The state of a node's Paxos roles at one moment.
+ *
+ * @param epoch the latest epoch before which the node has durably applied every slot
+ * @param applied the last slot that the node has applied
+ * @param chosen the highest slot that the node knows to be chosen
+ * @param accepted the highest slot for which the node's acceptor has voted
+ * @param trimmedBelow the acceptor's trim point, read no later than {@code epoch}
+ * @param leader the highest ballot of any known leader
+ * @param leads whether this node is the leader
+ * @param hearsLeader whether a leader with a quorum has recently been heard
+ * @param accepts whether the acceptor is running and has room for new values
+ * @param learns whether the learner is running
+ * @param lineage the lineage of the applied log; null until the learner has replayed the log once,
+ *     or has failed permanently
+ */
+public record RoleProgress(
+    long epoch,
+    long applied,
+    long chosen,
+    long accepted,
+    long trimmedBelow,
+    Ballot leader,
+    boolean leads,
+    boolean hearsLeader,
+    boolean accepts,
+    boolean learns,
+    @Nullable LeaderHistory lineage) {
+
+  /** The progress of a node whose roles have not started. */
+  public static final RoleProgress NONE =
+      new RoleProgress(0, 0, 0, 0, 1, Ballot.NONE, false, false, false, false, null);
+
+  /** The slot of the last write of a client; 0 if there is none, or if it is not known yet. */
+  public long lastWrite() {
+    return lineage == null ? 0 : lineage.lastWrite();
+  }
+
+  RoleProgress withRecentLineage() {
+    return new RoleProgress(
+        epoch,
+        applied,
+        chosen,
+        accepted,
+        trimmedBelow,
+        leader,
+        leads,
+        hearsLeader,
+        accepts,
+        learns,
+        lineage == null ? null : lineage.recent());
+  }
+
+  /** The parts that change rarely, and that peers therefore learn at once. */
+  List<Object> urgentFields() {
+    return List.of(epoch, leader, leads, hearsLeader, accepts, learns, lineage == null);
+  }
+
+  void write(ByteWriter to) {
+    to.varint(epoch).varint(applied).varint(chosen).varint(accepted).varint(trimmedBelow);
+    to.varint(leader.epoch()).varint(leader.round()).string(leader.proposer());
+    to.varint(leader.incarnation()).bool(leads).bool(hearsLeader).bool(accepts).bool(learns);
+    to.optional(lineage, (out, each) -> each.write(out));
+  }
+
+  static RoleProgress read(ByteReader from) {
+    return new RoleProgress(
+        from.varint(),
+        from.varint(),
+        from.varint(),
+        from.varint(),
+        from.varint(),
+        new Ballot(from.varint(), from.varint(), from.string(), from.varint()),
+        from.bool(),
+        from.bool(),
+        from.bool(),
+        from.bool(),
+        from.optional(LeaderHistory::read));
+  }
+}

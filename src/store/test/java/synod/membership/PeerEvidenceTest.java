@@ -1,0 +1,127 @@
+package synod.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.paxos.Ballot;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Quorums;
+import synod.store.Epoch;
+import synod.store.LeaderHistory;
+
+/** Tests what the restarted n1 records about the reports of its peers. */
+class PeerEvidenceTest {
+  private static final long PROCESS = 11;
+  private static final long AUTHOR = 7;
+  private static final Member N1 = MemberRulesTest.voter("n1");
+  private static final Member N2 = MemberRulesTest.voter("n2");
+  private static final Member N3 = MemberRulesTest.voter("n3");
+  private static final Members MEMBERS =
+      Members.founding(
+          "cluster",
+          "",
+          List.of(N1, N2, N3),
+          Quorums.majority(List.of("n1", "n2", "n3")),
+          Map.of(
+              "n1", new Members.Vote("n1", 1),
+              "n2", new Members.Vote("n2", 2),
+              "n3", new Members.Vote("n3", 3)));
+
+  private final LocalState local =
+      new LocalState(Epoch.FIRST, progress(AUTHOR, 10), 0, 0, "", "", new byte[0]);
+  private final Membership core =
+      new Membership(
+          settings(),
+          NodeRecord.empty("n1").in(NodeRecord.Stage.FORMED, MEMBERS, "n1"),
+          PROCESS,
+          0,
+          () -> "new",
+          () -> "next");
+
+  @Test
+  void aDivergedPeerDoesNotEraseWhatAnotherPeerHasApplied() {
+    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 20));
+    receive(N3, MemberState.Kind.DIVERGED, progress(AUTHOR + 1, 30));
+
+    assertThat(core.view().stored().chosenElsewhere()).isEqualTo(20);
+  }
+
+  @Test
+  void theWaitNamesAMemberThatAnswersButCannotVote() {
+    LeaderHistory log = progress(AUTHOR, 10).lineage();
+    RoleProgress full =
+        new RoleProgress(0, 10, 10, 10, 1, Ballot.NONE, false, false, false, true, log);
+
+    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10));
+    receive(N3, MemberState.Kind.VOTING, full);
+
+    assertThat(core.view().state().problem())
+        .contains("waits for n3 without a deadline. Make sure that n3 can vote");
+  }
+
+  @Test
+  void theWaitNamesMembersThatCannotReachEachOther() {
+    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10), "n3");
+    receive(N3, MemberState.Kind.VOTING, progress(AUTHOR, 10), "n2");
+
+    assertThat(core.view().state().problem()).contains("waits for n2, n3 without a deadline");
+  }
+
+  private void receive(
+      Member node, MemberState.Kind state, RoleProgress progress, String... silent) {
+    PeerReport report =
+        new PeerReport(
+            node,
+            MEMBERS.votes().get(node.name()).process(),
+            NodeRecord.Stage.FORMED,
+            node.name(),
+            MEMBERS,
+            "",
+            "",
+            state,
+            "",
+            progress,
+            true,
+            List.of(),
+            0,
+            List.of(new PeerReport.Echo(PROCESS, 0, true, null)),
+            new byte[0],
+            new PeerObservations(0, false, List.of(), List.of(silent), null));
+    List<MembershipEffect> effects = core.received(node.address(), report, local, 0);
+    while (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
+      effects = core.saved(local, 0);
+    }
+    core.tick(local, 0); // The node leaves the state "checking" one step after the last comparison.
+  }
+
+  /** The progress of a node whose whole log has one author. */
+  private static RoleProgress progress(long author, long applied) {
+    ByteWriter to = new ByteWriter().varint(applied).varint(applied).varint(1);
+    to.list(List.of(author), (run, each) -> run.varint(each).varint(1).varint(0));
+    LeaderHistory lineage = LeaderHistory.read(new ByteReader(to.toBytes()));
+    return new RoleProgress(
+        0, applied, applied, applied, 1, Ballot.NONE, false, false, true, true, lineage);
+  }
+
+  private static MembershipSettings settings() {
+    Duration second = Duration.ofSeconds(1);
+    PaxosSettings paxos =
+        new PaxosSettings(
+            second.dividedBy(10), second.dividedBy(2), second, second, 1, 1 << 10, 1 << 10);
+    return new MembershipSettings(
+        N1,
+        MEMBERS.nodes(),
+        MEMBERS.quorums(),
+        true,
+        List.of(),
+        true,
+        false,
+        MembershipSettings.FOREVER,
+        paxos);
+  }
+}
