@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -34,6 +35,10 @@ import java.util.stream.Stream;
 @AnalyzeClasses(packages = "synod", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   private static final String[] MODEL = {"synod.bytes..", "synod.model.."};
+
+  @ArchTest
+  static final ArchRule packagesFormNoCycle =
+      slices().matching("synod.(**)").should().beFreeOfCycles();
 
   /**
    * The Paxos classes must use only the JDK, because the actors, the simulator and the explorer all

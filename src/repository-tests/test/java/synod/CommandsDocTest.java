@@ -28,6 +28,7 @@ import synod.testsupport.Repository;
  * -Drewrite=true}, the test writes the file instead.
  */
 class CommandsDocTest {
+  private static final int WIDTH = 120;
   private static final Path DOCUMENT = Repository.path("docs", "commands.md");
 
   private static final String INTRODUCTION =
@@ -83,7 +84,7 @@ class CommandsDocTest {
     for (String word : paragraph.split(" (?![-+#>] |\\d+[.)] )(?=[^`]*(?:`[^`]*`[^`]*)*$)")) {
       if (line.isEmpty()) {
         line = word;
-      } else if (line.length() + 1 + word.length() <= DocumentLinksTest.WIDTH) {
+      } else if (line.length() + 1 + word.length() <= WIDTH) {
         line += " " + word;
       } else {
         lines.add(line);

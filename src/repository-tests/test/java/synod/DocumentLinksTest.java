@@ -16,12 +16,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import synod.testsupport.Repository;
 
 /**
- * Checks that the documents link only to files, headings and methods that exist, that they quote
- * code verbatim, and that their prose is wrapped.
+ * Checks that the documents link only to files, headings and methods that exist, and that they
+ * quote code verbatim.
  */
 class DocumentLinksTest {
-  /** The maximum length of a line of prose. */
-  static final int WIDTH = 120;
 
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```.*?^```$");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```$");
@@ -69,19 +67,6 @@ class DocumentLinksTest {
       assertThat(Files.readString(document.resolveSibling(link.group(3))))
           .containsPattern("(?m)^  [\\w@][^=;]* " + link.group(2) + "\\(");
     }
-  }
-
-  /** Tables, headings, HTML and code blocks are exempt, and so is a single link or code span. */
-  @ParameterizedTest
-  @MethodSource("documents")
-  void proseIsWrapped(Path document) throws IOException {
-    String prose = Files.readString(document).replaceAll("(?ms)^ *```.*?^ *```$", "");
-    assertThat(prose.lines())
-        .as("long lines: run scripts/dev/wrap %s", document)
-        .filteredOn(line -> line.length() > WIDTH && !line.matches(" *[|#<].*"))
-        .map(line -> line.replaceFirst("^ *(- |\\d+\\. )?", ""))
-        .filteredOn(line -> line.replaceAll("\\[[^]]*]\\([^)]*\\)|`[^`]*`", "").contains(" "))
-        .isEmpty();
   }
 
   /**

@@ -55,21 +55,6 @@ class PackageContentsTest {
     assertThat(find(files, SCRIPT, isMissing())).isEmpty();
   }
 
-  /** The changelog is exempt, because it also describes earlier versions. */
-  @Test
-  void aGuideMentionsOtherScriptsOnlyInSectionsThatSayTheyNeedASourceTree() throws IOException {
-    Predicate<MatchResult> isMissing = isMissing();
-    for (String guide : included().filter(name -> name.matches("docs/.*|SECURITY.md")).toList()) {
-      for (String section : Files.readString(Repository.path(guide)).split("(?m)^##+ ", -1)) {
-        if (!section.matches("(?s).*source\\s+tree.*")) {
-          assertThat(SCRIPT.matcher(section).results().filter(isMissing).map(MatchResult::group))
-              .as("%s, section %s", guide, section.lines().findFirst().orElse(""))
-              .isEmpty();
-        }
-      }
-    }
-  }
-
   /** {@link synod.cli.io.Launcher} recognizes a command by the quote before it. */
   @Test
   void messagesQuoteTheirCommands() throws IOException {

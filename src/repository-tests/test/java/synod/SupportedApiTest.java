@@ -51,7 +51,7 @@ class SupportedApiTest {
   static void readTypes() throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8);
-    files.setLocationFromPaths(StandardLocation.SOURCE_PATH, SourceFile.roots());
+    files.setLocationFromPaths(StandardLocation.SOURCE_PATH, roots());
     var inputs = files.getJavaFileObjectsFromPaths(supportedFiles());
     var task =
         (JavacTask) compiler.getTask(null, files, error -> {}, List.of("-proc:none"), null, inputs);
@@ -80,7 +80,7 @@ class SupportedApiTest {
 
   @Test
   void everyListedPackageExists() throws IOException {
-    List<Path> files = SourceFile.mainCode();
+    List<Path> files = mainCode();
     for (String name : find(TABLE_ROW, "docs/api.md")) {
       assertThat(files.stream().anyMatch(file -> belongsTo(file, name)))
           .as("%s exists", name)
@@ -92,7 +92,7 @@ class SupportedApiTest {
   void exactlyTheUnlistedPackagesAreMarkedAsInternal() throws IOException {
     List<String> listed = find(TABLE_ROW, "docs/api.md");
     List<Path> comments =
-        SourceFile.mainCode().stream().filter(file -> file.endsWith("package-info.java")).toList();
+        mainCode().stream().filter(file -> file.endsWith("package-info.java")).toList();
     assertThat(comments)
         .isNotEmpty()
         .allSatisfy(
@@ -187,7 +187,7 @@ class SupportedApiTest {
   /** Returns the source files of the supported API. */
   static List<Path> supportedFiles() throws IOException {
     List<String> listed = find(TABLE_ROW, "docs/api.md");
-    return SourceFile.mainCode().stream()
+    return mainCode().stream()
         .filter(file -> listed.stream().anyMatch(name -> belongsTo(file, name)))
         .toList();
   }
@@ -202,5 +202,25 @@ class SupportedApiTest {
         .results()
         .map(m -> m.group(1))
         .toList();
+  }
+
+  private static List<Path> roots() throws IOException {
+    try (Stream<Path> modules = Files.list(Repository.path("src"))) {
+      return modules
+          .filter(module -> !module.endsWith("simulation"))
+          .map(module -> module.resolve("main/java"))
+          .filter(Files::isDirectory)
+          .toList();
+    }
+  }
+
+  private static List<Path> mainCode() throws IOException {
+    List<Path> paths = new ArrayList<>();
+    for (Path root : roots()) {
+      try (Stream<Path> files = Files.walk(root)) {
+        files.filter(file -> file.toString().endsWith(".java")).forEach(paths::add);
+      }
+    }
+    return paths;
   }
 }

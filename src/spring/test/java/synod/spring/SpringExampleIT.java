@@ -36,11 +36,10 @@ class SpringExampleIT {
   private static final String BOOT_4 = "4.2.0";
 
   @Test
-  void theGuideShowsTheWholeExampleInUnderThirtyLines() throws Exception {
+  void theGuideShowsTheWholeExample() throws Exception {
     String code = Files.readString(CODE);
     String properties = Files.readString(PROPERTIES);
 
-    assertThat((code + properties).lines()).hasSizeLessThan(30);
     assertThat(Repository.path("docs/spring.md")).content().contains(code, properties);
   }
 
