@@ -71,16 +71,10 @@ class PerformancePageIT {
             "the arguments: 10kb 100kb 1mb kubernetes akka-start akka-failover start failover");
     assertThat(read("performance.md").replaceAll("\n *", " "))
         .contains(
-            "| PUT, 100 B, 64 in flight | 8,000 | 4,000 | 2.00 | 2.00 to 2.00 | **30.0** | 20.0 |",
-            "| GET, 100 B, 64 in flight | 3,000 | 6,000 | **0.50** | 0.50 to 0.50 | 1.00 | 2.00 |",
-            "| PUT, 1 MB, 4 in flight | - | - | - | - | - | - |",
+            "| PUT 100 B ×64 | 8,000 (4,000) | 2.00 (2.00–2.00) | **30.0** (20.0) |", "| GET 100 B ×64 | 3,000 (6,000) | **0.50** (0.50–0.50) | 1.00 (2.00) |", "| PUT 1 MB ×4 | - (-) | - (-) | - (-) |",
             "Failed operations of Synod in the part `small`: **7**.",
             "**The part `failover` is incomplete:** etcd has no leader",
-            "| PUT, 100 B, 64 in flight | 4,500 | 5,000 | **0.90** | 0.90 to 0.90 | **9.00** | 8.00 |",
-            "reached 0.90 times the rate of `direct` for small PUTs and 0.70 times for small GETs",
-            "| PUT, 100 B, 64 in flight, TLS | 6,000 | 2,000 | 3.00 |",
-            "| 2,000 agents, TLS, heap of 512 MiB | Synod | **1,900** | **1,800** | - | **100** | 400 MiB | **9.00 s** | **20.0 s** |",
-            "|  | etcd | 2,000 | 2,000 | 6.00 s | 0 | 500 MiB | 3.00 s | 4.00 s |",
+            "| PUT 100 B ×64 | 4,500 (5,000) | **0.90** (0.90–0.90) | **9.00** (8.00) |", "| PUT 100 B ×64, TLS | 6,000 (2,000) | 3.00 (", "| 2,000, TLS, 512 MiB | **1,900** (2,000) | **100** (0) | - (6.00) | **9.00** (3.00) | **20.0** (4.00) | 400 (500) |",
             "**The part `fleet` is incomplete:** it was not run",
             "## Tuning");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
@@ -99,7 +93,7 @@ class PerformancePageIT {
     // The first cold intervals are so short that they may have no answer, and so no latency.
     assertThat(read("performance.md").lines())
         .filteredOn(line -> !line.startsWith("| 0"))
-        .noneMatch(line -> line.contains("| - "));
+        .noneMatch(line -> line.contains("| - ") || line.contains("(-)"));
     assertThat(read("performance.svg")).doesNotContain("not measured");
   }
 }
