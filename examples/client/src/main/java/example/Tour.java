@@ -1,6 +1,7 @@
 package example;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import synod.client.GroupMember;
 import synod.client.GroupMembership;
 import synod.client.GroupView;
 import synod.client.LeaderElection;
+import synod.client.Lease;
 import synod.client.Ownership;
 import synod.client.Permit;
 import synod.client.PrefixCache;
@@ -30,6 +32,7 @@ import synod.client.TypedValue;
 import synod.client.ValueCodec;
 import synod.client.Watch;
 import synod.client.WatchQuery;
+import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
@@ -193,6 +196,10 @@ public final class Tour {
     registration.registered().block();
     registration.close();
     monitor.close();
+
+    Lease lease = client.grantLease(Duration.ofSeconds(5)).block();
+    client.put("offer", "today only", WriteOptions.DEFAULT.withLease(lease)).block();
+    lease.stopRenewing(); // the key expires within about 5 s
   }
 
   private static void typed(SynodClient client) {
