@@ -159,6 +159,8 @@ class ArchitectureTest {
           "synod.concurrent..",
           "synod.node.config..",
           "org.rocksdb..",
+          "com.google.protobuf..",
+          "synod.etcd.messages..",
           "synod.log..");
 
   @ArchTest
