@@ -297,8 +297,10 @@ class DeployScriptIT {
     client("n1", "put", "deployed", "later");
 
     assertThat(deploy(hosts, "stop").exitCode()).isZero();
-    assertThat(deploy(hosts, "restore", path("backup")).exitCode()).isZero();
+    String[] restore = {"restore", path("backup"), "--bump-revision", "7000", "--mark-compacted"};
+    assertThat(deploy(hosts, restore).exitCode()).isZero();
     assertThat(deploy(hosts, "start").exitCode()).isZero();
+    assertThat(client("n1", "put", "next", "one")).containsPattern("^revision 70\\d\\d\\b");
 
     assertThat(client("n1", "member", "list")).containsPattern("n3 .* witness +yes +voting");
     kill("n1");

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,23 @@ class RestoreCommandTest {
 
     assertThat(out.toString()).startsWith("restored revision ");
     assertThat(out.toString().contains("revision will jump")).isEqualTo(jumps);
+  }
+
+  /** Nodes form a cluster only if their origins are equal. */
+  @Test
+  void nodesThatAreBumpedDifferentlyHaveDifferentOrigins(@TempDir Path directory)
+      throws IOException {
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
+    List<String> origins = new ArrayList<>();
+    for (int bump : new int[] {1000, 1000, 2000}) {
+      String node = "n" + (origins.size() + 1);
+      String command =
+          "restore %s %s --data %s --mark-compacted --bump-revision %s"
+              .formatted(backup, node, directory, bump);
+      assertThat(Main.commandLine().execute(command.split(" "))).isZero();
+      origins.add(Identity.read(directory.resolve(node)).membership().origin());
+    }
+    assertThat(origins.get(0)).isEqualTo(origins.get(1)).isNotEqualTo(origins.get(2));
   }
 
   @Test
