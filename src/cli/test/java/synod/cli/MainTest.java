@@ -19,7 +19,10 @@ class MainTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
   private final CommandLine synod =
-      Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
+      Main.commandLine()
+          .setOut(new PrintWriter(out))
+          .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
+          .setErr(new PrintWriter(err));
 
   @Test
   void helpPrintsTheUsageAndSucceeds() {

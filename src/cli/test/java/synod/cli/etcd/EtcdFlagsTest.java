@@ -74,7 +74,7 @@ class EtcdFlagsTest {
         "--proxy on | --proxy is not supported",
         "--config-file none.yml | none.yml can't be read",
         "--log-level loud | --log-level: loud must be one of info, debug",
-        "--log-outputs /none/log | --log-outputs: can't write to /none/log"
+        "--log-outputs none/log | --log-outputs: can't write to none"
       })
   void badFlagsAreExplained(String arguments, String message) {
     assertThatThrownBy(() -> LogFlags.properties(flags(arguments)))

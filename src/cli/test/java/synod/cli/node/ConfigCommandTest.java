@@ -40,7 +40,7 @@ class ConfigCommandTest {
     assertThat(check("n2", "--config", file.toString(), "-D", "synod.timing.drain-time=700ms"))
         .isZero();
     assertThat(out.toString().lines())
-        .anyMatch(line -> line.matches("synod\\.limits\\.pipeline-depth +/.* 4"))
+        .anyMatch(line -> line.matches("synod\\.limits\\.pipeline-depth +(/|\\w:).* 4"))
         .anyMatch(line -> line.matches("synod\\.timing\\.drain-time +command line: 1 +\"700ms\""))
         .anyMatch(line -> line.matches("synod\\.cluster\\.name +built-in +\"synod\""))
         .anyMatch(
@@ -77,7 +77,7 @@ class ConfigCommandTest {
     assertThat(found.path("problems").get(0).asText()).contains("no node is named n9");
     assertThat(found.path("settings").findValuesAsText("path")).contains("synod.data-directory");
     assertThat(err.toString()).isEmpty();
-    assertThat(check("n1", "--config", "/nowhere.conf")).isEqualTo(2);
-    assertThat(err.toString()).startsWith("synod: /nowhere.conf: no such file");
+    assertThat(check("n1", "--config", "nowhere.conf")).isEqualTo(2);
+    assertThat(err.toString()).startsWith("synod: nowhere.conf: no such file");
   }
 }
