@@ -457,7 +457,7 @@ final class Mutants {
   }
 
   /**
-   * A role restarts immediately, and bugs the completion of writes issued before the restart for
+   * A role restarts immediately, and mistakes the completion of writes issued before the restart for
    * the completion of its own writes.
    */
   static final class MixesIncarnations implements Mutant {

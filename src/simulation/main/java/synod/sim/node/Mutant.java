@@ -214,7 +214,7 @@ public interface Mutant {
 
   /**
    * Whether a role may restart while writes from before the restart are still in flight. The
-   * restarted role then bugs the completion of those writes for the completion of its own.
+   * restarted role then mistakes the completion of those writes for the completion of its own.
    */
   default boolean mixesIncarnations() {
     return false;
