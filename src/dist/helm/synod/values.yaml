@@ -14,6 +14,9 @@ clusterDomain: cluster.local
 # More of etcd's flags, such as --auto-compaction-retention=1h.
 extraArgs: []
 
+# Further JVM flags. With -XX:TieredStopAtLevel=1, a restarted member takes thousands of clients back sooner, but has less throughput once warm.
+javaOptions: ""
+
 # The heap may grow to half of the memory limit, and needs at least 192 MiB. A limit of 1Gi holds about 800,000 keys of 44 bytes.
 resources:
   requests:

@@ -123,6 +123,9 @@ spec:
             - name: ETCD_INITIAL_CLUSTER
               valueFrom:
                 configMapKeyRef: { name: {{ $name }}-members, key: initial-cluster }
+            {{- with .Values.javaOptions }}
+            - { name: SYNOD_JAVA_OPTS, value: {{ quote . }} }
+            {{- end }}
             - { name: ETCDCTL_ENDPOINTS, value: "{{ $scheme }}://localhost:2379" }
             {{- if .Values.tls.enabled }}
             - { name: ETCDCTL_CACERT, value: /etc/synod/client/ca.crt }
