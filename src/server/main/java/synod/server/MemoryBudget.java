@@ -1,6 +1,8 @@
 package synod.server;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -400,8 +402,11 @@ public final class MemoryBudget {
       return;
     }
     boolean isLastResort = areAllEvictedLast();
-    for (Reservation reservation : List.copyOf(reservations)) {
-      if (isLastResort || !reservation.isEvictedLast) {
+    // A slow client can seem stalled, so only as many as needed go, and those that lose least.
+    List<Reservation> newestFirst = new ArrayList<>(reservations);
+    Collections.reverse(newestFirst);
+    for (Reservation reservation : newestFirst) {
+      if (isContended() && (isLastResort || !reservation.isEvictedLast)) {
         reservation.evictIfStalled();
       }
     }

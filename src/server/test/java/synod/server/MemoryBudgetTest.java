@@ -121,6 +121,22 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void onlyTheNewestStalledResponsesMakeRoom() {
+    FakeNetwork network = new FakeNetwork(1);
+    MemoryBudget shared = new MemoryBudget(network.loop, 100);
+    List<String> evicted = new ArrayList<>();
+    for (String client : List.of("a", "b", "c")) {
+      shared.reserve(client, 25).join().evictBy(() -> evicted.add(client), time -> true);
+    }
+
+    CompletableFuture<MemoryBudget.Reservation> next = shared.reserve("d", 25);
+    network.advance(Duration.ofSeconds(1));
+
+    assertThat(next).isDone();
+    assertThat(evicted).containsExactly("c");
+  }
+
+  @Test
   void aBackupIsEvictedOnlyIfNothingElseMakesRoom() {
     FakeNetwork network = new FakeNetwork(1);
     MemoryBudget shared = new MemoryBudget(network.loop, 100);

@@ -349,7 +349,7 @@ final class Formation {
             + node.name()
             + " "
             + origin(report.origin())
-            + "; restore all nodes from the same backup";
+            + "; restore all nodes from the same backup, with the same options";
   }
 
   private static String origin(String origin) {

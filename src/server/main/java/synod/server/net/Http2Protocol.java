@@ -21,6 +21,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2LocalFlowController;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
@@ -399,7 +400,11 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
 
     @Override
     int partBytes() {
-      return PART_BYTES;
+      // Only a finished part counts as progress, so a client with a small window gets small parts.
+      Http2RemoteFlowController flow = encoder().flowController();
+      int window =
+          Math.min(flow.windowSize(stream), flow.windowSize(connection().connectionStream()));
+      return Math.max(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE, Math.min(PART_BYTES, window));
     }
 
     @Override

@@ -52,6 +52,29 @@ class StallsTest {
   }
 
   @Test
+  void anHttp2ClientThatReadsSlowlyKeepsItsResponse() {
+    network.serve(
+        exchange -> {
+          exchange.send(new byte[500_000], budget.reserve("a", 100).join());
+          exchange.end();
+        });
+    String get = TurnsIT.frame(1, 5, 1, "\202\206\204\1\1x");
+    String sixteenKibibytes = "\0\0\100\0";
+    FakeNetwork.Client client = network.connect("10.0.0.1").send(TurnsIT.PREFACE + get);
+    CompletableFuture<MemoryBudget.Reservation> other = budget.reserve("b", 100);
+
+    for (int i = 0; i < 12; i++) {
+      network.runFor(Duration.ofMillis(600));
+      client.send(
+          TurnsIT.frame(8, 0, 0, sixteenKibibytes) + TurnsIT.frame(8, 0, 1, sixteenKibibytes));
+    }
+    assertThat(other).isNotDone();
+
+    network.runFor(Duration.ofSeconds(2));
+    assertThat(other).as("after the client has stopped reading").isDone();
+  }
+
+  @Test
   void pausesOfTheNodeDoNotCountAgainstAClient() {
     FakeNetwork.Client client = withUnreadResponse();
     FakeNetwork.Client newcomer = network.connect("10.0.0.2");
