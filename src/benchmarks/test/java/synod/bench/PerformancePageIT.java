@@ -71,10 +71,14 @@ class PerformancePageIT {
             "the arguments: 10kb 100kb 1mb kubernetes akka-start akka-failover start failover");
     assertThat(read("performance.md").replaceAll("\n *", " "))
         .contains(
-            "| PUT 100 B ×64 | 8,000 (4,000) | 2.00 (2.00–2.00) | **30.0** (20.0) |", "| GET 100 B ×64 | 3,000 (6,000) | **0.50** (0.50–0.50) | 1.00 (2.00) |", "| PUT 1 MB ×4 | - (-) | - (-) | - (-) |",
+            "| PUT 100 B ×64 | 8,000 (4,000) | 2.00 (2.00–2.00) | **30.0** (20.0) |",
+            "| GET 100 B ×64 | 3,000 (6,000) | **0.50** (0.50–0.50) | 1.00 (2.00) |",
+            "| PUT 1 MB ×4 | - (-) | - (-) | - (-) |",
             "Failed operations of Synod in the part `small`: **7**.",
             "**The part `failover` is incomplete:** etcd has no leader",
-            "| PUT 100 B ×64 | 4,500 (5,000) | **0.90** (0.90–0.90) | **9.00** (8.00) |", "| PUT 100 B ×64, TLS | 6,000 (2,000) | 3.00 (", "| 2,000, TLS, 512 MiB | **1,900** (2,000) | **100** (0) | - (6.00) | **9.00** (3.00) | **20.0** (4.00) | 400 (500) |",
+            "| PUT 100 B ×64 | 4,500 (5,000) | **0.90** (0.90–0.90) | **9.00** (8.00) |",
+            "| PUT 100 B ×64, TLS | 6,000 (2,000) | 3.00 (",
+            "| 2,000, TLS, 512 MiB | **1,900** (2,000) | **100** (0) | - (6.00) | **9.00** (3.00) | **20.0** (4.00) | 400 (500) |",
             "**The part `fleet` is incomplete:** it was not run",
             "## Tuning");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");

@@ -457,8 +457,8 @@ final class Mutants {
   }
 
   /**
-   * A role restarts immediately, and mistakes the completion of writes issued before the restart for
-   * the completion of its own writes.
+   * A role restarts immediately, and mistakes the completion of writes issued before the restart
+   * for the completion of its own writes.
    */
   static final class MixesIncarnations implements Mutant {
     @Override
