@@ -5,7 +5,6 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import synod.sim.fault.Nemesis;
 
 /**
  * Scales down the schedule generated from a seed, either to minimize a failing run or to run more
@@ -24,8 +23,8 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
       new Reduction(true, Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   /**
-   * Background network and disk faults, which occur independently of the faults that {@link
-   * Nemesis} injects.
+   * Background network and disk faults, which occur independently of the faults that the nemesis
+   * injects.
    */
   enum Weather {
     LOSS,

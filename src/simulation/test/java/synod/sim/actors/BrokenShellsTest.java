@@ -76,7 +76,7 @@ class BrokenShellsTest {
             "a flush that is asked for only once",
             "what is pending comes to its end",
             20,
-            "Reminders",
+            "RoleTimers",
             "flushQueued = false;",
             ""),
         bug(
