@@ -28,8 +28,9 @@ final class SandboxAcceptor {
    */
   SandboxAcceptor(String name, Configuration configuration, @Nullable Rule broken) {
     this.name = name;
+    this.configuration = configuration;
     this.broken = broken;
-    enter(configuration);
+    begin();
   }
 
   void enter(Configuration epoch) {
