@@ -122,4 +122,11 @@ class SchemaCheckTest {
     file.writeBytes(Sha256.digest().digest(file.toByteArray()));
     return BackupFile.verify(Files.write(directory.resolve("snapshot"), file.toByteArray()));
   }
+
+  @Test
+  void aFieldOfTheWrongTypeIsDamageInsteadOfAnAbsentField() {
+    byte[] keyAsNumber = {1 << 3, 7};
+    assertThatThrownBy(() -> EtcdSchema.change(EtcdSchema.revision(2, 0, false), keyAsNumber))
+        .hasMessageContaining("a record is malformed");
+  }
 }
