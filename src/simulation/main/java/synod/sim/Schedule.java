@@ -156,6 +156,7 @@ public abstract class Schedule extends World implements Client.Harness {
     workload.stop();
 
     nemesis.stop();
+    operator().replaceObsoletePeers();
 
     if (present().size() < nodes().size()) {
       // The operator follows the advice for a member that will not return.

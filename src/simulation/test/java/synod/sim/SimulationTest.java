@@ -41,7 +41,15 @@ class SimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {165019216356L, 525220425151L, 610950374403L, 610950393639L, 610950398012L})
+  @ValueSource(
+      longs = {
+        165019216356L,
+        524116732719L,
+        525220425151L,
+        610950374403L,
+        610950393639L,
+        610950398012L
+      })
   void noRuleIsBrokenWithASeedThatOnceFoundAFault(long seed) {
     run(seed, 1, Reduction.NONE);
   }

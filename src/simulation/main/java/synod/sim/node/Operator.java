@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.Member;
+import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipSettings;
 import synod.paxos.Quorums;
@@ -100,6 +101,22 @@ public final class Operator {
     if (epochs.isFormed() && !node.isLost() && !lists(node.member())) {
       listed.add(node.member());
       reconfigure();
+    }
+  }
+
+  /**
+   * Lists the current members in the configuration of each empty node whose listed peers are all
+   * gone. Such a node cannot join as a replica, because it does not trust an unlisted cluster.
+   */
+  public void replaceObsoletePeers() {
+    for (Computer node : sim.present()) {
+      if (epochs.isFormed()
+          && node.is(MemberState.Kind.FORMING)
+          && node.view().contacts().stream()
+              .map(address -> sim.node(address.host()))
+              .allMatch(peer -> peer.isLost() || !peer.isIn(epochs.latest()))) {
+        node.here(node::reconfigure);
+      }
     }
   }
 
