@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 import synod.checker.search.Interval;
 import synod.checker.search.Model;
 
@@ -32,7 +32,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     }
 
     /** The value that the operation observed (for a write, the previous value); null if none. */
-    @Nullable Seen seen() {
+    @Nullable ObservedKey seen() {
       if (outcome instanceof Response.Read read) {
         return read.seen();
       }
@@ -125,7 +125,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     return reported == 0 ? (failing.absent() ? failing : null) : failing.at(reported);
   }
 
-  private static @Nullable KeyState narrow(KeyState state, Seen seen) {
+  private static @Nullable KeyState narrow(KeyState state, ObservedKey seen) {
     if (seen.value() == null) {
       return state.absent() ? state : null;
     }

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 
 /**
  * Infers the outcomes of transactions that received no response. Suppose that an operation saw a
@@ -63,7 +63,7 @@ final class SeenTransactions {
     }
     Map<Long, Sighting> found = new HashMap<>();
     for (OperationHistory.Entry reader : entries) {
-      Seen seen = KeyModel.Op.of(reader).seen();
+      ObservedKey seen = KeyModel.Op.of(reader).seen();
       if (seen == null || seen.absent() || seen.modRevision() == Response.UNREPORTED) {
         continue;
       }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import synod.checker.RevisionCheck.Conflict;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 
 /**
  * Checks stale reads and reads that report the store's revision. A stale read may see any earlier
@@ -72,7 +72,8 @@ final class StaleReadCheck {
     return Optional.empty();
   }
 
-  private static Optional<Conflict> learn(KeyHistory key, Seen seen, OperationHistory.Entry by) {
+  private static Optional<Conflict> learn(
+      KeyHistory key, ObservedKey seen, OperationHistory.Entry by) {
     return seen.modRevision() > 0
         ? learn(key, seen.modRevision(), seen.value(), by)
         : Optional.empty();
@@ -104,7 +105,7 @@ final class StaleReadCheck {
     return missed(key, read, Math.max(asked, reported), entry);
   }
 
-  private static boolean exists(KeyHistory key, Seen seen, OperationHistory.Entry reader) {
+  private static boolean exists(KeyHistory key, ObservedKey seen, OperationHistory.Entry reader) {
     if (seen.absent()) {
       return true;
     }

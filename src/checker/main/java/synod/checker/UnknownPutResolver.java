@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import synod.checker.KeyModel.Op;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 import synod.checker.search.Interval;
 
 /**
@@ -50,7 +50,7 @@ final class UnknownPutResolver {
       if (each.operation().operation() instanceof Invocation.Put put) {
         writers.merge(put.value(), 1, Integer::sum);
       }
-      Seen reported = each.operation().seen();
+      ObservedKey reported = each.operation().seen();
       if (reported != null && !reported.absent()) {
         seen.add(reported.value());
         if (reported.modRevision() != Response.UNREPORTED) {

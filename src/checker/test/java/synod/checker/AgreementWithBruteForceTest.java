@@ -14,9 +14,9 @@ import synod.checker.TextModel.Kind;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 import synod.checker.search.Budget;
 import synod.checker.search.Interval;
 import synod.checker.search.Model;
@@ -131,8 +131,8 @@ class AgreementWithBruteForceTest {
     OperationHistory.Entry other = entries.get(random.nextInt(entries.size()));
     return other.operation() instanceof Invocation.Put put
             && other.outcome() instanceof Response.Applied applied
-        ? new Response.Read(new Seen(put.value(), applied.revision()))
-        : new Response.Read(Seen.ABSENT);
+        ? new Response.Read(new ObservedKey(put.value(), applied.revision()))
+        : new Response.Read(ObservedKey.ABSENT);
   }
 
   private static OperationHistory rebuilt(OperationHistory original, List<Response> outcomes) {
@@ -200,11 +200,11 @@ class AgreementWithBruteForceTest {
     return outcome.fits(operation) ? outcome : outcome(operation, random);
   }
 
-  private static Seen seen(Random random) {
+  private static ObservedKey seen(Random random) {
     return switch (random.nextInt(4)) {
-      case 0 -> Seen.ABSENT;
-      case 1 -> new Seen(value(random), Response.UNREPORTED);
-      default -> new Seen(value(random), revision(random));
+      case 0 -> ObservedKey.ABSENT;
+      case 1 -> new ObservedKey(value(random), Response.UNREPORTED);
+      default -> new ObservedKey(value(random), revision(random));
     };
   }
 

@@ -6,9 +6,9 @@ import java.util.function.BiFunction;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 import synod.checker.search.Interval;
 import synod.checker.search.Model;
 
@@ -152,7 +152,7 @@ final class BruteForce {
       return right ? List.of(this) : List.of();
     }
 
-    private boolean isAsSeen(Seen seen) {
+    private boolean isAsSeen(ObservedKey seen) {
       if (value == null || seen.absent()) {
         return value == null && seen.absent();
       }

@@ -9,9 +9,9 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import synod.checker.SimulatedStore.Load;
 import synod.checker.history.Invocation;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 
 /**
  * Tests that the checker never rejects the history of a correct store, regardless of which
@@ -68,7 +68,7 @@ class CorrectStoreHistoriesTest {
     long late = 2 * history.entries().get(history.size() - 1).invokedAt();
     long id = history.invoke("late", "n1", new Invocation.Get(put.key()), late);
     long revision = ((Response.Applied) first.outcome()).revision();
-    history.complete(id, new Response.Read(new Seen(put.value(), revision)), late + 1);
+    history.complete(id, new Response.Read(new ObservedKey(put.value(), revision)), late + 1);
     Verdict verdict = LinearizabilityChecker.check(history);
     System.out.println(verdict);
     assertThat(verdict.status()).isEqualTo(Verdict.Status.VIOLATION);

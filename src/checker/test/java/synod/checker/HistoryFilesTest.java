@@ -25,9 +25,9 @@ import synod.checker.history.HistoryReader;
 import synod.checker.history.HistoryWriter;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 
 /**
  * Tests that history files can be read back, and that the location of an error in a damaged file is
@@ -36,7 +36,7 @@ import synod.checker.history.Seen;
 class HistoryFilesTest {
   private static final Bytes KEY = Bytes.utf8("key \"1\" \\ ü 😀");
   private static final Bytes BINARY = Bytes.of(new byte[] {0, -1, 10, 13, 127});
-  private static final Seen SEEN = new Seen(BINARY, 4);
+  private static final ObservedKey SEEN = new ObservedKey(BINARY, 4);
 
   @TempDir Path folder;
 
@@ -59,13 +59,13 @@ class HistoryFilesTest {
     List<Response> outcomes =
         List.of(
             new Response.Applied(9),
-            new Response.Applied(10, Seen.ABSENT),
+            new Response.Applied(10, ObservedKey.ABSENT),
             new Response.Applied(11, SEEN),
             new Response.ConditionFailed(0),
             new Response.NotFound(),
             new Response.Read(SEEN),
-            new Response.Read(Seen.ABSENT, 0),
-            new Response.Read(new Seen(KEY, Response.UNREPORTED), 12),
+            new Response.Read(ObservedKey.ABSENT, 0),
+            new Response.Read(new ObservedKey(KEY, Response.UNREPORTED), 12),
             new Response.Refused("no \"quorum\"\n"),
             new Response.ConditionFailed(Response.UNREPORTED),
             new Response.Unknown("timed out \u0001"));
@@ -317,7 +317,7 @@ class HistoryFilesTest {
   private static void readOften(HistoryWriter writer, String process) {
     for (int i = 0; i < 100; i++) {
       long id = writer.invoke(process, "n1", new Invocation.Get(KEY));
-      writer.complete(id, new Response.Read(Seen.ABSENT, 0));
+      writer.complete(id, new Response.Read(ObservedKey.ABSENT, 0));
     }
   }
 

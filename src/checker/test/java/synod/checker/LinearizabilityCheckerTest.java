@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 import synod.checker.search.Budget;
 
 /** Tests which histories of one or a few keys are linearizable. */
@@ -69,7 +69,7 @@ class LinearizabilityCheckerTest {
     long put = history.invoke("a", "", new Invocation.Put(Scenario.KEY, value("a"), NONE), 1);
     long get = history.invoke("b", "", new Invocation.Get(Scenario.KEY), 2);
     history.complete(put, new Response.Applied(1), 2);
-    history.complete(get, new Response.Read(Seen.ABSENT), 3);
+    history.complete(get, new Response.Read(ObservedKey.ABSENT), 3);
     assertThat(LinearizabilityChecker.check(history).ok()).isTrue();
   }
 
@@ -292,7 +292,7 @@ class LinearizabilityCheckerTest {
 
   @Test
   void thePreviousValueMustBeTheOneThatWasThere() {
-    Seen a = new Seen(value("a"), 1);
+    ObservedKey a = new ObservedKey(value("a"), 1);
     scenario
         .put(1, 2, "a", 1)
         .add(3, 4, scenario.putting("b", NONE), new Response.Applied(2, a))
@@ -383,12 +383,12 @@ class LinearizabilityCheckerTest {
     }
 
     Scenario get(long from, long to, String value, long revision) {
-      Seen seen = new Seen(Bytes.utf8(value), revision);
+      ObservedKey seen = new ObservedKey(Bytes.utf8(value), revision);
       return add(from, to, new Invocation.Get(key), new Response.Read(seen));
     }
 
     Scenario absent(long from, long to) {
-      return add(from, to, new Invocation.Get(key), new Response.Read(Seen.ABSENT));
+      return add(from, to, new Invocation.Get(key), new Response.Read(ObservedKey.ABSENT));
     }
 
     OperationHistory history() {

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 import synod.checker.LinearizabilityCheckerTest.Scenario;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 
 /** Tests the rules for revisions across keys and for stale reads. */
 class RevisionsAndStaleReadsTest {
@@ -62,7 +62,8 @@ class RevisionsAndStaleReadsTest {
     scenario
         .put(1, 2, "a", 5)
         .onKey("other")
-        .add(3, 4, new Invocation.Get(Bytes.utf8("other")), new Response.Read(Seen.ABSENT, 4))
+        .add(
+            3, 4, new Invocation.Get(Bytes.utf8("other")), new Response.Read(ObservedKey.ABSENT, 4))
         .isViolation("a read saw a store older than revision 5");
   }
 
@@ -70,7 +71,7 @@ class RevisionsAndStaleReadsTest {
   void aStaleReadMaySeeAnEarlierState() {
     history().add(20, 21, staleGet(0), read("a", 1)).isLinearizable();
     history().add(20, 21, staleGet(0), read("b", 3)).isLinearizable();
-    history().add(20, 21, staleGet(0), new Response.Read(Seen.ABSENT)).isLinearizable();
+    history().add(20, 21, staleGet(0), new Response.Read(ObservedKey.ABSENT)).isLinearizable();
   }
 
   @Test
@@ -102,7 +103,7 @@ class RevisionsAndStaleReadsTest {
         .add(20, 21, staleGet(3), read("a", 1))
         .isViolation("missed what happened at revision 3");
     history()
-        .add(20, 21, staleGet(3), new Response.Read(Seen.ABSENT))
+        .add(20, 21, staleGet(3), new Response.Read(ObservedKey.ABSENT))
         .isViolation("missed what happened at revision 3");
   }
 
@@ -116,11 +117,11 @@ class RevisionsAndStaleReadsTest {
   void aReadWithMinRevisionMaySeeALaterDeletion() {
     history()
         .add(10, 11, scenario.deleting(NONE), new Response.Applied(5))
-        .add(20, 21, staleGet(3), new Response.Read(Seen.ABSENT))
+        .add(20, 21, staleGet(3), new Response.Read(ObservedKey.ABSENT))
         .isLinearizable();
     history()
         .add(10, 11, scenario.deleting(NONE), new Response.Unknown("timed out"))
-        .add(20, 21, staleGet(3), new Response.Read(Seen.ABSENT))
+        .add(20, 21, staleGet(3), new Response.Read(ObservedKey.ABSENT))
         .isLinearizable();
   }
 
@@ -138,7 +139,7 @@ class RevisionsAndStaleReadsTest {
   void aReportedRevisionLeavesNoRoomForALaterDeletion() {
     history()
         .add(10, 11, scenario.deleting(NONE), new Response.Applied(5))
-        .add(20, 21, staleGet(0), new Response.Read(Seen.ABSENT, 4))
+        .add(20, 21, staleGet(0), new Response.Read(ObservedKey.ABSENT, 4))
         .isViolation("missed what happened at revision 3");
   }
 
@@ -152,10 +153,10 @@ class RevisionsAndStaleReadsTest {
   }
 
   private static Response read(String value, long revision) {
-    return new Response.Read(new Seen(Bytes.utf8(value), revision));
+    return new Response.Read(new ObservedKey(Bytes.utf8(value), revision));
   }
 
   private static Response read(String value, long revision, long storeRevision) {
-    return new Response.Read(new Seen(Bytes.utf8(value), revision), storeRevision);
+    return new Response.Read(new ObservedKey(Bytes.utf8(value), revision), storeRevision);
   }
 }

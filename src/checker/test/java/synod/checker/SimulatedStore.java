@@ -10,9 +10,9 @@ import java.util.Random;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 
 /**
  * A correct single-copy store with clients, in virtual time. Every operation takes effect at one
@@ -169,8 +169,10 @@ final class SimulatedStore {
     return new Response.Applied(revision, random.nextInt(4) == 0 ? seen(version) : null);
   }
 
-  private static Seen seen(Version version) {
-    return version == null ? Seen.ABSENT : new Seen(version.value(), version.revision());
+  private static ObservedKey seen(Version version) {
+    return version == null
+        ? ObservedKey.ABSENT
+        : new ObservedKey(version.value(), version.revision());
   }
 
   private static boolean holds(Condition condition, Version version) {

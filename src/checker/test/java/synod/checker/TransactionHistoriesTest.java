@@ -6,9 +6,9 @@ import org.junit.jupiter.api.Test;
 import synod.checker.LinearizabilityCheckerTest.Scenario;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 
 /** Tests the checker on histories with a transaction that writes two keys. */
 class TransactionHistoriesTest {
@@ -31,12 +31,12 @@ class TransactionHistoriesTest {
     return scenario;
   }
 
-  private Scenario read(long from, long to, Bytes key, Seen seen, long storeRevision) {
+  private Scenario read(long from, long to, Bytes key, ObservedKey seen, long storeRevision) {
     return scenario.add(from, to, new Invocation.Get(key), new Response.Read(seen, storeRevision));
   }
 
-  private static Seen seen(String value, long revision) {
-    return new Seen(Bytes.utf8(value), revision);
+  private static ObservedKey seen(String value, long revision) {
+    return new ObservedKey(Bytes.utf8(value), revision);
   }
 
   @Test
@@ -56,20 +56,20 @@ class TransactionHistoriesTest {
   void aReadInItsMiddleIsAViolation() {
     putBoth(1, 10, new Response.Applied(1));
     read(2, 3, ONE, seen("a", 1), 1);
-    read(2, 3, OTHER, Seen.ABSENT, 1).isViolation("missed what happened at revision 1");
+    read(2, 3, OTHER, ObservedKey.ABSENT, 1).isViolation("missed what happened at revision 1");
   }
 
   @Test
   void withAnUnknownOutcomeOneVisibleWriteImpliesTheOther() {
     putBoth(1, OperationHistory.NEVER, null);
     read(2, 3, ONE, seen("a", 1), 1);
-    read(4, 5, OTHER, Seen.ABSENT, 1).isViolation("put \"b\"");
+    read(4, 5, OTHER, ObservedKey.ABSENT, 1).isViolation("put \"b\"");
   }
 
   @Test
   void withAnUnknownOutcomeItMayHaveNoEffect() {
     putBoth(1, OperationHistory.NEVER, null);
-    read(2, 3, ONE, Seen.ABSENT, 0);
-    read(4, 5, OTHER, Seen.ABSENT, 0).isLinearizable();
+    read(2, 3, ONE, ObservedKey.ABSENT, 0);
+    read(4, 5, OTHER, ObservedKey.ABSENT, 0).isLinearizable();
   }
 }

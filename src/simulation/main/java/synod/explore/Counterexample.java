@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import synod.explore.world.AcceptorPermutation;
-import synod.explore.world.Cast;
 import synod.explore.world.Input;
 import synod.explore.world.LocalRole;
 import synod.explore.world.Messages;
 import synod.explore.world.Move;
+import synod.explore.world.RoleStateTables;
 import synod.explore.world.RoleTransitionCache;
 import synod.explore.world.World;
 import synod.paxos.Entry;
@@ -21,12 +21,12 @@ import synod.paxos.Message;
  * messages sent in that step.
  */
 final class Counterexample {
-  private final Cast cast;
+  private final RoleStateTables cast;
   private final List<String> lines = new ArrayList<>();
   private List<String> names = World.ACCEPTORS;
   private int steps;
 
-  Counterexample(Cast cast) {
+  Counterexample(RoleStateTables cast) {
     this.cast = cast;
   }
 

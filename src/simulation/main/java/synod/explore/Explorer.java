@@ -3,11 +3,11 @@ package synod.explore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import synod.explore.world.Cast;
+import synod.explore.world.GlobalState;
 import synod.explore.world.Move;
 import synod.explore.world.Mutant;
 import synod.explore.world.Packing;
-import synod.explore.world.Situation;
+import synod.explore.world.RoleStateTables;
 import synod.explore.world.Successors;
 import synod.explore.world.World;
 
@@ -18,7 +18,7 @@ import synod.explore.world.World;
 final class Explorer {
   private static final long REPORT_NANOS = 2_000_000_000L;
 
-  private final Cast cast;
+  private final RoleStateTables cast;
   private final Packing packing;
   private final Successors successors;
   private final Visited visited = new Visited();
@@ -55,7 +55,7 @@ final class Explorer {
       int steps) {}
 
   private Explorer(World world, Mutant mutant, boolean alike, Consumer<String> progress) {
-    this.cast = new Cast(world, mutant, alike);
+    this.cast = new RoleStateTables(world, mutant, alike);
     this.packing = new Packing(cast);
     this.successors = new Successors(cast, packing);
     this.progress = progress;
@@ -74,7 +74,7 @@ final class Explorer {
   private Exploration run(int limit) {
     long start = System.nanoTime();
     long reportAt = start + REPORT_NANOS;
-    packing.pack(Situation.first(cast.world));
+    packing.pack(GlobalState.first(cast.world));
     visited.add(packing.high(), packing.low(), -1);
     lookalikes = packing.lookalikes();
     Recorder recorder = new Recorder();
@@ -107,7 +107,7 @@ final class Explorer {
         broken.isEmpty() ? 0 : depth + 1);
   }
 
-  private Situation state(int number) {
+  private GlobalState state(int number) {
     return packing.unpack(visited.high(number), visited.low(number));
   }
 

@@ -33,7 +33,7 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
   private static final World MOVED =
       World.of("moved", 2, 1, 1, Option.CHANGE, Option.CHANGE_OF_ALL);
 
-  private static final String AHEAD = "nothing leaves ahead of the disk";
+  private static final String AHEAD = "messages depend only on durable state";
   private static final String BACK = "the disk never goes back";
   private static final String ONE = "one value per slot";
   private static final String LEADS = "leaders have their promises";

@@ -105,7 +105,7 @@ final class RollbackScenarios extends MembershipScenarios {
     }
     script.isolate(a);
     script.rollBack(c, old);
-    script.await("c has loaded its state", () -> c.lineage() != null);
+    script.await("c has loaded its state", () -> c.leaderHistory() != null);
     c.stop(Role.LEARNER, A_WHILE);
     script.reconnect(b);
     script.await("the write is lost", script.attempts(b, Script.put("later")));

@@ -127,7 +127,7 @@ public abstract class Schedule extends World implements Client.Harness {
         allAwakeAt() + TIMEOUTS_TO_FINISH * swarm().settings().electionTimeoutMax().toNanos();
     while (!watchers.allowsForks() && !isFinished()) {
       if (queue().now() > deadline) {
-        throw new SimulationFailure("what is pending comes to its end", "%s", pending());
+        throw new SimulationFailure("pending operations complete", "%s", pending());
       }
       step();
     }
@@ -145,7 +145,7 @@ public abstract class Schedule extends World implements Client.Harness {
   /** Runs the next event, and checks the rules. */
   final void step() {
     if (!queue().step() || queue().happened() > MAX_EVENTS) {
-      throw new SimulationFailure("time goes on", "after %d events", queue().happened());
+      throw new SimulationFailure("virtual time advances", "after %d events", queue().happened());
     }
     watchers.check();
   }

@@ -96,7 +96,7 @@ public final class Simulation extends Schedule {
     } catch (SimulationFailure failure) {
       throw failure.in(trace());
     } catch (InvariantViolation breach) {
-      throw new SimulationFailure("a core finds no breach", breach).in(trace());
+      throw new SimulationFailure("the cores' own checks pass", breach).in(trace());
     } catch (RuntimeException failure) {
       throw new SimulationFailure("roles do not fail", failure).in(trace());
     }

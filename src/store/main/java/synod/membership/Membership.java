@@ -334,7 +334,7 @@ public final class Membership {
 
   /** Draws the conclusions from the reports, for a node that belongs to a cluster. */
   private void weighEvidence(StepInputs before) {
-    LeaderHistory own = before.progress().lineage();
+    LeaderHistory own = before.progress().leaderHistory();
     if (own != null && loaded == null) {
       // A log that has had no vote for a while forgets its votes for applied slots.
       long slot = Math.max(before.local().durableSlot(), own.applied());
@@ -540,7 +540,7 @@ public final class Membership {
         stored.isFormed() ? "" : Formation.founders(known.with(wanted)),
         state.kind(),
         state.problem(),
-        isWitnessLagging(known) ? known.progress() : known.progress().withRecentLineage(),
+        isWitnessLagging(known) ? known.progress() : known.progress().withRecentLeaderHistory(),
         settings.repairs(),
         stored.isFormed() ? Coordinator.endorsed(known) : List.of(),
         polls.number(),
@@ -655,7 +655,7 @@ public final class Membership {
                 new MembershipView.VoterAhead(
                     skippable(known, peer.progress()),
                     peer.report.cluster().orElseThrow().toEpoch(),
-                    requireNonNullElse(peer.progress().lineage(), LeaderHistory.EMPTY)))
+                    requireNonNullElse(peer.progress().leaderHistory(), LeaderHistory.EMPTY)))
         .orElse(null);
   }
 
@@ -674,7 +674,9 @@ public final class Membership {
     return Math.max(voter.trimmedBelow() - 1, Math.min(trimmedBelow - 1, voter.applied()));
   }
 
-  /** A witness that lags needs the whole lineage of a voter. Other peers need only its end. */
+  /**
+   * A witness that lags needs the whole leader history of a voter. Other peers need only its end.
+   */
   private static boolean isWitnessLagging(StepInputs known) {
     return known.ownPeers().stream()
         .filter(peer -> peer.report.self().isWitness())

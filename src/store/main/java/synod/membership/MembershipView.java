@@ -52,9 +52,9 @@ public record MembershipView(
    *
    * @param trimmedUpTo a slot that an acceptor has trimmed, up to which the witness may skip
    * @param epoch the voter's epoch, which the witness works towards
-   * @param lineage the voter's lineage, by which the witness recognizes chosen values
+   * @param leaderHistory the voter's leader history, by which the witness recognizes chosen values
    */
-  public record VoterAhead(long trimmedUpTo, Epoch epoch, LeaderHistory lineage) {}
+  public record VoterAhead(long trimmedUpTo, Epoch epoch, LeaderHistory leaderHistory) {}
 
   /** Whether the roles must react to the step from an earlier view to this one. */
   public boolean differsForRoles(MembershipView before) {

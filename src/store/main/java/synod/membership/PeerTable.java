@@ -64,7 +64,7 @@ final class PeerTable {
   boolean compare(String cluster, LeaderHistory own) {
     boolean isNew = false;
     for (Peer peer : peers.values()) {
-      LeaderHistory other = peer.progress().lineage();
+      LeaderHistory other = peer.progress().leaderHistory();
       if (peer.fork == null && other != null && peer.report.isOf(cluster)) {
         OptionalLong found = own.forkWith(other);
         // The peer may remember more of its log than it reports.

@@ -81,7 +81,7 @@ final class ProvisionalVoting {
     Peer peer = known.answering(member).orElse(null);
     long wait = known.settings().waitNanos();
     if (peer != null && peer.report.stage() != NodeRecord.Stage.AGREED) {
-      boolean isLoading = peer.progress().lineage() == null;
+      boolean isLoading = peer.progress().leaderHistory() == null;
       if (!peer.isEvidenceFor(reached.cluster())
           || !reached.admits(name, peer.report.disk())
           || (!isLoading && peer.progress().epoch() != reached.epoch())) {

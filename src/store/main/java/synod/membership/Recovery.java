@@ -26,7 +26,7 @@ final class Recovery {
     NodeRecord.Claim claim = stored.claim();
     Long fork = stored.fork();
     RoleProgress progress = known.progress();
-    boolean repairs = known.settings().repairs() && progress.lineage() != null;
+    boolean repairs = known.settings().repairs() && progress.leaderHistory() != null;
     String reason = "";
     if (claim != null) {
       reason =

@@ -20,8 +20,8 @@ import synod.store.LeaderHistory;
  * @param hearsLeader whether a leader with a quorum has recently been heard
  * @param accepts whether the acceptor is running and has room for new values
  * @param learns whether the learner is running
- * @param lineage the lineage of the applied log; null until the learner has replayed the log once,
- *     or has failed permanently
+ * @param leaderHistory the leader history of the applied log; null until the learner has replayed
+ *     the log once, or has failed permanently
  */
 public record RoleProgress(
     long epoch,
@@ -34,7 +34,7 @@ public record RoleProgress(
     boolean hearsLeader,
     boolean accepts,
     boolean learns,
-    @Nullable LeaderHistory lineage) {
+    @Nullable LeaderHistory leaderHistory) {
 
   /** The progress of a node whose roles have not started. */
   public static final RoleProgress NONE =
@@ -42,10 +42,10 @@ public record RoleProgress(
 
   /** The slot of the last write of a client; 0 if there is none, or if it is not known yet. */
   public long lastWrite() {
-    return lineage == null ? 0 : lineage.lastWrite();
+    return leaderHistory == null ? 0 : leaderHistory.lastWrite();
   }
 
-  RoleProgress withRecentLineage() {
+  RoleProgress withRecentLeaderHistory() {
     return new RoleProgress(
         epoch,
         applied,
@@ -57,19 +57,19 @@ public record RoleProgress(
         hearsLeader,
         accepts,
         learns,
-        lineage == null ? null : lineage.recent());
+        leaderHistory == null ? null : leaderHistory.recent());
   }
 
   /** The parts that change rarely, and that peers therefore learn at once. */
   List<Object> urgentFields() {
-    return List.of(epoch, leader, leads, hearsLeader, accepts, learns, lineage == null);
+    return List.of(epoch, leader, leads, hearsLeader, accepts, learns, leaderHistory == null);
   }
 
   void write(ByteWriter to) {
     to.varint(epoch).varint(applied).varint(chosen).varint(accepted).varint(trimmedBelow);
     to.varint(leader.epoch()).varint(leader.round()).string(leader.proposer());
     to.varint(leader.incarnation()).bool(leads).bool(hearsLeader).bool(accepts).bool(learns);
-    to.optional(lineage, (out, each) -> each.write(out));
+    to.optional(leaderHistory, (out, each) -> each.write(out));
   }
 
   static RoleProgress read(ByteReader from) {

@@ -78,7 +78,7 @@ public final class KvStateMachine {
   private final ReplicaComparison agreement = new ReplicaComparison();
 
   private long applied;
-  private LeaderHistory lineage;
+  private LeaderHistory leaderHistory;
   private boolean failed;
 
   /** Loads the state from a store, for a caller that reads only through {@link #read}. */
@@ -123,7 +123,8 @@ public final class KvStateMachine {
     applier =
         new EntryApplier(executor, keys, leases, sessions, restores, agreement, state.logTime());
     applied = state.applied();
-    lineage = LeaderHistory.ofRecord(records.get(StoreKeys.lineage()), applied, state.lastWrite());
+    leaderHistory =
+        LeaderHistory.ofRecord(records.get(StoreKeys.leaderHistory()), applied, state.lastWrite());
     agreement.remember(applied, fingerprint(state.encode()));
     publish(false);
   }
@@ -185,17 +186,18 @@ public final class KvStateMachine {
   }
 
   private void applyNext(byte[] entry, EntryApplier.Results results) {
-    LeaderHistory before = lineage;
+    LeaderHistory before = leaderHistory;
     applied++;
     if (EntryCodec.isNoOp(entry)) {
-      lineage = before.afterNoOp();
+      leaderHistory = before.afterNoOp();
     } else {
       EntryCodec.Contents contents = EntryCodec.decode(entry);
       applier.apply(applied, entry, contents, results);
-      lineage = before.after(contents.author(), executor.hasWritten());
+      leaderHistory = before.after(contents.author(), executor.hasWritten());
     }
-    if (lineage.hasNewRun()) {
-      records.put(StoreKeys.lineage(), before.record(), requireNonNull(lineage.record()));
+    if (leaderHistory.hasNewRun()) {
+      records.put(
+          StoreKeys.leaderHistory(), before.record(), requireNonNull(leaderHistory.record()));
     }
   }
 
@@ -230,7 +232,7 @@ public final class KvStateMachine {
   private byte[] state() {
     return new StateRecord(
             applied,
-            lineage.lastWrite(),
+            leaderHistory.lastWrite(),
             revision(),
             logTime(),
             version(),
@@ -343,9 +345,9 @@ public final class KvStateMachine {
     return executor.epoch();
   }
 
-  /** The authors of the applied log. All replicas have the same lineage at the same slot. */
-  public LeaderHistory lineage() {
-    return lineage;
+  /** The authors of the applied log. All replicas have the same leader history at the same slot. */
+  public LeaderHistory leaderHistory() {
+    return leaderHistory;
   }
 
   /** The compacted revision. Changes up to and including this revision can no longer be read. */

@@ -15,14 +15,14 @@ import synod.store.log.EntryCodec;
  * logs have forked. Logs fork only if a quorum has lost chosen entries, as with a rolled-back disk.
  *
  * <p>Each leadership is an author, and creates at most one entry for a slot. Two logs therefore
- * have the same entry in a slot exactly if they have the same author there. A lineage lists the
+ * have the same entry in a slot exactly if they have the same author there. A history lists the
  * latest runs of slots with the same author, which are its window. Consecutive no-ops are a run
  * without an author. A hash summarizes the runs before the window.
  *
  * <p>Immutable and thread-safe.
  */
 public final class LeaderHistory {
-  /** The lineage of a log without entries. */
+  /** The history of a log without entries. */
   public static final LeaderHistory EMPTY = startingAfter(0);
 
   static final int MAX_RUNS = 256;
@@ -58,7 +58,7 @@ public final class LeaderHistory {
 
   /**
    * The first slot of the cluster's log, or {@link #UNKNOWN_ORIGIN} if this node has skipped slots.
-   * Hashes are comparable only between lineages with the same known origin.
+   * Hashes are comparable only between leader histories with the same known origin.
    */
   private final long origin;
 
@@ -75,17 +75,17 @@ public final class LeaderHistory {
     this.lastWrite = lastWrite;
   }
 
-  /** Returns the lineage of a new cluster whose log begins after the given slot. */
+  /** Returns the history of a new cluster whose log begins after the given slot. */
   static LeaderHistory startingAfter(long slot) {
     return new LeaderHistory(slot + 1, List.of(), slot, 0);
   }
 
-  /** Returns the lineage after skipping the entries through a later slot. */
+  /** Returns the history after skipping the entries through a later slot. */
   LeaderHistory skipTo(long slot) {
     return new LeaderHistory(UNKNOWN_ORIGIN, List.of(), slot, lastWrite);
   }
 
-  /** Returns the lineage after a no-op in the next slot. */
+  /** Returns the history after a no-op in the next slot. */
   LeaderHistory afterNoOp() {
     return after(NO_AUTHOR, false);
   }
@@ -105,7 +105,7 @@ public final class LeaderHistory {
         || command instanceof Command.Compact);
   }
 
-  /** Returns the lineage after an entry in the next slot. */
+  /** Returns the history after an entry in the next slot. */
   LeaderHistory after(long author, boolean isWrite) {
     long slot = applied + 1;
     Run last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
@@ -136,7 +136,7 @@ public final class LeaderHistory {
     return lastWrite;
   }
 
-  /** Returns this lineage with only the latest 8 runs, for a periodic report to peers. */
+  /** Returns this history with only the latest 8 runs, for a periodic report to peers. */
   public LeaderHistory recent() {
     return new LeaderHistory(origin, List.copyOf(latest(RECENT_RUNS)), applied, lastWrite);
   }
@@ -204,13 +204,13 @@ public final class LeaderHistory {
     return runs.get(index);
   }
 
-  /** Writes at most 8 KiB, or 300 bytes for a {@link #recent} lineage. */
+  /** Writes at most 8 KiB, or 300 bytes for a {@link #recent} history. */
   public void write(ByteWriter to) {
     writeRuns(to.varint(applied).varint(lastWrite));
   }
 
   /**
-   * @throws synod.bytes.CodecException if the bytes are not a lineage
+   * @throws synod.bytes.CodecException if the bytes are not a history
    */
   public static LeaderHistory read(ByteReader from) {
     return readRuns(from.varint(), from.varint(), from);
@@ -226,16 +226,17 @@ public final class LeaderHistory {
     long origin = from.varint();
     int count = from.intVarint();
     if (lastWrite < 0 || lastWrite > applied || applied == Long.MAX_VALUE) {
-      throw from.malformed("a lineage through slot " + applied + " with a write in " + lastWrite);
+      throw from.malformed(
+          "a leader history through slot " + applied + " with a write in " + lastWrite);
     } else if (origin < 0 || origin > applied + 1 || count > MAX_RUNS) {
-      throw from.malformed("a lineage from slot " + origin + " with " + count + " runs");
+      throw from.malformed("a leader history from slot " + origin + " with " + count + " runs");
     }
     List<Run> runs = new ArrayList<>();
     long earliest = Math.max(1, origin);
     for (int i = 0; i < count; i++) {
       Run run = new Run(from.varint(), from.varint(), from.varint());
       if (run.first() < earliest || run.first() > applied) {
-        throw from.malformed("a lineage with a misplaced run at slot " + run.first());
+        throw from.malformed("a leader history with a misplaced run at slot " + run.first());
       }
       earliest = run.first() + 1;
       runs.add(run);
@@ -253,16 +254,16 @@ public final class LeaderHistory {
     return runs.isEmpty() ? null : writeRuns(new ByteWriter().oneByte(VERSION)).toBytes();
   }
 
-  /** Rebuilds a replica's lineage from its {@link #record} and the slots in its state record. */
+  /** Rebuilds a replica's history from its {@link #record} and the slots in its state record. */
   static LeaderHistory ofRecord(byte @Nullable [] record, long applied, long lastWrite) {
     if (record == null) {
       return startingAfter(applied);
     }
     ByteReader from = new ByteReader(record);
-    from.version(VERSION, "the stored lineage");
-    LeaderHistory lineage = readRuns(applied, lastWrite, from);
+    from.version(VERSION, "the stored leader history");
+    LeaderHistory leaderHistory = readRuns(applied, lastWrite, from);
     from.end();
-    return lineage;
+    return leaderHistory;
   }
 
   @Override

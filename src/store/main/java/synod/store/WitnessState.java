@@ -10,8 +10,8 @@ import synod.store.log.EntryCodec;
 
 /**
  * The state of a witness, which is an acceptor without a replica. A witness runs a learner, but
- * derives only the epoch and the lineage from the chosen entries. It keeps the entries in its log
- * for voters that have missed them.
+ * derives only the epoch and the leader history from the chosen entries. It keeps the entries in
+ * its log for voters that have missed them.
  *
  * <p>Invariant: the stored state is never ahead of the durable log, except for skipped slots.
  * Otherwise a crash would leave a witness that has reached an epoch without the entries before it.
@@ -28,9 +28,9 @@ public final class WitnessState {
   private static final int VERSION = 1;
 
   /** The state after one slot. */
-  public record Checkpoint(LeaderHistory lineage, Epoch epoch) {
+  public record Checkpoint(LeaderHistory leaderHistory, Epoch epoch) {
     private long slot() {
-      return lineage.applied();
+      return leaderHistory.applied();
     }
 
     /** Whether all slots before the epoch have been applied or skipped. */
@@ -77,8 +77,8 @@ public final class WitnessState {
     return current.epoch();
   }
 
-  public LeaderHistory lineage() {
-    return current.lineage();
+  public LeaderHistory leaderHistory() {
+    return current.leaderHistory();
   }
 
   /**
@@ -109,21 +109,21 @@ public final class WitnessState {
       throw new IllegalStateException(
           "slot " + firstSlot + " can't be applied: the next one is " + (applied() + 1));
     }
-    LeaderHistory lineage = lineage();
+    LeaderHistory leaderHistory = leaderHistory();
     Epoch epoch = epoch();
     for (byte[] entry : entries) {
-      lineage = after(lineage, entry);
-      epoch = epoch.after(lineage.applied(), entry);
+      leaderHistory = after(leaderHistory, entry);
+      epoch = epoch.after(leaderHistory.applied(), entry);
     }
-    current = new Checkpoint(lineage, epoch);
+    current = new Checkpoint(leaderHistory, epoch);
   }
 
-  private static LeaderHistory after(LeaderHistory lineage, byte[] entry) {
+  private static LeaderHistory after(LeaderHistory leaderHistory, byte[] entry) {
     if (EntryCodec.isNoOp(entry)) {
-      return lineage.afterNoOp();
+      return leaderHistory.afterNoOp();
     }
     EntryCodec.Contents contents = EntryCodec.decode(entry);
-    return lineage.after(
+    return leaderHistory.after(
         contents.author(),
         contents.batches().stream()
             .flatMap(batch -> batch.commands().stream())
@@ -141,12 +141,12 @@ public final class WitnessState {
   public boolean skipTo(long slot, Epoch epoch) {
     boolean isLater = epoch.number() > epoch().number();
     if (slot > applied()) {
-      current = new Checkpoint(lineage().skipTo(slot), isLater ? epoch : epoch());
+      current = new Checkpoint(leaderHistory().skipTo(slot), isLater ? epoch : epoch());
       write(current);
       return true;
     } else if (isLater) {
-      current = new Checkpoint(lineage(), epoch);
-      write(new Checkpoint(saved.lineage(), epoch));
+      current = new Checkpoint(leaderHistory(), epoch);
+      write(new Checkpoint(saved.leaderHistory(), epoch));
     }
     return isLater;
   }
@@ -182,7 +182,7 @@ public final class WitnessState {
   private void write(Checkpoint checkpoint) {
     Epoch nextReached = checkpoint.isInEpoch() ? checkpoint.epoch() : reached;
     ByteWriter to = new ByteWriter().oneByte(VERSION);
-    checkpoint.lineage().write(to);
+    checkpoint.leaderHistory().write(to);
     to.bytes(checkpoint.epoch().encode()).bytes(nextReached.encode());
     store.commit(List.of(new OrderedStore.Change(StoreKeys.witness(), to.toBytes())));
     store.flush();

@@ -77,7 +77,17 @@ class EncodingTest {
           MemberState.Kind.PROVISIONAL,
           "problem",
           new RoleProgress(
-              4, 18, 19, 20, 2, new Ballot(4, 6, "n2", 7), true, false, true, false, lineage()),
+              4,
+              18,
+              19,
+              20,
+              2,
+              new Ballot(4, 6, "n2", 7),
+              true,
+              false,
+              true,
+              false,
+              leaderHistory()),
           true,
           List.of("n3@host:1"),
           8,
@@ -90,10 +100,10 @@ class EncodingTest {
               List.of("w"),
               new WaitNotice("waits", "Start it")));
 
-  private static LeaderHistory lineage() {
+  private static LeaderHistory leaderHistory() {
     Replica replica = new Replica();
     replica.client().put("a", "1");
-    return replica.machine.lineage().recent();
+    return replica.machine.leaderHistory().recent();
   }
 
   @Test

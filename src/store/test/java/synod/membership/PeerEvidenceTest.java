@@ -53,7 +53,7 @@ class PeerEvidenceTest {
 
   @Test
   void theWaitNamesAMemberThatAnswersButCannotVote() {
-    LeaderHistory log = progress(AUTHOR, 10).lineage();
+    LeaderHistory log = progress(AUTHOR, 10).leaderHistory();
     RoleProgress full =
         new RoleProgress(0, 10, 10, 10, 1, Ballot.NONE, false, false, false, true, log);
 
@@ -103,9 +103,9 @@ class PeerEvidenceTest {
   private static RoleProgress progress(long author, long applied) {
     ByteWriter to = new ByteWriter().varint(applied).varint(applied).varint(1);
     to.list(List.of(author), (run, each) -> run.varint(each).varint(1).varint(0));
-    LeaderHistory lineage = LeaderHistory.read(new ByteReader(to.toBytes()));
+    LeaderHistory leaderHistory = LeaderHistory.read(new ByteReader(to.toBytes()));
     return new RoleProgress(
-        0, applied, applied, applied, 1, Ballot.NONE, false, false, true, true, lineage);
+        0, applied, applied, applied, 1, Ballot.NONE, false, false, true, true, leaderHistory);
   }
 
   private static MembershipSettings settings() {

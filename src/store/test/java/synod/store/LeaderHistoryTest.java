@@ -76,10 +76,12 @@ class LeaderHistoryTest {
 
   @Example
   void entriesAreRecognizedOnlyInTheWindow() {
-    LeaderHistory lineage = extend(LeaderHistory.EMPTY.skipTo(2), List.of(7, 0, 8, 7));
+    LeaderHistory leaderHistory = extend(LeaderHistory.EMPTY.skipTo(2), List.of(7, 0, 8, 7));
     byte[] entry = EntryCodec.encode(0, 7, List.of());
-    assertThat(IntStream.range(0, 9).filter(i -> lineage.holds(i, entry))).containsExactly(3, 6);
-    assertThat(IntStream.range(0, 9).filter(i -> lineage.holds(i, new byte[0]))).containsExactly(4);
+    assertThat(IntStream.range(0, 9).filter(i -> leaderHistory.holds(i, entry)))
+        .containsExactly(3, 6);
+    assertThat(IntStream.range(0, 9).filter(i -> leaderHistory.holds(i, new byte[0])))
+        .containsExactly(4);
   }
 
   @Example
@@ -94,12 +96,12 @@ class LeaderHistoryTest {
   @Property(tries = 200)
   void encodingsComeBackAndDamagedOnesAreRefusedOrHarmless(
       @ForAll("logs") List<Integer> log, @ForAll @IntRange(max = 999) int at, @ForAll byte noise) {
-    for (LeaderHistory lineage : everyViewOf(log)) {
-      byte[] bytes = encode(lineage);
-      assertThat(LeaderHistory.read(new ByteReader(bytes))).isEqualTo(lineage);
+    for (LeaderHistory leaderHistory : everyViewOf(log)) {
+      byte[] bytes = encode(leaderHistory);
+      assertThat(LeaderHistory.read(new ByteReader(bytes))).isEqualTo(leaderHistory);
       bytes[at % bytes.length] = noise;
       try {
-        fork(LeaderHistory.read(new ByteReader(bytes)), lineage);
+        fork(LeaderHistory.read(new ByteReader(bytes)), leaderHistory);
       } catch (CodecException refused) {
         assertThat(refused).hasMessageStartingWith("malformed");
       }
@@ -114,7 +116,7 @@ class LeaderHistoryTest {
   }
 
   @Property(tries = 100)
-  void theLineageIsReplicatedState(
+  void theLeaderHistoryIsReplicatedState(
       @ForAll("logs") List<Integer> log, @ForAll @IntRange(min = 1, max = 5) int step) {
     List<byte[]> entries =
         log.stream().map(a -> a == 0 ? new byte[0] : EntryCodec.encode(0, a, List.of())).toList();
@@ -125,7 +127,9 @@ class LeaderHistoryTest {
       restarting.machine.apply(i + 1, entries.subList(i, Math.min(i + step, log.size())));
       restarting.restart();
     }
-    assertThat(restarting.machine.lineage()).isEqualTo(steady.machine.lineage()).isEqualTo(of(log));
+    assertThat(restarting.machine.leaderHistory())
+        .isEqualTo(steady.machine.leaderHistory())
+        .isEqualTo(of(log));
     assertThat(restarting.machine.digest()).isEqualTo(steady.machine.digest());
     assertThat(restarting.machine.scrub(Long.MAX_VALUE)).hasValue(true);
   }
@@ -134,7 +138,7 @@ class LeaderHistoryTest {
   void onlyWritesOfClientsCount() {
     Replica replica = new Replica();
     SessionId session = replica.open(60_000);
-    assertThat(replica.machine.lineage().lastWrite()).isZero();
+    assertThat(replica.machine.leaderHistory().lastWrite()).isZero();
     replica.apply(Replica.sent(session, 1, 0, Replica.delete("k")));
     replica.apply(
         Replica.sent(session, 2, 0, new Command.Tick()),
@@ -142,16 +146,16 @@ class LeaderHistoryTest {
         Replica.sent(session, 4, 0, new Command.KeepAlive()),
         new SessionCommand(0, null, 0, 0, new Command.Configure(0, new byte[1])));
     replica.restart();
-    assertThat(replica.machine.lineage().lastWrite()).isEqualTo(2);
+    assertThat(replica.machine.leaderHistory().lastWrite()).isEqualTo(2);
     replica.apply(Replica.sent(session, 6, 0, new Command.SetAccess(AccessControl.NONE)));
-    assertThat(replica.machine.lineage().lastWrite()).isEqualTo(4);
+    assertThat(replica.machine.leaderHistory().lastWrite()).isEqualTo(4);
   }
 
   @Example
-  void aRestoreStartsANewLineage() {
+  void aRestoreStartsANewLeaderHistory() {
     MemoryStore store = new MemoryStore();
     new StateBuilder(store, 0, 0).finish(40, 1, AccessControl.NONE);
-    LeaderHistory restored = new KvStateMachine(store).lineage();
+    LeaderHistory restored = new KvStateMachine(store).leaderHistory();
     assertThat(restored).isEqualTo(LeaderHistory.startingAfter(40));
     assertThat(fork(extend(restored, List.of(1, 1)), extend(restored, List.of(1, 2)))).hasValue(42);
     assertThat(fork(extend(restored, List.of(1)), of(Collections.nCopies(50, 1)))).isEmpty();
@@ -162,7 +166,9 @@ class LeaderHistoryTest {
     return one.forkWith(other);
   }
 
-  /** Returns the lineages of a log on nodes that applied it all, skipped, or were restored. */
+  /**
+   * Returns the leader histories of a log on nodes that applied it all, skipped, or were restored.
+   */
   private static List<LeaderHistory> everyViewOf(List<Integer> log) {
     List<LeaderHistory> views = new ArrayList<>(List.of(of(log), of(log).recent()));
     for (int slot : new int[] {log.size() / 3, log.size() / 2, log.size()}) {
@@ -189,11 +195,11 @@ class LeaderHistoryTest {
   }
 
   private static LeaderHistory extend(LeaderHistory start, List<Integer> log) {
-    LeaderHistory lineage = start;
+    LeaderHistory leaderHistory = start;
     for (int author : log) {
-      lineage = author == 0 ? lineage.afterNoOp() : lineage.after(author, false);
+      leaderHistory = author == 0 ? leaderHistory.afterNoOp() : leaderHistory.after(author, false);
     }
-    return lineage;
+    return leaderHistory;
   }
 
   private static List<Integer> join(List<Integer> first, List<Integer> second) {
@@ -202,9 +208,9 @@ class LeaderHistoryTest {
     return both;
   }
 
-  private static byte[] encode(LeaderHistory lineage) {
+  private static byte[] encode(LeaderHistory leaderHistory) {
     ByteWriter to = new ByteWriter();
-    lineage.write(to);
+    leaderHistory.write(to);
     return to.toBytes();
   }
 }

@@ -24,7 +24,7 @@ class WitnessStateTest {
     state.apply(1, List.of(change(0)));
     assertThat(state.epoch()).usingRecursiveComparison().isEqualTo(replica.machine.epoch());
     assertThat(state.epoch().members()).containsExactly(9);
-    assertThat(state.lineage()).isEqualTo(replica.machine.lineage());
+    assertThat(state.leaderHistory()).isEqualTo(replica.machine.leaderHistory());
   }
 
   @Test

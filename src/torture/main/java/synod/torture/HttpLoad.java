@@ -9,7 +9,7 @@ import java.util.Random;
 import synod.checker.history.HistoryWriter;
 import synod.cli.io.Http;
 import synod.cli.workload.Failover;
-import synod.cli.workload.Pace;
+import synod.cli.workload.OperationPacer;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.StoreClient;
 import synod.torture.load.TortureLoad;
@@ -59,7 +59,7 @@ final class HttpLoad implements TortureLoad {
     List<Runnable> clients = new ArrayList<>();
     for (int i = 1; i <= count; i++) {
       TortureClient client = client(i);
-      clients.add(() -> client.run(new Pace(intervalNanos), shared.working()));
+      clients.add(() -> client.run(new OperationPacer(intervalNanos), shared.working()));
     }
     for (int i = 1; i <= LOCK_HOLDERS; i++) {
       Random random = new Random(seed - i);

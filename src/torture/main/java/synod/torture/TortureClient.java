@@ -10,7 +10,7 @@ import synod.checker.history.Invocation.Condition;
 import synod.checker.history.Response;
 import synod.cli.io.HttpNode;
 import synod.cli.workload.Availability;
-import synod.cli.workload.Pace;
+import synod.cli.workload.OperationPacer;
 import synod.cli.workload.StoreClient;
 
 /**
@@ -49,7 +49,7 @@ public final class TortureClient {
     this.random = random;
   }
 
-  public void run(Pace pace, BooleanSupplier working) {
+  public void run(OperationPacer pace, BooleanSupplier working) {
     while (working.getAsBoolean()) {
       act();
       pace.await();

@@ -102,7 +102,8 @@ final class HistoryCodec {
             text -> fields.put(name, text), () -> fields.put(name + "64", bytes.toArray()));
   }
 
-  private static void putSeen(ObjectNode fields, String name, String revisionName, Seen seen) {
+  private static void putSeen(
+      ObjectNode fields, String name, String revisionName, ObservedKey seen) {
     if (seen.value() != null) {
       putBytes(fields, name, seen.value());
     }
@@ -152,20 +153,20 @@ final class HistoryCodec {
       case "condition-failed" -> new Response.ConditionFailed(fields.reported("modRevision"));
       case "found" ->
           new Response.Read(
-              new Seen(fields.bytes("value"), fields.reported("modRevision")),
+              new ObservedKey(fields.bytes("value"), fields.reported("modRevision")),
               fields.reported("storeRevision"));
-      case "absent" -> new Response.Read(Seen.ABSENT, fields.reported("storeRevision"));
+      case "absent" -> new Response.Read(ObservedKey.ABSENT, fields.reported("storeRevision"));
       case "refused" -> new Response.Refused(fields.text("reason"));
       case "unknown" -> new Response.Unknown(fields.text("reason"));
       default -> throw new IllegalArgumentException("unknown result \"" + result + "\"");
     };
   }
 
-  private static @Nullable Seen previous(JsonFields fields) {
+  private static @Nullable ObservedKey previous(JsonFields fields) {
     long revision = fields.reported("previousRevision");
     if (fields.has("previous") || fields.has("previous64")) {
-      return new Seen(fields.bytes("previous"), revision);
+      return new ObservedKey(fields.bytes("previous"), revision);
     }
-    return revision == Response.UNREPORTED ? null : new Seen(null, revision);
+    return revision == Response.UNREPORTED ? null : new ObservedKey(null, revision);
   }
 }

@@ -22,7 +22,7 @@ public sealed interface Response {
    * @param revision the revision that it created
    * @param previous the key's previous state; null if not requested
    */
-  record Applied(long revision, @Nullable Seen previous) implements Response {
+  record Applied(long revision, @Nullable ObservedKey previous) implements Response {
     public Applied {
       if (revision < 1) {
         throw new IllegalArgumentException("not a revision: " + revision);
@@ -89,7 +89,7 @@ public sealed interface Response {
    *
    * @param storeRevision the store revision at which the read was served, or {@link #UNREPORTED}
    */
-  record Read(Seen seen, long storeRevision) implements Response {
+  record Read(ObservedKey seen, long storeRevision) implements Response {
     public Read {
       Objects.requireNonNull(seen, "seen");
       if (storeRevision < UNREPORTED) {
@@ -97,7 +97,7 @@ public sealed interface Response {
       }
     }
 
-    public Read(Seen seen) {
+    public Read(ObservedKey seen) {
       this(seen, UNREPORTED);
     }
 

@@ -17,8 +17,8 @@ import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
 import synod.cli.io.HttpNode;
+import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
-import synod.cli.workload.Pace;
 import synod.cli.workload.StoreClient;
 
 /** One client of the demo. It puts, gets and deletes the keys of capital cities. */
@@ -69,7 +69,7 @@ final class DemoClient {
   }
 
   /** Performs random operations until the run ends, and reports each successful operation. */
-  void run(Pace pace, BooleanSupplier goesOn, Consumer<StoreClient.Done> successes) {
+  void run(OperationPacer pace, BooleanSupplier goesOn, Consumer<StoreClient.Done> successes) {
     List<OperationTally.Kind> first = new ArrayList<>();
     for (OperationTally.Kind kind : List.of(PUT, GET, DELETE)) {
       first.addAll(Collections.nCopies(AT_LEAST, kind));

@@ -31,8 +31,8 @@ import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
 import synod.cli.workload.Failover;
 import synod.cli.workload.NodeStatuses;
+import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
-import synod.cli.workload.Pace;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.StoreClient;
 import synod.paxos.Quorums;
@@ -153,7 +153,8 @@ final class DemoRun {
     for (int i = 1; i <= options.clients(); i++) {
       DemoClient client = client("c" + i, tally, i);
       working.add(
-          threads.submit(() -> client.run(new Pace(options.intervalNanos()), goesOn, successes)));
+          threads.submit(
+              () -> client.run(new OperationPacer(options.intervalNanos()), goesOn, successes)));
     }
     try {
       watch(working, observer);

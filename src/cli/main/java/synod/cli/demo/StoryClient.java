@@ -19,8 +19,8 @@ import synod.checker.history.Bytes;
 import synod.checker.history.HistoryWriter;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 import synod.cli.io.HttpNode;
 import synod.cli.workload.Acknowledged;
 import synod.client.GetResult;
@@ -100,11 +100,11 @@ final class StoryClient implements AutoCloseable {
     return this.<GetResult>ask(node, replyTo -> new ClientActor.Get(key, replyTo))
         .thenApply(
             result -> {
-              Seen seen =
+              ObservedKey seen =
                   result
                       .text()
-                      .map(text -> new Seen(Bytes.utf8(text), result.modRevision()))
-                      .orElse(Seen.ABSENT);
+                      .map(text -> new ObservedKey(Bytes.utf8(text), result.modRevision()))
+                      .orElse(ObservedKey.ABSENT);
               history.complete(id, new Response.Read(seen, result.revision()));
               return result;
             });

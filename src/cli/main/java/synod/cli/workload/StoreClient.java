@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import synod.checker.history.Bytes;
 import synod.checker.history.HistoryWriter;
 import synod.checker.history.Invocation;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
@@ -168,10 +168,10 @@ public final class StoreClient {
       case 200 -> {
         String tag = answer.headers().firstValue("ETag").orElseThrow();
         yield new Response.Read(
-            new Seen(Bytes.of(answer.body()), Long.parseLong(tag.replace("\"", ""))),
+            new ObservedKey(Bytes.of(answer.body()), Long.parseLong(tag.replace("\"", ""))),
             header(answer, "Synod-Store-Revision"));
       }
-      case 404 -> new Response.Read(Seen.ABSENT, header(answer, "Synod-Store-Revision"));
+      case 404 -> new Response.Read(ObservedKey.ABSENT, header(answer, "Synod-Store-Revision"));
       default -> throw unexpected(answer);
     };
   }

@@ -157,7 +157,7 @@ public final class DiskRepair {
             reports.remove(from);
           }
         };
-    NodeLoop loop = new NodeLoop("synod-inquiry");
+    NodeLoop loop = new NodeLoop("synod-repair-reports");
     try {
       PeerPort port = new PeerPort(loop, config.security().tls().map(tls -> tls));
       new ReportChannels(

@@ -211,7 +211,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
     NodeFacts.View view = node.facts().view();
     MembershipFacts membership = node.membership();
     Epoch epoch = membership.reached();
-    LeaderHistory lineage = membership.lineage();
+    LeaderHistory leaderHistory = membership.leaderHistory();
     boolean hasFailed = view.role(Role.LEARNER).state() == NodeFacts.RoleState.FAILED;
     RoleProgress progress =
         new RoleProgress(
@@ -227,7 +227,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
             view.leadership().isHeard(),
             view.isUp(Role.ACCEPTOR) && !view.lowSpace(),
             view.isUp(Role.LEARNER),
-            lineage == null && hasFailed ? LeaderHistory.EMPTY : lineage);
+            leaderHistory == null && hasFailed ? LeaderHistory.EMPTY : leaderHistory);
     NodeCondition condition =
         NodeConditions.of(node.config(), node.state(), node.status(), node.wallMillis());
     return new LocalState(

@@ -67,7 +67,7 @@ public final class Requests {
   private final Executor answers;
 
   /** Null unless this is the entrance for the clients' loop. */
-  private final @Nullable RequestHandoff crossing;
+  private final @Nullable RequestHandoff handoff;
 
   private final Admission admission;
   private final AnswerPermissions permissions;
@@ -105,7 +105,7 @@ public final class Requests {
       Executor readers,
       ClusterAnswers cluster,
       Executor answers,
-      @Nullable RequestHandoff crossing,
+      @Nullable RequestHandoff handoff,
       Admission admission) {
     this.config = config;
     this.state = state;
@@ -114,7 +114,7 @@ public final class Requests {
     this.readers = readers;
     this.cluster = cluster;
     this.answers = answers;
-    this.crossing = crossing;
+    this.handoff = handoff;
     this.admission = admission;
     permissions = new AnswerPermissions(state);
   }
@@ -332,7 +332,7 @@ public final class Requests {
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     long growth = Admission.possibleGrowth(operation);
     Optional<Outcome.Refused> refusal =
-        Optional.ofNullable(crossing)
+        Optional.ofNullable(handoff)
             .flatMap(RequestHandoff::refusal)
             .or(() -> ResultLimit.refusal(state, operation, session))
             .or(() -> admission.admit(operation, growth, this::submitBarrier));
@@ -345,11 +345,11 @@ public final class Requests {
     long millis = Math.min(timeout.toMillis(), config.timing().requestTimeoutMax().toMillis());
     Request request = new Request(0, operation, session, millis);
     CompletableFuture<Outcome> outcome;
-    if (crossing == null) {
+    if (handoff == null) {
       outcome = new CompletableFuture<>();
       enqueue(request, growth, outcome::complete);
     } else {
-      outcome = crossing.send(request, caller -> enqueue(request, growth, caller));
+      outcome = handoff.send(request, caller -> enqueue(request, growth, caller));
     }
     // A retried command in a client session may be answered by a lagging replica.
     if (state.access().hasBeenCurrent() || session != null) {

@@ -322,7 +322,7 @@ final class LearnerReplica {
         applyToMachine(values.firstSlot(), values.values(), node.name()::equals);
     long applyNanos = node.now() - start;
     showState();
-    membership.lineage(machine.lineage());
+    membership.leaderHistory(machine.leaderHistory());
     divergence().ifPresent(this::stopServing);
     StepLog.applied(node.name(), values.firstSlot(), values.values());
     if (node.events().entriesWanted()) {
@@ -360,7 +360,7 @@ final class LearnerReplica {
       node.storage().state().flush();
       membership.reach(machine.epoch());
     }
-    membership.lineage(machine.lineage());
+    membership.leaderHistory(machine.leaderHistory());
     return entered;
   }
 

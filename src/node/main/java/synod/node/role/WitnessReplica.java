@@ -95,7 +95,7 @@ final class WitnessReplica {
     long epoch = state.epoch().number();
     log.append(values.entries());
     state.apply(values.firstSlot(), values.values());
-    membership.lineage(state.lineage());
+    membership.leaderHistory(state.leaderHistory());
     syncIfWanted();
     return state.epoch().number() > epoch
         ? execute(learner.enter(membership.view().configuration(state.epoch()), node.now()))
@@ -130,7 +130,7 @@ final class WitnessReplica {
   /** Acts on the stored state. */
   private void adoptStored() {
     membership.reach(state.reachedEpoch());
-    membership.lineage(state.lineage());
+    membership.leaderHistory(state.leaderHistory());
     log.releaseApplied(state.releasableBelow(), true);
   }
 
@@ -148,7 +148,9 @@ final class WitnessReplica {
             learner = newLearner();
             saved();
           }
-          return execute(learner.recognize(voter.lineage().applied(), voter.lineage()::holds, now));
+          return execute(
+              learner.recognize(
+                  voter.leaderHistory().applied(), voter.leaderHistory()::holds, now));
         });
   }
 

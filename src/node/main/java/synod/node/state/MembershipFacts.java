@@ -21,7 +21,7 @@ public final class MembershipFacts {
   private final NodeFacts facts;
   private volatile @Nullable MembershipView view;
   private volatile Epoch reached = Epoch.FIRST;
-  private volatile @Nullable LeaderHistory lineage;
+  private volatile @Nullable LeaderHistory leaderHistory;
   private volatile long announced;
   private volatile String damage = "";
 
@@ -73,14 +73,14 @@ public final class MembershipFacts {
     }
   }
 
-  /** The lineage of the applied log; null until the learner has replayed the log once. */
-  public @Nullable LeaderHistory lineage() {
-    return lineage;
+  /** The leader history of the applied log; null until the learner has replayed the log once. */
+  public @Nullable LeaderHistory leaderHistory() {
+    return leaderHistory;
   }
 
-  public void lineage(LeaderHistory applied) {
-    boolean isFirst = lineage == null;
-    lineage = applied;
+  public void leaderHistory(LeaderHistory applied) {
+    boolean isFirst = leaderHistory == null;
+    leaderHistory = applied;
     if (isFirst) {
       facts.changed();
     }

@@ -26,9 +26,9 @@ final class BackupContents {
   private final MessageDigest digest = Sha256.digest();
   private final String fingerprint;
   private final AccessControl access;
-  private Extras extras = Extras.NONE;
+  private BackupMetadata extras = BackupMetadata.NONE;
 
-  /** Validates session records; null until the {@link Extras} record has been read. */
+  /** Validates session records; null until the {@link BackupMetadata} record has been read. */
   private @Nullable SessionRecords sessions;
 
   /** The builder that receives the records; null if the backup is only being verified. */
@@ -124,7 +124,7 @@ final class BackupContents {
   private void readExtra(byte[] key, byte[] value) {
     if (sessions == null) {
       require(new String(key, UTF_8).equals(EtcdSchema.POSITION), "it has no position");
-      extras = Extras.decode(value);
+      extras = BackupMetadata.decode(value);
       require(extras.revision() >= Math.max(revision, compacted), "its revision is too low");
       sessions =
           new SessionRecords(
@@ -143,7 +143,7 @@ final class BackupContents {
     state.finish(extras.slot(), revision, access);
   }
 
-  Extras extras() {
+  BackupMetadata extras() {
     return extras;
   }
 

@@ -41,7 +41,7 @@ public final class BackupFile {
 
   private final Path file;
   private final Summary summary;
-  private final Extras extras;
+  private final BackupMetadata extras;
 
   private BackupFile(Path file, boolean hasChecksum) {
     this.file = file;

@@ -117,7 +117,8 @@ public final class BackupWriter {
             SessionRecords.page(view.expiring().store(), key)
                 .forEach(
                     record -> page.add(Entry.of(record.key(), requireNonNull(record.value()))));
-    Entry position = EtcdSchema.entry(EtcdSchema.POSITION, Extras.of(view, cluster).encode());
+    Entry position =
+        EtcdSchema.entry(EtcdSchema.POSITION, BackupMetadata.of(view, cluster).encode());
     page.add(position);
     return () -> {
       Entry entry = page.poll();

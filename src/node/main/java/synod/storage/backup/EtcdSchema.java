@@ -28,7 +28,7 @@ import synod.store.mvcc.ValueReader;
  *          = {@link KeyValue}
  * lease  id:8 = {@link StoredLease}
  * meta   finishedCompactRev, scheduledCompactRev = the oldest readable revision, encoded as in key
- * synod  position = {@link Extras}, then the store's records of sessions; etcd ignores them
+ * synod  position = {@link BackupMetadata}, then the store's records of sessions; etcd ignores them
  * </pre>
  */
 final class EtcdSchema {

@@ -28,7 +28,8 @@ import synod.log.Log;
  * loop.
  *
  * <p>Invariant: every decoder calls {@link #mayStep} before each step, and the socket is not read
- * while a step is postponed. No input can therefore take more time than {@link Turns} allows.
+ * while a step is postponed. No input can therefore take more time than {@link TurnScheduler}
+ * allows.
  */
 final class Connection extends ChannelDuplexHandler {
   private static final Log LOG = Log.of(Connection.class);

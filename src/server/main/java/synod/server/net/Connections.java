@@ -40,7 +40,7 @@ final class Connections {
   private static final Duration DRAIN_TICK = Duration.ofMillis(25);
 
   final EventLoop loop;
-  final Turns turns;
+  final TurnScheduler turns;
   final MemoryPools pools;
   final Http2Options http2;
 
@@ -67,7 +67,7 @@ final class Connections {
     this.http2 = http2;
     open = pools.open();
     limits = pools.limits();
-    turns = new Turns(loop, this::limitUnsent);
+    turns = new TurnScheduler(loop, this::limitUnsent);
     limits.track(Limit.OPEN, open::used, open.limit(Purpose.CONNECTION));
     limits.track(
         Limit.STRANGERS, strangers::bytes, Math.min(UnadmittedConnections.MAX_BYTES, open.size()));

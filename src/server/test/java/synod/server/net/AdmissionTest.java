@@ -115,7 +115,8 @@ class AdmissionTest {
 
   @Test
   void theTablesOfEndedStreamsCountUntilTheirConnectionEnds() {
-    Client client = network.connect("10.0.0.1").send(TurnsIT.PREFACE + TurnsIT.gets(400));
+    Client client =
+        network.connect("10.0.0.1").send(TurnSchedulerIT.PREFACE + TurnSchedulerIT.gets(400));
     assertThat(waiting).hasSize(400);
 
     waiting.forEach(Exchange::end);
@@ -128,10 +129,11 @@ class AdmissionTest {
 
   @Test
   void aClientWhoseUnreadRepliesOverfillThePoolIsClosedAlone() {
-    Client flooder = network.connect("10.0.0.2").send(TurnsIT.PREFACE + TurnsIT.gets(1));
+    Client flooder =
+        network.connect("10.0.0.2").send(TurnSchedulerIT.PREFACE + TurnSchedulerIT.gets(1));
     List<Client> others = fill("/watch");
 
-    flooder.setReading(false).send(TurnsIT.frame(6, 0, 0, "12345678").repeat(5_000));
+    flooder.setReading(false).send(TurnSchedulerIT.frame(6, 0, 0, "12345678").repeat(5_000));
 
     assertThat(flooder.isOpen()).isFalse();
     assertThat(others).allMatch(Client::isOpen);

@@ -58,15 +58,16 @@ class StallsTest {
           exchange.send(new byte[500_000], budget.reserve("a", 100).join());
           exchange.end();
         });
-    String get = TurnsIT.frame(1, 5, 1, "\202\206\204\1\1x");
+    String get = TurnSchedulerIT.frame(1, 5, 1, "\202\206\204\1\1x");
     String sixteenKibibytes = "\0\0\100\0";
-    FakeNetwork.Client client = network.connect("10.0.0.1").send(TurnsIT.PREFACE + get);
+    FakeNetwork.Client client = network.connect("10.0.0.1").send(TurnSchedulerIT.PREFACE + get);
     CompletableFuture<MemoryBudget.Reservation> other = budget.reserve("b", 100);
 
     for (int i = 0; i < 12; i++) {
       network.runFor(Duration.ofMillis(600));
       client.send(
-          TurnsIT.frame(8, 0, 0, sixteenKibibytes) + TurnsIT.frame(8, 0, 1, sixteenKibibytes));
+          TurnSchedulerIT.frame(8, 0, 0, sixteenKibibytes)
+              + TurnSchedulerIT.frame(8, 0, 1, sixteenKibibytes));
     }
     assertThat(other).isNotDone();
 
@@ -164,16 +165,16 @@ class StallsTest {
 
   @Test
   void onlyAClientThatLeavesAPingUnansweredIsDisconnected() {
-    String ping = TurnsIT.frame(6, 0, 0, "\0".repeat(8));
-    FakeNetwork.Client vanished = network.connect("10.0.0.1").send(TurnsIT.PREFACE);
-    FakeNetwork.Client idle = network.connect("10.0.0.2").send(TurnsIT.PREFACE);
+    String ping = TurnSchedulerIT.frame(6, 0, 0, "\0".repeat(8));
+    FakeNetwork.Client vanished = network.connect("10.0.0.1").send(TurnSchedulerIT.PREFACE);
+    FakeNetwork.Client idle = network.connect("10.0.0.2").send(TurnSchedulerIT.PREFACE);
     FakeNetwork.Client http1 = network.connect("10.0.0.3").send(GET);
 
     for (int round = 0; round < 3; round++) {
       network.runFor(Duration.ofSeconds(85));
       assertThat(vanished.isOpen()).isEqualTo(round == 0);
       assertThat(idle.received()).containsOnlyOnce(ping);
-      idle.send(TurnsIT.frame(6, 1, 0, "\0".repeat(8)));
+      idle.send(TurnSchedulerIT.frame(6, 1, 0, "\0".repeat(8)));
     }
 
     assertThat(idle.isOpen()).isTrue();

@@ -15,7 +15,7 @@ import synod.paxos.acceptor.MemoryAcceptorLog;
  * run no other role are interchangeable.
  */
 final class AcceptorRole extends LocalRole {
-  private static final String AHEAD = "nothing leaves ahead of the disk";
+  private static final String AHEAD = "messages depend only on durable state";
 
   private Acceptor core;
 

@@ -6,4 +6,4 @@ package synod.explore.world;
  * @param inputs the role's inputs in order; only the last input has effects that other roles can
  *     observe
  */
-public record Move(Situation before, boolean ofAcceptor, int actor, int[] inputs) {}
+public record Move(GlobalState before, boolean ofAcceptor, int actor, int[] inputs) {}

@@ -14,16 +14,16 @@ import synod.paxos.Message;
  * message is delivered to the core and is discarded only if the core ignores it.
  */
 final class ObsoleteStatePruner {
-  private final Cast cast;
+  private final RoleStateTables cast;
   private final Messages messages;
 
-  ObsoleteStatePruner(Cast cast) {
+  ObsoleteStatePruner(RoleStateTables cast) {
     this.cast = cast;
     this.messages = cast.messages;
   }
 
   /** Discards the messages and votes that an acceptor's step has made obsolete. */
-  void tidyAcceptor(Situation state, int moved) {
+  void tidyAcceptor(GlobalState state, int moved) {
     for (int i = 0; i < state.blocks.length; i++) {
       AcceptorSubstate block = state.blocks[i];
       tidy(state, i, i == moved ? keepIn(state, i) : block.in(), i == moved);
@@ -31,13 +31,13 @@ final class ObsoleteStatePruner {
   }
 
   /** Discards the messages and votes that a proposer's step has made obsolete. */
-  void tidyProposer(Situation state) {
+  void tidyProposer(GlobalState state) {
     for (int i = 0; i < state.blocks.length; i++) {
       tidy(state, i, keepIn(state, i), true);
     }
   }
 
-  private int[] keepIn(Situation state, int place) {
+  private int[] keepIn(GlobalState state, int place) {
     AcceptorSubstate block = state.blocks[place];
     if (state.header.mayRollBack(place)) {
       return block.in(); // this acceptor's promise may still decrease
@@ -45,7 +45,7 @@ final class ObsoleteStatePruner {
     return keep(block.in(), message -> !isPastAcceptor(state, block, message));
   }
 
-  private void tidy(Situation state, int place, int[] in, boolean withOut) {
+  private void tidy(GlobalState state, int place, int[] in, boolean withOut) {
     AcceptorSubstate block = state.blocks[place];
     int[] out =
         withOut
@@ -57,7 +57,7 @@ final class ObsoleteStatePruner {
     }
   }
 
-  private boolean isPastAcceptor(Situation state, AcceptorSubstate block, int message) {
+  private boolean isPastAcceptor(GlobalState state, AcceptorSubstate block, int message) {
     int rank = messages.rank(message);
     int proposer = messages.proposer(message);
     if (cast.acceptor(block).rank() <= rank) {
@@ -74,7 +74,7 @@ final class ObsoleteStatePruner {
     return step.to() == block.local() && (step.isSilent() || refusals);
   }
 
-  private boolean isPastProposer(Situation state, int acceptor, int message) {
+  private boolean isPastProposer(GlobalState state, int acceptor, int message) {
     int place = messages.proposer(message);
     RoleTransitionCache.ReachedState proposer = cast.proposer(state, place);
     boolean present = proposer.rank() == messages.rank(message);
@@ -92,7 +92,7 @@ final class ObsoleteStatePruner {
   }
 
   /** Whether a vote can still contribute to choosing a value for its slot. */
-  private boolean matters(Situation state, int number) {
+  private boolean matters(GlobalState state, int number) {
     Messages.Vote vote = messages.voteOf(number);
     if (state.header.chosen(vote.slot()) == vote.value()) {
       return false;

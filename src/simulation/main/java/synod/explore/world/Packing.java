@@ -8,11 +8,11 @@ import java.util.List;
  */
 public final class Packing {
   private static final int BITS = 24;
-  private static final int P_BITS = Cast.PROPOSER_BITS;
+  private static final int P_BITS = RoleStateTables.PROPOSER_BITS;
   private static final long MASK = (1 << BITS) - 1;
   private static final long P_MASK = (1 << P_BITS) - 1;
 
-  private final Cast cast;
+  private final RoleStateTables cast;
   private final Interner<AcceptorSubstate> blocks =
       new Interner<>("states of an acceptor", 1 << BITS);
   private final Interner<SharedSubstate> headers = new Interner<>("sets of bounds", 1 << BITS);
@@ -36,12 +36,12 @@ public final class Packing {
    */
   private boolean isLowest;
 
-  public Packing(Cast cast) {
+  public Packing(RoleStateTables cast) {
     this.cast = cast;
   }
 
   /** Packs a state. {@link #high}, {@link #low} and the other accessors return the result. */
-  public void pack(Situation state) {
+  public void pack(GlobalState state) {
     for (int i = 0; i < 3; i++) {
       numbers[i] = blocks.number(state.blocks[i]);
     }
@@ -72,7 +72,7 @@ public final class Packing {
    * far, adopts it and returns true. Sets {@link #isLowest} if the permutation ties with the best
    * one so far.
    */
-  private boolean consider(Situation state, int header, AcceptorPermutation candidate) {
+  private boolean consider(GlobalState state, int header, AcceptorPermutation candidate) {
     long p = cast.proposers[0].renamed(state.proposers[0], candidate);
     long q = cast.proposers[1].renamed(state.proposers[1], candidate);
     long first = numbers[candidate.oldPlace(0)];
@@ -111,7 +111,7 @@ public final class Packing {
     return lookalikes;
   }
 
-  public Situation unpack(long packedHigh, long packedLow) {
+  public GlobalState unpack(long packedHigh, long packedLow) {
     AcceptorSubstate first = blocks.get((int) (packedHigh >>> BITS + P_BITS));
     AcceptorSubstate second = blocks.get((int) (packedHigh >>> P_BITS & MASK));
     int rest = (int) (packedLow >>> BITS + P_BITS);
@@ -120,7 +120,7 @@ public final class Packing {
             ? new AcceptorSubstate[] {first, second, pairs.get(rest).get(0), pairs.get(rest).get(1)}
             : new AcceptorSubstate[] {first, second, blocks.get(rest)};
     int[] proposers = {(int) (packedHigh & P_MASK), (int) (packedLow >>> BITS & P_MASK)};
-    return new Situation(all, proposers, headers.get((int) (packedLow & MASK)));
+    return new GlobalState(all, proposers, headers.get((int) (packedLow & MASK)));
   }
 
   @Override

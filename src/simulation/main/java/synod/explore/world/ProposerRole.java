@@ -123,7 +123,7 @@ final class ProposerRole extends LocalRole {
       if (send.message() instanceof Message.Prepare prepare) {
         require(
             disk.round() >= prepare.ballot().round(),
-            "nothing leaves ahead of the disk",
+            "messages depend only on durable state",
             "%s; its disk holds round %d",
             prepare,
             disk.round());

@@ -15,14 +15,14 @@ public final class Rules {
   private final World world;
   private final boolean harmOnly;
 
-  public Rules(Cast cast) {
+  public Rules(RoleStateTables cast) {
     this.messages = cast.messages;
     this.world = cast.world;
     this.harmOnly = cast.world.has(World.Option.HARM_ONLY);
   }
 
   /** Records the votes that have just become durable. */
-  public void voted(Situation state, int[] votes) {
+  public void voted(GlobalState state, int[] votes) {
     for (int number : votes) {
       Messages.Vote vote = messages.voteOf(number);
       int count = 0;
@@ -41,7 +41,7 @@ public final class Rules {
     }
   }
 
-  private void choose(Situation state, int slot, int value) {
+  private void choose(GlobalState state, int slot, int value) {
     int before = state.header.chosen(slot);
     if (before == 0) {
       state.header = state.header.withChosen(slot, value);
@@ -56,7 +56,7 @@ public final class Rules {
   }
 
   /** Checks the first proposal that a proposer makes after phase 1. */
-  public void leads(Situation before, int accept) {
+  public void leads(GlobalState before, int accept) {
     long slot = ((Message.Accept) messages.message(accept)).slot();
     List<String> promised = new ArrayList<>();
     for (int i = 0; i < before.blocks.length; i++) {
@@ -79,7 +79,7 @@ public final class Rules {
     }
   }
 
-  public void claimed(Situation state, int[] claims) {
+  public void claimed(GlobalState state, int[] claims) {
     for (int claim : claims) {
       int slot = LocalRole.Outcome.slotOf(claim);
       if (world.has(World.Option.ROLLBACK)) {

@@ -13,14 +13,14 @@ import synod.paxos.Message;
  * result, no promise is counted until the promise that completes the quorum arrives.
  */
 public final class Successors {
-  private final Cast cast;
+  private final RoleStateTables cast;
   private final World world;
   private final Messages messages;
   private final Rules rules;
   private final ObsoleteStatePruner forgetting;
   private final Packing packing;
 
-  private Situation base = null;
+  private GlobalState base = null;
   private Sink sink = null;
 
   // The current move, recorded so that the path to a state can be described.
@@ -40,7 +40,7 @@ public final class Successors {
     void broken(String rule);
   }
 
-  public Successors(Cast cast, Packing packing) {
+  public Successors(RoleStateTables cast, Packing packing) {
     this.cast = cast;
     this.world = cast.world;
     this.messages = cast.messages;
@@ -49,7 +49,7 @@ public final class Successors {
     this.packing = packing;
   }
 
-  public void expand(Situation state, Sink to) {
+  public void expand(GlobalState state, Sink to) {
     base = state;
     sink = to;
     boolean alike = cast.alike && cast.isBlind(state);
@@ -121,7 +121,7 @@ public final class Successors {
     if (step.to() == block.local() && out == block.out()) {
       return; // a duplicate message or a crash that changes nothing
     }
-    Situation next = base.with(header);
+    GlobalState next = base.with(header);
     int[] counted = world.has(World.Option.ROLLBACK) ? new int[0] : step.votes();
     int[] votes = AcceptorSubstate.with(block.votes(), counted);
     next.blocks[actor] = new AcceptorSubstate(step.to(), block.in(), out, votes);
@@ -217,7 +217,7 @@ public final class Successors {
       stopped(step.broken());
       return;
     }
-    Situation next = base.with(header);
+    GlobalState next = base.with(header);
     next.proposers[actor] = step.to();
     boolean prepared = cast.proposers[actor].state(from).preparing();
     try {
@@ -246,7 +246,7 @@ public final class Successors {
     }
   }
 
-  private void finish(Situation next) {
+  private void finish(GlobalState next) {
     if (ofAcceptor) {
       forgetting.tidyAcceptor(next, actor);
     } else {

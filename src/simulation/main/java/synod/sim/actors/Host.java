@@ -147,8 +147,8 @@ final class Host extends Computer {
   }
 
   @Override
-  public LeaderHistory lineage() {
-    return isUp() ? node().state().membership().lineage() : null;
+  public LeaderHistory leaderHistory() {
+    return isUp() ? node().state().membership().leaderHistory() : null;
   }
 
   @Override
@@ -344,6 +344,6 @@ final class Host extends Computer {
     sim.watch()
         .broken(
             new SimulationFailure(
-                "roles don't fail", "the %s of %s: %s", role.label(), this, reason));
+                "roles do not fail", "the %s of %s: %s", role.label(), this, reason));
   }
 }

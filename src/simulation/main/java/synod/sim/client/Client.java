@@ -8,9 +8,9 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
+import synod.checker.history.ObservedKey;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.checker.history.Seen;
 import synod.model.KeyValue;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -362,8 +362,10 @@ public final class Client {
     end(new Response.Read(seen(answer.found()), answer.revision()));
   }
 
-  private static Seen seen(KeyValue found) {
-    return found == null ? Seen.ABSENT : new Seen(Bytes.of(found.value()), found.modRevision());
+  private static ObservedKey seen(KeyValue found) {
+    return found == null
+        ? ObservedKey.ABSENT
+        : new ObservedKey(Bytes.of(found.value()), found.modRevision());
   }
 
   private void end(Response outcome) {

@@ -218,7 +218,8 @@ public final class MachineFaults {
     for (Computer node : sim.present()) {
       if (node.disk().isForeign()
           && !(epochs.latest().hasVote(node.name())
-              && new KvStateMachine(node.disk().image().state()).lineage().lastWrite() == 0)) {
+              && new KvStateMachine(node.disk().image().state()).leaderHistory().lastWrite()
+                  == 0)) {
         node.crash();
         node.disk().replace();
       }

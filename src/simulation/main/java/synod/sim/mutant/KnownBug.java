@@ -24,12 +24,14 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
    */
   public static final List<KnownBug> ALL =
       List.of(
-          new KnownBug("nothing leaves ahead of the disk", 20, Mutants.RepliesBeforeDurable::new),
+          new KnownBug(
+              "messages depend only on durable state", 20, Mutants.RepliesBeforeDurable::new),
           new KnownBug("campaigns are granted", 100, Mutants.QuorumOfReachable::new),
           new KnownBug("the disk never goes back", 300, Mutants.ForgetsItsRound::new),
           new KnownBug(
               "one value per slot", Scenario.A_LATER_VALUE_WINS, Mutants.TakesTheLowestBallot::new),
-          new KnownBug("nothing leaves ahead of the disk", 50, Mutants.AcceptDoesNotPromise::new),
+          new KnownBug(
+              "messages depend only on durable state", 50, Mutants.AcceptDoesNotPromise::new),
           new KnownBug("leaders have their promises", 50, Mutants.CountsPromisesTwice::new),
           new KnownBug("replicas agree", 50, Mutants.CountsVotesTwice::new),
           new KnownBug("the disk never goes back", 100, Mutants.VotesAfterForgetting::new),
@@ -42,10 +44,10 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
           new KnownBug("replicas agree", 300, SnapshotMutants.LeavesSessionsOut::new),
           new KnownBug("reads are confirmed", 50, Mutants.ReadsWithoutConfirming::new),
           new KnownBug("reads are confirmed", 150, Mutants.ReadsBeforeRecovery::new),
-          new KnownBug("what is trimmed is held", 300, SnapshotMutants.TrimsOneTooMany::new),
-          new KnownBug("what is trimmed is held", 300, SnapshotMutants.TrimsWhatOneHolds::new),
+          new KnownBug("trimmed entries are stored", 300, SnapshotMutants.TrimsOneTooMany::new),
+          new KnownBug("trimmed entries are stored", 300, SnapshotMutants.TrimsWhatOneHolds::new),
           new KnownBug(
-              "what is trimmed is held",
+              "trimmed entries are stored",
               Scenario.A_REPLICA_DOES_NOT_COUNT_FOR_TRIMMING,
               SnapshotMutants.CountsLearnersAlone::new),
           new KnownBug(
@@ -54,12 +56,15 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
               "entries are committed whole", 300, StateMutants.CommitsAppliedSlotSeparately::new),
           new KnownBug("acknowledged writes stay", 300, StateMutants.AppliesByItsOwnClock::new),
           new KnownBug("leaders have their promises", 50, Mutants.OtherAcceptors::new),
-          new KnownBug("what is pending comes to its end", 300, ElectionMutants.DuelsForEver::new),
+          new KnownBug("pending operations complete", 300, ElectionMutants.DuelsForEver::new),
           new KnownBug("campaigns are granted", 50, ElectionMutants.CampaignsUnasked::new),
           new KnownBug("campaigns are granted", 50, ElectionMutants.AlwaysMissesTheLeader::new),
-          new KnownBug("nothing leaves ahead of the disk", 300, Mutants.HidesFailedWrites::new),
-          new KnownBug("nothing leaves ahead of the disk", 300, Mutants.IgnoresFailedWrites::new),
-          new KnownBug("nothing leaves ahead of the disk", 20, Mutants.LocalVoteBeforeDurable::new),
+          new KnownBug(
+              "messages depend only on durable state", 300, Mutants.HidesFailedWrites::new),
+          new KnownBug(
+              "messages depend only on durable state", 300, Mutants.IgnoresFailedWrites::new),
+          new KnownBug(
+              "messages depend only on durable state", 20, Mutants.LocalVoteBeforeDurable::new),
           new KnownBug("the history is linearizable", 50, Mutants.ReadsWithoutTheProtocol::new),
           new KnownBug("leaders have their promises", 300, Mutants.MixesBallots::new),
           new KnownBug("replicas agree", 150, Mutants.LearnsWhatWasOnlyAccepted::new),
@@ -75,7 +80,7 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
               300,
               EpochMutants.AnswersLaterEpochs::new),
           new KnownBug("a crash leaves enough state", 300, EpochMutants.EntersBeforeTheDisk::new),
-          new KnownBug("what is trimmed is held", 300, EpochMutants.CountsLaterReports::new),
+          new KnownBug("trimmed entries are stored", 300, EpochMutants.CountsLaterReports::new),
           new KnownBug(
               "each slot has one epoch",
               Scenario.A_HANDOVER_MEETS_THE_END_OF_AN_EPOCH,
@@ -91,7 +96,7 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
           new KnownBug("stalls are not counted", 300, StateMutants.FollowsAWallClock::new),
           new KnownBug("stalls are not counted", 300, StateMutants.CountsStalls::new),
           new KnownBug(
-              "who is far behind catches up first",
+              "laggards catch up first",
               Scenario.A_LAGGARD_IS_THE_ONLY_CANDIDATE,
               ElectionMutants.CampaignsFarBehind::new),
           new KnownBug("learners are notified", 50, ElectionMutants.NotifiesOnlyWithAccepts::new),
@@ -108,7 +113,7 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
               "paid exists",
               Scenario.A_READ_FOLLOWS_A_SLOW_READ,
               Mutants.SharesAnEarlierBarrier::new),
-          new KnownBug("what is trimmed is held", 150, WitnessMutants.CountsForTrimming::new),
+          new KnownBug("trimmed entries are stored", 150, WitnessMutants.CountsForTrimming::new),
           new KnownBug(
               "a witness holds the log before its epoch",
               Scenario.A_WITNESS_MISSES_A_CHANGE,
@@ -135,7 +140,7 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
               Scenario.A_REPLACED_DISK_RETURNS,
               MembershipMutants.AReplacedDiskVotes::new),
           new KnownBug(
-              "what is trimmed is held",
+              "trimmed entries are stored",
               Scenario.A_TEMPORARY_DISK_DOES_NOT_COUNT_FOR_TRIMMING,
               MembershipMutants.ReportsForALostDisk::new),
           new KnownBug(
@@ -204,7 +209,7 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
               Scenario.A_PEER_REMEMBERS_A_LATER_VOTE,
               MembershipMutants.ForgetsProofOfRollback::new),
           new KnownBug(
-              "an intact disk is not accused", 150, MembershipMutants.ReportsVolatileSlots::new),
+              "no false rollback is detected", 150, MembershipMutants.ReportsVolatileSlots::new),
           new KnownBug(
               "one value per slot",
               Scenario.THE_STRICTEST_WAIT_LOSES_NOTHING,

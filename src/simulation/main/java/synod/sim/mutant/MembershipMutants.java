@@ -206,7 +206,7 @@ final class MembershipMutants {
               real.hearsLeader(),
               real.accepts(),
               real.learns(),
-              real.lineage()));
+              real.leaderHistory()));
     }
   }
 

@@ -299,8 +299,8 @@ public abstract class Computer {
   /** The report connections. A process must be running. */
   protected abstract ReportLinks links();
 
-  /** The lineage of the applied log; null until the current process has read its state. */
-  public abstract LeaderHistory lineage();
+  /** The leader history of the applied log; null until the current process has read its state. */
+  public abstract LeaderHistory leaderHistory();
 
   /** Makes the current process read its configuration again. */
   public abstract void reconfigure();

@@ -46,7 +46,7 @@ public final class SimAcceptor extends SimRole {
   }
 
   @Override
-  void publish(Facts facts) {
+  void publish(PublishedRoleState facts) {
     facts.accepted = acceptor.lastSlot();
     facts.trimmedBelow = acceptor.trimmedBelow();
   }

@@ -79,8 +79,8 @@ public final class SimLearner extends SimRole {
   }
 
   @Override
-  void publish(Facts facts) {
-    facts.learned(learner, machine.lineage());
+  void publish(PublishedRoleState facts) {
+    facts.learned(learner, machine.leaderHistory());
   }
 
   private void applyInGroups(long slot, List<byte[]> values) {

@@ -49,7 +49,7 @@ public final class SimNode extends Computer {
   /** The roles that wait until the membership lets them run. */
   private final Set<Role> standingBy = EnumSet.noneOf(Role.class);
 
-  private Facts facts = new Facts(this);
+  private PublishedRoleState facts = new PublishedRoleState(this);
 
   /** The membership core of the current process; null if no process runs. */
   private SimMembership membership;
@@ -70,13 +70,13 @@ public final class SimNode extends Computer {
     return membership;
   }
 
-  Facts facts() {
+  PublishedRoleState facts() {
     return facts;
   }
 
   @Override
-  public LeaderHistory lineage() {
-    return facts.lineage;
+  public LeaderHistory leaderHistory() {
+    return facts.leaderHistory;
   }
 
   @Override
@@ -201,8 +201,8 @@ public final class SimNode extends Computer {
           peer(name)
               .witness()
               .filter(instance -> !instance.node.disk().isForeign())
-              .map(instance -> instance.state().lineage());
-      if (other.isPresent() && other.get().forkWith(machine.lineage()).isPresent()) {
+              .map(instance -> instance.state().leaderHistory());
+      if (other.isPresent() && other.get().forkWith(machine.leaderHistory()).isPresent()) {
         throw new SimulationFailure("replicas agree", "the logs of %s and %s fork", this, name);
       }
     }
@@ -386,7 +386,7 @@ public final class SimNode extends Computer {
 
     incarnation = sim.random().nextLong(1, Long.MAX_VALUE);
     sim.mutant().starting(this);
-    facts = new Facts(this);
+    facts = new PublishedRoleState(this);
     membership = new SimMembership(this);
     membership.planTick();
     roles.forEach(this::begin);

@@ -52,7 +52,7 @@ public final class SimProposer extends SimRole {
   }
 
   @Override
-  void publish(Facts facts) {
+  void publish(PublishedRoleState facts) {
     facts.leader(proposer.leader());
   }
 

@@ -43,7 +43,7 @@ public abstract class SimRole {
   abstract long wakeUpAt();
 
   /** Publishes the core's state in the node's facts. */
-  void publish(Facts facts) {}
+  void publish(PublishedRoleState facts) {}
 
   boolean wantsFlush() {
     return false;

@@ -55,8 +55,8 @@ public final class SimWitness extends SimRole {
   }
 
   @Override
-  void publish(Facts facts) {
-    facts.learned(learner, state.lineage());
+  void publish(PublishedRoleState facts) {
+    facts.learned(learner, state.leaderHistory());
   }
 
   @Override
@@ -112,7 +112,9 @@ public final class SimWitness extends SimRole {
       learner = newLearner();
       saved();
     }
-    execute(learner.recognize(voter.lineage().applied(), voter.lineage()::holds, node.now()));
+    execute(
+        learner.recognize(
+            voter.leaderHistory().applied(), voter.leaderHistory()::holds, node.now()));
     proceed();
   }
 

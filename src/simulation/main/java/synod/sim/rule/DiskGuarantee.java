@@ -110,7 +110,7 @@ public final class DiskGuarantee implements Watcher {
       long slot =
           Math.max(
               LocalState.durableSlotOf(node.disk().acceptorLog()),
-              node.view().reports().get(node.name()).progress().lineage().applied());
+              node.view().reports().get(node.name()).progress().leaderHistory().applied());
       heard.loaded = new DiskPosition(node.disk().id(), node.incarnation(), node.epoch(), slot);
     }
     heard.isProved |=

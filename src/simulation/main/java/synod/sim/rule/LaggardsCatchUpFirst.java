@@ -68,7 +68,7 @@ public final class LaggardsCatchUpFirst implements Watcher {
         && replica.stuckSince > 0
         && node.sim().queue().now() - replica.stuckSince < timeoutNanos) {
       throw new SimulationFailure(
-          "who is far behind catches up first",
+          "laggards catch up first",
           "%s campaigns from slot %d on, although it knows that slot %d is chosen",
           node,
           replica.firstUnchosen,

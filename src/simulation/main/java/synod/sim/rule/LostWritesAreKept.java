@@ -14,7 +14,7 @@ public final class LostWritesAreKept implements Watcher {
   @Override
   public void discarding(Computer node) {
     if (node.disk().damage() == SimDisk.Damage.NONE
-        && node.lineage().lastWrite() > 0
+        && node.leaderHistory().lastWrite() > 0
         && !node.sim().operator().hasAcknowledged(node)
         && node.sim().nodes().stream()
             .noneMatch(other -> other != node && hasWrites(other, node))) {
@@ -24,11 +24,11 @@ public final class LostWritesAreKept implements Watcher {
   }
 
   private static boolean hasWrites(Computer other, Computer node) {
-    LeaderHistory log = other.lineage();
-    long last = node.lineage().lastWrite();
+    LeaderHistory log = other.leaderHistory();
+    long last = node.leaderHistory().lastWrite();
     return log != null
         && other.disk().membership().clusterId().equals(node.disk().membership().clusterId())
         && log.applied() >= last
-        && log.forkWith(node.lineage()).orElse(Long.MAX_VALUE) > last;
+        && log.forkWith(node.leaderHistory()).orElse(Long.MAX_VALUE) > last;
   }
 }

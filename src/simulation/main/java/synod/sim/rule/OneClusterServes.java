@@ -37,7 +37,7 @@ public final class OneClusterServes implements Watcher {
     } else if (stored.isRolledBack()
         && !node.disk().mayHaveForgotten(0)
         && node.disk().damage() == SimDisk.Damage.NONE) {
-      throw new SimulationFailure("an intact disk is not accused", "%s saves %s", node, stored);
+      throw new SimulationFailure("no false rollback is detected", "%s saves %s", node, stored);
     }
   }
 }

@@ -53,11 +53,11 @@ public final class Watchers implements Watcher {
             new OneValuePerSlot(),
             epochs,
             new DiskNeverGoesBack(),
-            new NothingAheadOfTheDisk(ledger),
+            new MessagesFollowSyncs(ledger),
             new BallotsAreUsedOnce(),
             new LeadersHaveTheirPromises(epochs, ledger),
             replicas,
-            new TrimmedIsHeld(epochs),
+            new TrimmedEntriesAreStored(epochs),
             witnesses,
             new PrimaryOrder(),
             exactlyOnce));

@@ -41,7 +41,7 @@ class BrokenShellsTest {
     return Stream.of(
         bug(
             "a reply released before the write completes",
-            "nothing leaves ahead of the disk",
+            "messages depend only on durable state",
             20,
             "Journal",
             "    writing.add(persist);",
@@ -50,7 +50,7 @@ class BrokenShellsTest {
             "completions of an earlier incarnation taken for this one's",
             // The role also recovers before the write completes, so either rule may be broken
             // first.
-            "nothing leaves ahead of the disk|the disk never goes back",
+            "messages depend only on durable state|the disk never goes back",
             50,
             "RoleIncarnation",
             "this.number = lifecycle.nextIncarnation();",
@@ -74,14 +74,14 @@ class BrokenShellsTest {
             "synod.paxos.VotingRight.FULL"),
         bug(
             "a flush that is asked for only once",
-            "what is pending comes to its end",
+            "pending operations complete",
             20,
             "RoleTimers",
             "flushQueued = false;",
             ""),
         bug(
             "a role that stays away after its downtime",
-            "what is pending comes to its end",
+            "pending operations complete",
             50,
             "RoleIncarnation",
             "over -> recover()",
@@ -96,7 +96,7 @@ class BrokenShellsTest {
         bug(
             "an earlier incarnation's read taken for this one's",
             // Two incarnations of a learner then work on one state, which can also corrupt it.
-            "roles don't fail|replicas agree",
+            "roles do not fail|replicas agree",
             200,
             "RoleIncarnation",
             "lifecycle\n        .lastBlocking()\n",

@@ -96,7 +96,7 @@ public final class StoreKeys {
     return new byte[] {EPOCH, 'e', 'p', 'o', 'c', 'h'};
   }
 
-  public static byte[] lineage() {
+  public static byte[] leaderHistory() {
     return new byte[] {EPOCH, 'l', 'i', 'n', 'e', 'a', 'g', 'e'};
   }
 

@@ -40,11 +40,11 @@ final class KeyIndex {
   private final long newest;
 
   /**
-   * The {@link Extremes} of all live keys below this node. Computed lazily when a comparison needs
-   * them, so that writes are not slowed down. Races are harmless, because all threads compute
-   * equal, immutable values.
+   * The {@link KeyMetadataBounds} of all live keys below this node. Computed lazily when a
+   * comparison needs them, so that writes are not slowed down. Races are harmless, because all
+   * threads compute equal, immutable values.
    */
-  private @Nullable Extremes extremes;
+  private @Nullable KeyMetadataBounds extremes;
 
   private KeyIndex(Object[] items, byte[][] keys, int live, long newest) {
     this.items = items;
@@ -286,19 +286,19 @@ final class KeyIndex {
   }
 
   /**
-   * Returns the {@link Extremes} of the live keys in {@code [from, to)}. A null bound means
-   * unbounded. Visits only the boundaries of the range and the nodes that have no cached result
-   * from an earlier call.
+   * Returns the {@link KeyMetadataBounds} of the live keys in {@code [from, to)}. A null bound
+   * means unbounded. Visits only the boundaries of the range and the nodes that have no cached
+   * result from an earlier call.
    */
-  Extremes extremes(byte @Nullable [] from, byte @Nullable [] to) {
+  KeyMetadataBounds extremes(byte @Nullable [] from, byte @Nullable [] to) {
     boolean isWhole = from == null && to == null;
-    Extremes known = isWhole ? extremes : null;
+    KeyMetadataBounds known = isWhole ? extremes : null;
     if (known != null) {
       return known;
     }
     int low = from == null ? 0 : Math.max(floor(from), 0);
     int high = to == null ? items.length - 1 : floor(to);
-    Extremes found = Extremes.NONE;
+    KeyMetadataBounds found = KeyMetadataBounds.NONE;
     for (int i = low; i <= high; i++) {
       byte[] lower = i == low ? from : null;
       byte[] upper = i == high ? to : null;
@@ -306,7 +306,7 @@ final class KeyIndex {
         found = found.union(child.extremes(lower, upper));
       } else if (isWithin(i, lower, upper)) {
         KeyVersion version = version(i);
-        found = version.isDeleted() ? found : found.union(Extremes.of(version));
+        found = version.isDeleted() ? found : found.union(KeyMetadataBounds.of(version));
       }
     }
     if (isWhole) {

@@ -125,7 +125,7 @@ public final class KeySpace {
    * revision is compacted.
    */
   public boolean has(Query.Range query) {
-    Moment moment = moment(query);
+    HistoryPosition moment = moment(query);
     return moment.completed() >= swept && moment.revision() <= revision;
   }
 
@@ -141,9 +141,9 @@ public final class KeySpace {
     return new RangeScan(this, index, query.selection(), moment(query));
   }
 
-  private Moment moment(Query.Range query) {
+  private HistoryPosition moment(Query.Range query) {
     long at = query.revision() == Query.Range.PRESENT ? revision : query.revision();
-    return new Moment(at, query.changes());
+    return new HistoryPosition(at, query.changes());
   }
 
   /** Returns a key's current version; null if the key does not exist. Does not block. */
@@ -178,8 +178,8 @@ public final class KeySpace {
     return Change.decode(stored(StoreKeys.history(version.modRevision(), version.position())));
   }
 
-  /** Returns the {@link Extremes} of the existing keys in a range. */
-  Extremes extremes(KeyRange range) {
+  /** Returns the {@link KeyMetadataBounds} of the existing keys in a range. */
+  KeyMetadataBounds extremes(KeyRange range) {
     return index.extremes(range.key(), KeyIndex.end(range));
   }
 
@@ -259,7 +259,7 @@ public final class KeySpace {
    * Returns a key's version at a point in history, given its latest version; null if the key did
    * not exist then.
    */
-  @Nullable KeyVersion at(KeyVersion latest, Moment moment) {
+  @Nullable KeyVersion at(KeyVersion latest, HistoryPosition moment) {
     KeyVersion version = latest;
     while (version != null && !moment.includes(version)) {
       version =
@@ -278,7 +278,7 @@ public final class KeySpace {
    * Whether a key existed at a point in history. Unlike {@link #at}, reads from disk only if the
    * key was created after that point.
    */
-  boolean existed(KeyVersion latest, Moment moment) {
+  boolean existed(KeyVersion latest, HistoryPosition moment) {
     return (!moment.includes(latest) && latest.createRevision() <= moment.completed())
         || at(latest, moment) != null;
   }

@@ -33,7 +33,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
   private final KeySpace keys;
   private final KeyIndex index;
   private final Selection selection;
-  private final Moment moment;
+  private final HistoryPosition moment;
   private final ReadPace pace;
   private final byte[] from;
   private final byte @Nullable [] to;
@@ -59,7 +59,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
 
   private long matches;
 
-  RangeScan(KeySpace keys, KeyIndex index, Selection selection, Moment moment) {
+  RangeScan(KeySpace keys, KeyIndex index, Selection selection, HistoryPosition moment) {
     this.keys = keys;
     this.index = index;
     this.selection = selection;

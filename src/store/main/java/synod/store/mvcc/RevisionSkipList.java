@@ -69,7 +69,7 @@ final class RevisionSkipList {
    *
    * @param version must be later than the moment
    */
-  static byte[] earliestAfter(KeyVersion version, Moment moment) {
+  static byte[] earliestAfter(KeyVersion version, HistoryPosition moment) {
     ByteReader from = new ByteReader(version.earlier());
     from.varint();
     long revision = version.modRevision();

@@ -147,7 +147,8 @@ public final class TransactionPath {
   }
 
   private Verdict judge(Transaction.Comparison comparison) {
-    Extremes all = comparison.range().isOneKey() ? null : keys.extremes(comparison.range());
+    KeyMetadataBounds all =
+        comparison.range().isOneKey() ? null : keys.extremes(comparison.range());
     if (all == null || all.isEmpty()) {
       return judgeEach(comparison);
     }

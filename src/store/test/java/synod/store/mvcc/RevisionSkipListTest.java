@@ -34,8 +34,8 @@ class RevisionSkipListTest {
     }
     int bits = Integer.SIZE - Integer.numberOfLeadingZeros(changes);
     for (int i = 0; i < 100; i++) {
-      Moment sought =
-          new Moment(
+      HistoryPosition sought =
+          new HistoryPosition(
               compacted + random.nextLong(revision - compacted + 1), Query.Range.ALL_CHANGES);
       int at = changes - 1;
       int steps = 0;

@@ -40,7 +40,7 @@ final class EtcdChecker {
   private final KnownRevisions knowledge = new KnownRevisions();
   private final LeaseRules leases = new LeaseRules(model, knowledge, findings);
   private final WatchRules watches = new WatchRules(model, knowledge, findings);
-  private final Authorship authors = new Authorship(model, knowledge, findings);
+  private final RevisionAttribution authors = new RevisionAttribution(model, knowledge, findings);
   private final Map<String, KnownRevisions.HighWater> readAtNode = new HashMap<>();
 
   private EtcdChecker() {}

@@ -27,8 +27,8 @@ import java.util.function.BooleanSupplier;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Poll;
 import synod.cli.workload.Acknowledged;
+import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
-import synod.cli.workload.Pace;
 import synod.cli.workload.RunReport;
 import synod.torture.load.TortureLoad;
 
@@ -136,7 +136,7 @@ public final class EtcdWorkload implements TortureLoad {
     BooleanSupplier working = shared.working();
     List<Runnable> clients = new ArrayList<>();
     for (int i = 1; i <= count; i++) {
-      Pace pace = new Pace(intervalNanos);
+      OperationPacer pace = new OperationPacer(intervalNanos);
       Step step =
           (client, requests, random) -> {
             useSmallKeys(client, requests, random);

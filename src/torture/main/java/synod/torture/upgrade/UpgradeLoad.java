@@ -23,8 +23,8 @@ import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
 import synod.cli.workload.DiskAudit;
 import synod.cli.workload.Failover;
+import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
-import synod.cli.workload.Pace;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.StoreClient;
 import synod.cli.workload.WorkloadOptions;
@@ -84,7 +84,8 @@ final class UpgradeLoad implements AutoCloseable {
     for (int i = 1; i <= options.clients(); i++) {
       TortureClient client = client(i);
       clients.add(
-          threads.submit(() -> client.run(new Pace(options.intervalNanos()), () -> isWorking)));
+          threads.submit(
+              () -> client.run(new OperationPacer(options.intervalNanos()), () -> isWorking)));
     }
     for (int i = 1; i <= LOCK_HOLDERS; i++) {
       Random own = new Random(options.seed() - i);

@@ -37,7 +37,7 @@ final class Frame {
    * Takes the place of a {@link #HELLO} on a connection for reports: see {@link
    * ReportSubscription}.
    */
-  static final int INQUIRY = 10;
+  static final int REPORT_SUBSCRIPTION = 10;
 
   /** An encoded {@link synod.membership.PeerReport}. */
   static final int REPORT = 11;

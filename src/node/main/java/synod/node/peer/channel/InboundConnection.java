@@ -125,7 +125,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   }
 
   private void onHello(ChannelHandlerContext context, int kind, ByteReader reader) {
-    if (kind != Frame.INQUIRY && (kind != Frame.HELLO || isForReports)) {
+    if (kind != Frame.REPORT_SUBSCRIPTION && (kind != Frame.HELLO || isForReports)) {
       throw reader.malformed("a connection begins with a hello, not with a frame of kind " + kind);
     }
     ProtocolRange offered = ProtocolRange.read(reader);
@@ -138,8 +138,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
               + " of the peer protocol, and the receiver "
               + ProtocolRange.SUPPORTED);
       return;
-    } else if (kind == Frame.INQUIRY) {
-      onInquiry(context, ReportSubscription.read(reader));
+    } else if (kind == Frame.REPORT_SUBSCRIPTION) {
+      onSubscription(context, ReportSubscription.read(reader));
       return;
     }
     Hello hello = Hello.read(reader);
@@ -162,10 +162,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     channels.loop().write(context.channel(), welcome.varint(ticket).toBytes());
   }
 
-  private void onInquiry(ChannelHandlerContext context, ReportSubscription inquiry) {
-    Optional<String> refusal = channels.refusal(inquiry.fingerprint());
+  private void onSubscription(ChannelHandlerContext context, ReportSubscription subscription) {
+    Optional<String> refusal = channels.refusal(subscription.fingerprint());
     if (refusal.isPresent()) {
-      channels.local().refused(inquiry.from().toString(), refusal.get());
+      channels.local().refused(subscription.from().toString(), refusal.get());
       refuse(context, refusal.get());
       return;
     } else if (!isForReports) {
@@ -173,7 +173,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       // The peer only listens. If it has gone, writing the next reports fails.
       context.pipeline().remove(ReadTimeoutHandler.class);
     }
-    reports.inquired(context.channel(), inquiry);
+    reports.subscribed(context.channel(), subscription);
   }
 
   private void refuse(ChannelHandlerContext context, String reason) {

@@ -113,9 +113,9 @@ public final class ReportChannels {
     }
   }
 
-  /** Takes over an inbound connection, or notes that its inquiry has changed. */
-  void inquired(Channel connection, ReportSubscription inquiry) {
-    ReportSubscription before = inbound.put(connection, inquiry);
+  /** Takes over an inbound connection, or notes that its subscription has changed. */
+  void subscribed(Channel connection, ReportSubscription subscription) {
+    ReportSubscription before = inbound.put(connection, subscription);
     if (before == null) {
       port.identified(connection);
       connection
@@ -125,15 +125,16 @@ public final class ReportChannels {
                 inbound.remove(connection);
                 update();
               });
-      (contacts.contains(inquiry.from())
-              ? known.computeIfAbsent(inquiry.from(), any -> new ConnectionLimit(MAX_PER_CONTACT))
+      (contacts.contains(subscription.from())
+              ? known.computeIfAbsent(
+                  subscription.from(), any -> new ConnectionLimit(MAX_PER_CONTACT))
               : unknown)
           .add(connection);
       sendLatest(connection);
-      if (!inquiry.callsBack() && !inquiry.from().equals(self)) {
-        listener.called(inquiry.from());
+      if (!subscription.callsBack() && !subscription.from().equals(self)) {
+        listener.called(subscription.from());
       }
-      Optional.ofNullable(outbound.get(inquiry.from())).ifPresent(ReportConnection::retryNow);
+      Optional.ofNullable(outbound.get(subscription.from())).ifPresent(ReportConnection::retryNow);
     }
     update();
   }
@@ -141,8 +142,8 @@ public final class ReportChannels {
   private void update() {
     Set<Address> wanted = new HashSet<>(contacts);
     inbound.values().stream()
-        .filter(inquiry -> !inquiry.callsBack())
-        .forEach(inquiry -> wanted.add(inquiry.from()));
+        .filter(subscription -> !subscription.callsBack())
+        .forEach(subscription -> wanted.add(subscription.from()));
     wanted.remove(self);
     for (Address address : List.copyOf(outbound.keySet())) {
       if (!wanted.contains(address)) {
@@ -150,11 +151,11 @@ public final class ReportChannels {
       }
     }
     for (Address address : wanted) {
-      ReportSubscription inquiry =
+      ReportSubscription subscription =
           new ReportSubscription(fingerprint, self, !contacts.contains(address));
       outbound
-          .computeIfAbsent(address, any -> new ReportConnection(this, address, inquiry))
-          .update(inquiry);
+          .computeIfAbsent(address, any -> new ReportConnection(this, address, subscription))
+          .update(subscription);
     }
   }
 }

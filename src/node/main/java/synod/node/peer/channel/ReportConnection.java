@@ -28,23 +28,23 @@ final class ReportConnection {
 
   private final ReportChannels channels;
   private final Address address;
-  private ReportSubscription inquiry;
+  private ReportSubscription subscription;
   private @Nullable Channel channel;
   private @Nullable Future<?> retry;
   private boolean isClosed;
 
-  ReportConnection(ReportChannels channels, Address address, ReportSubscription inquiry) {
+  ReportConnection(ReportChannels channels, Address address, ReportSubscription subscription) {
     this.channels = channels;
     this.address = address;
-    this.inquiry = inquiry;
+    this.subscription = subscription;
     connect();
   }
 
   void update(ReportSubscription next) {
-    if (!next.equals(inquiry) && channel != null) {
+    if (!next.equals(subscription) && channel != null) {
       channel.writeAndFlush(next.toBytes());
     }
-    inquiry = next;
+    subscription = next;
   }
 
   /** Ends the pause between two attempts, because the node at the address is known to run. */
@@ -120,7 +120,7 @@ final class ReportConnection {
         context.close();
       } else {
         channel = context.channel();
-        context.writeAndFlush(inquiry.toBytes());
+        context.writeAndFlush(subscription.toBytes());
       }
     }
 

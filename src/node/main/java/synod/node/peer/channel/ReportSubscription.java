@@ -14,12 +14,13 @@ import synod.membership.Address;
  */
 record ReportSubscription(String fingerprint, Address from, boolean callsBack) {
   byte[] toBytes() {
-    ByteWriter to = ProtocolRange.SUPPORTED.write(new ByteWriter().oneByte(Frame.INQUIRY));
+    ByteWriter to =
+        ProtocolRange.SUPPORTED.write(new ByteWriter().oneByte(Frame.REPORT_SUBSCRIPTION));
     from.write(to.string(fingerprint));
     return to.bool(callsBack).toBytes();
   }
 
-  /** Reads an inquiry whose frame kind and protocol range have already been consumed. */
+  /** Reads a subscription whose frame kind and protocol range have already been consumed. */
   static ReportSubscription read(ByteReader from) {
     return new ReportSubscription(from.string(), Address.read(from), from.bool());
   }

@@ -38,7 +38,7 @@ class ReportChannelsIT {
   }
 
   /** Connects under the given address, and waits for the first report. */
-  private Socket inquire(TestPeer peer, Address from) throws IOException {
+  private Socket subscribe(TestPeer peer, Address from) throws IOException {
     Socket socket = peer.call(new ReportSubscription("fingerprint", from, true).toBytes());
     sockets.add(socket);
     TestPeer.read(socket, Frame.REPORT);
@@ -80,11 +80,11 @@ class ReportChannelsIT {
     TestPeer b = peer("b");
     Address contact = new Address("127.0.0.1", 1);
     b.reports.contact(List.of(contact));
-    Socket known = inquire(b, contact);
+    Socket known = subscribe(b, contact);
     List<Socket> unknown = new ArrayList<>();
 
     for (int i = 0; i <= ReportChannels.MAX_UNKNOWN; i++) {
-      unknown.add(inquire(b, new Address("unknown", 2 + i)));
+      unknown.add(subscribe(b, new Address("unknown", 2 + i)));
     }
     b.reports.publish(report("later"));
 
@@ -93,7 +93,7 @@ class ReportChannelsIT {
     assertThat(TestPeer.read(known, Frame.REPORT)).isEqualTo("later");
 
     for (int i = 0; i < ReportChannels.MAX_PER_CONTACT; i++) {
-      inquire(b, contact);
+      subscribe(b, contact);
     }
     assertThat(known.getInputStream().read()).as("a contact has a limit of its own").isNegative();
   }
@@ -128,7 +128,7 @@ class ReportChannelsIT {
   @Test
   void aConnectionForReportsCannotBecomeAChannel() throws IOException {
     TestPeer b = peer("b");
-    Socket socket = inquire(b, new Address("127.0.0.1", 1));
+    Socket socket = subscribe(b, new Address("127.0.0.1", 1));
 
     TestPeer.send(socket, new Hello("fingerprint", "a", "b", 1, b.cluster).toBytes());
 

@@ -39,7 +39,7 @@ public final class ChannelFuzzTargets {
   private static void message(byte[] frame) {
     ByteReader from = new ByteReader(frame);
     int kind = from.oneByte();
-    if (kind == Frame.INQUIRY) {
+    if (kind == Frame.REPORT_SUBSCRIPTION) {
       ProtocolRange.read(from);
       ReportSubscription.read(from);
     } else if (kind == Frame.HELLO) {

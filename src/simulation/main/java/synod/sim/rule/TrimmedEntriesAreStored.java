@@ -18,10 +18,10 @@ import synod.sim.node.Watcher;
  *
  * <p>Also checks that no acceptor trims the value that ends its node's current epoch.
  */
-public final class TrimmedIsHeld implements Watcher {
+public final class TrimmedEntriesAreStored implements Watcher {
   private final Epochs epochs;
 
-  public TrimmedIsHeld(Epochs epochs) {
+  public TrimmedEntriesAreStored(Epochs epochs) {
     this.epochs = epochs;
   }
 
@@ -42,7 +42,7 @@ public final class TrimmedIsHeld implements Watcher {
             trimmed.below() <= members.from() || members.quorums().blocksPhase1(holders);
         if (!isHeld || trimmed.below() > epochs.endOf(node.epoch())) {
           throw new SimulationFailure(
-              "what is trimmed is held",
+              "trimmed entries are stored",
               "%s trims below %d, which only %s hold",
               node,
               trimmed.below(),

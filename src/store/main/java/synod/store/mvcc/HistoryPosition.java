@@ -8,7 +8,7 @@ import synod.model.internal.Query;
  * @param changes how many of the revision's changes have taken place; {@link
  *     Query.Range#ALL_CHANGES} for all
  */
-record Moment(long revision, int changes) {
+record HistoryPosition(long revision, int changes) {
   /** Whether the given change happened at or before this point in history. */
   boolean includes(long changeRevision, int position) {
     return changeRevision < revision || (changeRevision == revision && position < changes);

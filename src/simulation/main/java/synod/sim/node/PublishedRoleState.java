@@ -10,13 +10,13 @@ import synod.store.Epoch;
 import synod.store.LeaderHistory;
 
 /** What the roles of one process have published. The values outlive the roles' incarnations. */
-final class Facts {
+final class PublishedRoleState {
   /** Number of election timeouts after which a silent leader no longer counts as heard. */
   private static final int LEADER_SILENCE = 2;
 
   private final SimNode node;
   Epoch reached = Epoch.FIRST;
-  LeaderHistory lineage;
+  LeaderHistory leaderHistory;
   long accepted;
   long trimmedBelow = 1;
   private long applied;
@@ -34,7 +34,7 @@ final class Facts {
   private Ballot noticedLeader = leader;
   private int noticedFlags;
 
-  Facts(SimNode node) {
+  PublishedRoleState(SimNode node) {
     this.node = node;
   }
 
@@ -53,7 +53,7 @@ final class Facts {
   }
 
   void learned(Learner learner, LeaderHistory log) {
-    lineage = log;
+    leaderHistory = log;
     applied = log.applied();
     chosen = learner.chosenUpTo();
     announced = learner.announcedUpTo();
@@ -96,7 +96,7 @@ final class Facts {
             hearsLeader(),
             accepts(),
             node.instance(Role.LEARNER) != null,
-            lineage == null && isDamaged ? LeaderHistory.EMPTY : lineage);
+            leaderHistory == null && isDamaged ? LeaderHistory.EMPTY : leaderHistory);
     return new LocalState(
         reached,
         progress,

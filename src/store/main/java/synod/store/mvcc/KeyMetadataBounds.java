@@ -4,7 +4,7 @@ package synod.store.mvcc;
  * The minimum and maximum of the version, create revision and mod revision over a set of existing
  * keys.
  */
-record Extremes(
+record KeyMetadataBounds(
     long minVersion,
     long maxVersion,
     long minCreated,
@@ -13,13 +13,14 @@ record Extremes(
     long maxModified) {
 
   /** The minimum and maximum values for an empty set of keys. */
-  static final Extremes NONE =
-      new Extremes(Long.MAX_VALUE, 0, Long.MAX_VALUE, 0, Long.MAX_VALUE, 0);
+  static final KeyMetadataBounds NONE =
+      new KeyMetadataBounds(Long.MAX_VALUE, 0, Long.MAX_VALUE, 0, Long.MAX_VALUE, 0);
 
-  static Extremes of(KeyVersion key) {
+  static KeyMetadataBounds of(KeyVersion key) {
     long created = key.createRevision();
     long modified = key.modRevision();
-    return new Extremes(key.version(), key.version(), created, created, modified, modified);
+    return new KeyMetadataBounds(
+        key.version(), key.version(), created, created, modified, modified);
   }
 
   boolean isEmpty() {
@@ -27,8 +28,8 @@ record Extremes(
   }
 
   /** Returns the minimum and maximum values over this set of keys and {@code other} combined. */
-  Extremes union(Extremes other) {
-    return new Extremes(
+  KeyMetadataBounds union(KeyMetadataBounds other) {
+    return new KeyMetadataBounds(
         Math.min(minVersion, other.minVersion),
         Math.max(maxVersion, other.maxVersion),
         Math.min(minCreated, other.minCreated),

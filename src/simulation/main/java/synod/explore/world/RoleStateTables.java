@@ -4,7 +4,7 @@ package synod.explore.world;
  * The proposers and acceptors of the model being explored, with all the states and messages
  * discovered so far.
  */
-public final class Cast {
+public final class RoleStateTables {
   public static final int PROPOSER_BITS = 14;
 
   public final World world;
@@ -16,7 +16,7 @@ public final class Cast {
   /**
    * @param alike whether states that differ only by the acceptors' names count as one
    */
-  public Cast(World world, Mutant mutant, boolean alike) {
+  public RoleStateTables(World world, Mutant mutant, boolean alike) {
     this.world = world;
     // If the epochs have different members, or one disk is special, the acceptors are not
     // interchangeable.
@@ -32,7 +32,7 @@ public final class Cast {
   }
 
   /** Whether neither proposer's state refers to a specific acceptor. */
-  public boolean isBlind(Situation at) {
+  public boolean isBlind(GlobalState at) {
     return proposers[0].isBlind(at.proposers[0]) && proposers[1].isBlind(at.proposers[1]);
   }
 
@@ -40,7 +40,7 @@ public final class Cast {
     return acceptors.state(block.local());
   }
 
-  RoleTransitionCache.ReachedState proposer(Situation at, int place) {
+  RoleTransitionCache.ReachedState proposer(GlobalState at, int place) {
     return proposers[place].state(at.proposers[place]);
   }
 }

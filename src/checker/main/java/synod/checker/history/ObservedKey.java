@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param modRevision the mod revision; 0 if the key was absent, or {@link Response#UNREPORTED} if
  *     the response did not include it
  */
-public record Seen(@Nullable Bytes value, long modRevision) {
+public record ObservedKey(@Nullable Bytes value, long modRevision) {
   /** The key didn't exist. */
-  public static final Seen ABSENT = new Seen(null, 0);
+  public static final ObservedKey ABSENT = new ObservedKey(null, 0);
 
-  public Seen {
+  public ObservedKey {
     boolean possible =
         value == null ? modRevision == 0 : modRevision >= 1 || modRevision == Response.UNREPORTED;
     if (!possible) {

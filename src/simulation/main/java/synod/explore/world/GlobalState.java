@@ -3,27 +3,27 @@ package synod.explore.world;
 import java.util.Arrays;
 
 /** The global state of the model, unpacked so that it can be modified. */
-public final class Situation {
+public final class GlobalState {
   public final AcceptorSubstate[] blocks;
   public final int[] proposers;
   public SharedSubstate header;
 
-  public Situation(AcceptorSubstate[] blocks, int[] proposers, SharedSubstate header) {
+  public GlobalState(AcceptorSubstate[] blocks, int[] proposers, SharedSubstate header) {
     this.blocks = blocks;
     this.proposers = proposers;
     this.header = header;
   }
 
-  public static Situation first(World world) {
+  public static GlobalState first(World world) {
     AcceptorSubstate[] blocks = new AcceptorSubstate[world.acceptors()];
     Arrays.fill(blocks, AcceptorSubstate.FIRST);
-    return new Situation(
+    return new GlobalState(
         blocks,
         new int[] {RoleTransitionCache.ROOT, RoleTransitionCache.ROOT},
         SharedSubstate.first(world));
   }
 
-  Situation with(SharedSubstate changed) {
-    return new Situation(blocks.clone(), proposers.clone(), changed);
+  GlobalState with(SharedSubstate changed) {
+    return new GlobalState(blocks.clone(), proposers.clone(), changed);
   }
 }

@@ -6,11 +6,11 @@ import java.util.concurrent.locks.LockSupport;
  * Spreads operations evenly over time, one per interval. After a slow operation, the schedule
  * catches up by at most one interval. Not thread-safe.
  */
-public final class Pace {
+public final class OperationPacer {
   private final long intervalNanos;
   private long next = System.nanoTime();
 
-  public Pace(long intervalNanos) {
+  public OperationPacer(long intervalNanos) {
     this.intervalNanos = intervalNanos;
   }
 

@@ -24,7 +24,7 @@ import synod.store.Restores.Restore;
  * @param since {@link synod.model.internal.AccessControl.User#since} by user name; sessions refer
  *     to these values
  */
-record Extras(
+record BackupMetadata(
     String cluster,
     long slot,
     long revision,
@@ -32,17 +32,17 @@ record Extras(
     List<Restore> restores,
     Map<String, Long> since) {
   /** The defaults for a snapshot that was written by etcd. */
-  static final Extras NONE = new Extras("", 1, 1, 0, List.of(), Map.of());
+  static final BackupMetadata NONE = new BackupMetadata("", 1, 1, 0, List.of(), Map.of());
 
   private static final int WITHOUT_CLUSTER = 1;
   private static final int VERSION = 2;
   private static final int MAX_ELEMENTS = 200_000;
 
-  static Extras of(ReadView view, String cluster) {
+  static BackupMetadata of(ReadView view, String cluster) {
     Map<String, Long> since = new TreeMap<>();
     view.access().users().forEach((name, user) -> since.put(name, user.since()));
     long logTime = Math.max(0, view.expiring().logTime());
-    return new Extras(
+    return new BackupMetadata(
         cluster, Math.max(1, view.applied()), view.revision(), logTime, view.restores(), since);
   }
 
@@ -65,11 +65,11 @@ record Extras(
   /**
    * @throws synod.bytes.CodecException if the record is malformed or has a newer version
    */
-  static Extras decode(byte[] record) {
+  static BackupMetadata decode(byte[] record) {
     ByteReader from = new ByteReader(record, MAX_ELEMENTS);
     int version = from.version(WITHOUT_CLUSTER, VERSION, "the bucket " + EtcdSchema.EXTRAS);
-    Extras extras =
-        new Extras(
+    BackupMetadata extras =
+        new BackupMetadata(
             version == WITHOUT_CLUSTER ? "" : from.string(),
             number(from),
             number(from),

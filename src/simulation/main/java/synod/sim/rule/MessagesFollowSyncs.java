@@ -13,12 +13,12 @@ import synod.sim.node.Watcher;
  * Checks that an acceptor's promises, votes and entries, and a proposer's prepares, are sent only
  * after they are durable. Also checks that a promise omits no entry that is on the acceptor's disk.
  */
-public final class NothingAheadOfTheDisk implements Watcher {
-  private static final String RULE = "nothing leaves ahead of the disk";
+public final class MessagesFollowSyncs implements Watcher {
+  private static final String RULE = "messages depend only on durable state";
 
   private final Ledger ledger;
 
-  public NothingAheadOfTheDisk(Ledger ledger) {
+  public MessagesFollowSyncs(Ledger ledger) {
     this.ledger = ledger;
   }
 

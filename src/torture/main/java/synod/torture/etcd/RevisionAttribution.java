@@ -17,7 +17,7 @@ import java.util.Map;
  * deletes with unknown outcomes may match the same revision. Writes with unknown outcomes are
  * therefore assigned by bipartite matching, which finds an assignment whenever one exists.
  */
-final class Authorship {
+final class RevisionAttribution {
   /**
    * Number of failed searches after which the check stops. A failed search is expensive because it
    * tries every write with an unknown outcome.
@@ -37,7 +37,7 @@ final class Authorship {
   private final KnownRevisions knowledge;
   private final Findings findings;
 
-  Authorship(RevisionModel model, KnownRevisions knowledge, Findings findings) {
+  RevisionAttribution(RevisionModel model, KnownRevisions knowledge, Findings findings) {
     this.model = model;
     this.knowledge = knowledge;
     this.findings = findings;

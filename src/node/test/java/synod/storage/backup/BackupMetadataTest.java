@@ -1,0 +1,21 @@
+package synod.storage.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class BackupMetadataTest {
+  @Test
+  void theClusterIsStored() {
+    BackupMetadata extras = new BackupMetadata("an-id", 5, 4, 3, List.of(), Map.of());
+    assertThat(BackupMetadata.decode(extras.encode())).isEqualTo(extras);
+  }
+
+  @Test
+  void aRecordOfTheFirstVersionNamesNoCluster() {
+    assertThat(BackupMetadata.decode(new byte[] {1, 5, 4, 3, 0, 0}))
+        .isEqualTo(new BackupMetadata("", 5, 4, 3, List.of(), Map.of()));
+  }
+}
