@@ -44,6 +44,7 @@ class SimulationTest {
   @ValueSource(
       longs = {
         165019216356L,
+        457948642416L,
         524116732719L,
         525220425151L,
         610950374403L,

@@ -36,7 +36,7 @@ public final class StatesFollowTheDiagram implements Watcher {
           REPLICATING, Set.of(CATCHING_UP, CHECKING, PROVISIONAL, VOTING),
           CHECKING, Set.of(PROVISIONAL, VOTING, CATCHING_UP, REPLICATING),
           PROVISIONAL, Set.of(VOTING, CATCHING_UP, REPLICATING),
-          VOTING, Set.of(PROVISIONAL, CATCHING_UP, REPLICATING));
+          VOTING, Set.of(CHECKING, PROVISIONAL, CATCHING_UP, REPLICATING));
 
   @Override
   public void changedState(SimNode node, Kind from, Kind to) {
