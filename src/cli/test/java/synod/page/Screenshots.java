@@ -126,40 +126,44 @@ public final class Screenshots {
 
   private void walk() throws Exception {
     open(follower());
-    for (String city : List.of("france Paris", "italy Rome", "norway Oslo", "spain Madrid")) {
-      String[] words = city.split(" ");
-      HTTP.send(put("n1", "/v1/kv/capital/" + words[0], words[1]), BodyHandlers.ofString());
-    }
+    write("capital/france", "Paris");
+    write("capital/norway", "Oslo");
+    URI france = URI.create(cluster.node("n1").url() + "/v1/kv/capital/france");
+    expect(HTTP.send(HttpRequest.newBuilder(france).DELETE().build(), BodyHandlers.ofString()));
     browser.await("summary", "all 5 acceptors are up", TIMEOUT);
-    follow();
+    select("capital/norway");
     take("start", "summary", "diagram", 1280, "light");
+    follow();
     take("phase-2", "diagram", "diagram", 1000, "light");
+
+    write("capital/brazil", "Rio de Janeiro");
+    write("capital/brazil", "Brasília");
+    view("Keys");
+    browser.clickKey("capital/", TIMEOUT);
+    browser.clickKey("capital/brazil", TIMEOUT);
+    browser.await("document.body.innerText.includes('Rio de Janeiro')", TIMEOUT);
+    take("keys", 1000, "light");
+    view("Paxos");
 
     String first = leader();
     stop(first, "proposer", "5s");
     browser.await(
         "!document.getElementById('summary').textContent.match(/" + first + " leads|new leader/)",
         TIMEOUT);
-    follow();
+    write("capital/poland", "Warsaw");
+    select("capital/poland");
     take("phase-1", "diagram", "diagram", 1000, "light");
 
     browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", TIMEOUT);
-    String leader = leader();
-    List<String> others = names().stream().filter(name -> !name.equals(leader)).toList();
-    stop(others.get(0), "acceptor", "60s");
-    stop(others.get(2), "acceptor", "60s");
+
+    stop("n1", "acceptor", "60s");
+    stop("n2", "acceptor", "60s");
     browser.await("summary", "2 of 5 acceptors are down", TIMEOUT);
     follow();
     view("Cluster");
-    take("two-down", "summary", "summary", 1280, "dark");
-    view("Keys");
-    browser.clickKey("capital/", TIMEOUT);
-    browser.clickKey("capital/norway", TIMEOUT);
-    browser.await("past-note", "No earlier", TIMEOUT);
-    take("keys", 1000, "light");
-    view("Cluster");
+    take("two-down", "summary", "summary", 1000, "light");
 
-    stop(others.get(3), "acceptor", "20s");
+    stop("n3", "acceptor", "20s");
     browser.await("summary", "no quorum of 3", TIMEOUT);
     CompletableFuture<HttpResponse<String>> waiting =
         HTTP.sendAsync(put("n1", "/v1/kv/pending?timeout=60s", "written"), BodyHandlers.ofString());
@@ -223,9 +227,25 @@ public final class Screenshots {
 
   /** Performs a write and shows the sequence of messages that the write causes. */
   private void follow() {
+    replay(() -> browser.id("follow").click());
+  }
+
+  /** Shows the messages of the slot that has written a key. */
+  private void select(String key) {
+    String click =
+        "[...document.querySelectorAll('.slot')]"
+            + ".some(slot => slot.textContent.includes('%s') && (slot.click(), true))";
+    replay(() -> browser.await(click.formatted(key), TIMEOUT));
+  }
+
+  private void replay(Runnable click) {
     browser.driver().executeScript("document.getElementById('motion-note').textContent = ''");
-    browser.id("follow").click();
+    click.run();
     browser.await("motion-note", "Slot .* steps", TIMEOUT);
+  }
+
+  private void write(String key, String value) throws Exception {
+    expect(HTTP.send(put("n1", "/v1/kv/" + key, value), BodyHandlers.ofString()));
   }
 
   private void take(String name, String first, String last, int width, String scheme) {
