@@ -87,7 +87,7 @@ class LivePageTokensIT {
   @Test
   void withoutATokenItAsksForOneAndShowsNothing() {
     open();
-    browser.await("connection", "no access: this node asks for a token", TIMEOUT);
+    browser.await("connection", "no access: enter a token", TIMEOUT);
     assertThat(browser.id("token").isDisplayed()).isTrue();
     assertThat(browser.driver().findElements(By.cssSelector("#keys tbody tr, .role"))).isEmpty();
   }

@@ -70,7 +70,7 @@ export class Stream {
       } catch (error) {
         this.refusals.set(base, error instanceof Refusal ? `${this.nameOf(base)} reports: ${error.message}.` : '');
         if (error instanceof Refusal && (error.status === 401 || error.status === 403)) {
-          this.report('unauthorized', error.message);
+          this.report('unauthorized', error.status === 401 && !this.api.token ? 'enter a token' : error.message);
           await this.pause(600000);
           continue;
         }
