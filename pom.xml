@@ -143,8 +143,8 @@
     <argLine>-Xmx1g -XX:+UseSerialGC ${short.lived.flags} ${test.jvm.flags} ${test.jvm.agent} -Djqwik.database= -Djqwik.reporting.onlyfailures=true</argLine>
     <!-- CONTRIBUTING.md explains the tags. -->
     <test.excluded>slow,nightly</test.excluded>
-    <!-- A tag expression that all tests must match. .ci/run sets it to run one part of the tests. -->
-    <test.part>any() | none()</test.part>
+    <!-- A tag expression that all tests must match. .ci/run sets it to run one part of the tests. PIT splits it at spaces. -->
+    <test.part>any()|none()</test.part>
   </properties>
 
   <dependencyManagement>

@@ -49,6 +49,7 @@
           <crossModule>true</crossModule>
           <additionalClasspathElements>
             <element>${project.basedir}/../model/target/test-classes</element>
+            <element>${project.basedir}/../paxos/target/test-classes</element>
           </additionalClasspathElements>
         </configuration>
       </plugin>
