@@ -337,7 +337,7 @@ public final class TestCluster implements AutoCloseable {
     throw new AssertionError("not read: " + outcome);
   }
 
-  void kill(String name, Role role, Duration downtime) {
+  public void kill(String name, Role role, Duration downtime) {
     NodeServices services = node(name).services();
     ChaosMessage.Acknowledgement answer =
         AskPattern.<ChaosMessage, ChaosMessage.Acknowledgement>ask(

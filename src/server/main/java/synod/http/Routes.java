@@ -174,7 +174,7 @@ final class Routes {
   private void addAdministration(ClusterView view) {
     LeaderHandler leader = new LeaderHandler(services, options);
     at("/v1/leader").on("POST", ADMIN, leader::handle, Set.of("node", "timeout"));
-    MembersHandler members = new MembersHandler(services, bodies, options);
+    MembersHandler members = new MembersHandler(shared, bodies, options);
     at("/v1/members")
         .onRead(DISCOVER, members::get, TIMEOUT)
         .on("PUT", MEMBERS, members::put, TIMEOUT);

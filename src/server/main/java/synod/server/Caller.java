@@ -24,7 +24,7 @@ public final class Caller {
     /** The token is missing, unknown, revoked or expired. */
     INVALID_TOKEN,
     DENIED,
-    /** The node does not know yet whether authentication is enabled; the caller should retry. */
+    /** The node does not know the current users; the caller should retry, or ask another node. */
     NOT_KNOWN
   }
 
@@ -90,6 +90,9 @@ public final class Caller {
     }
     if (needed.level() == Requirement.Level.ANYONE && !needsToken()) {
       return Decision.ALLOWED;
+    }
+    if (knowledge.isOutdated()) {
+      return Decision.NOT_KNOWN;
     }
     // The order of these two reads matters, because the replica publishes its users before it is
     // marked as up to date.

@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.admin.Metrics;
 import synod.http.io.Authorization;
 import synod.model.KeyRange;
@@ -26,6 +28,7 @@ import synod.model.internal.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeControls;
+import synod.node.message.NodeCondition;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.UserTokens;
@@ -153,6 +156,48 @@ class UsersHttpIT {
     server.gateway.answer = server.gateway::serve;
     assertThat(status("GET /v1/kv/a")).isEqualTo(404);
     assertThat(status("GET /v1/status")).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Timeout(60)
+  void aNodeThatHasMissedAChangeOfTheUsersServesOnlyProbes(boolean hasUsers) {
+    if (hasUsers) {
+      enableUsers();
+    }
+    server.state.access().require(new NodeCondition.Users(2, true));
+
+    routes()
+        .forEach(
+            (route, needed) -> {
+              if (needed.level() != Requirement.Level.ANYONE) {
+                assertThat(status(route)).as(route).isEqualTo(503);
+                assertThat(status(route, tokenOf("root"))).as(route).isEqualTo(503);
+              }
+            });
+    assertThat(server.get("/v1/status").text()).contains("missed a change", "tokens-file");
+    assertThat(status("GET /health/live")).isEqualTo(200);
+    assertThat(server.get("/metrics").text()).contains("\nsynod_auth_users_outdated 1.0\n");
+
+    AccessControl old = access();
+    NodeControls.access(
+        server.state, new AccessControl(2, true, old.tokenKey(), old.users(), old.roles()));
+    assertThat(status("GET /v1/status", tokenOf("root"))).isEqualTo(200);
+  }
+
+  @Test
+  void aChangeOfMembersIsAuthorizedAgainstTheCurrentUsers() {
+    String change = "{\"members\":[]}";
+    String[] headers = {"Content-Type", "application/json", "If-Match", "\"0\""};
+    server.gateway.answer = request -> new Outcome.Refused(Reason.UNAVAILABLE, "no quorum");
+    assertThat(server.send("PUT", "/v1/members", change, headers).text()).contains("no quorum");
+
+    server.gateway.answer =
+        request -> {
+          enableUsers();
+          return server.gateway.serve(request);
+        };
+    assertThat(server.send("PUT", "/v1/members", change, headers).status()).isEqualTo(401);
   }
 
   /** A second authorization would use the name of the node. */

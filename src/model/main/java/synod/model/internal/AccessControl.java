@@ -206,9 +206,14 @@ public final class AccessControl {
     return judge(principal, user -> true);
   }
 
+  /** Checks whether a principal may perform operations that need all permissions. */
+  public Verdict judgeUnrestricted(Principal principal) {
+    return judge(principal, user -> false);
+  }
+
   /** Whether a principal has all permissions. */
   public boolean isUnrestricted(Principal principal) {
-    return judge(principal, user -> false) == Verdict.ALLOWED;
+    return judgeUnrestricted(principal) == Verdict.ALLOWED;
   }
 
   /**

@@ -77,6 +77,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
   private final PeerTransport transport;
   private final TimerScheduler<MembersMessage> timers;
   private final PeerConditions conditions;
+  private final ReportedUsers users;
   private final MembershipLog log;
   private final AtomicBoolean isChangeQueued = new AtomicBoolean();
   private final Map<Long, ActorRef<PollResult>> polls = new HashMap<>();
@@ -123,6 +124,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
     this.transport = peers.transport();
     this.timers = timers;
     conditions = new PeerConditions(node);
+    users = new ReportedUsers(node.state().access(), node.config().has(Role.GATEWAY));
     log = new MembershipLog(node);
     ActorRef<MembersMessage> self = context.getSelf();
     transport.deliverReportsTo(self);
@@ -261,6 +263,7 @@ public final class MembershipActor extends AbstractBehavior<MembersMessage> {
       roles.broadcast(new RoleMessage.MembershipChanged());
     }
     conditions.apply(view);
+    users.apply(view, node.now());
     log.show(before, view);
     if (view.state() instanceof MemberState.Removed removed && removed.isReleased()) {
       node.state().stopReasons().release();

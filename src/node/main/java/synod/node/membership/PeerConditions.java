@@ -14,16 +14,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import synod.log.Log;
-import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.node.config.HeapBudget;
 import synod.node.health.NodeEvent;
 import synod.node.message.NodeCondition;
 import synod.node.runtime.NodeContext;
-import synod.node.state.AccessKnowledge;
 import synod.node.state.LogReserve;
 import synod.node.state.MemberHeaps;
 import synod.paxos.Quorums;
@@ -31,8 +28,8 @@ import synod.paxos.Role;
 
 /**
  * Derives from the members' reports what this node may admit: the limits of the smallest heap,
- * whether puts must be refused for lack of space, the limit on stored results, and whether users
- * are enabled. Used only by the {@link MembershipActor}.
+ * whether puts must be refused for lack of space, and the limit on stored results. Used only by the
+ * {@link MembershipActor}.
  */
 final class PeerConditions {
   private static final Log LOG = Log.of(PeerConditions.class);
@@ -43,9 +40,6 @@ final class PeerConditions {
   private final NodeContext node;
   private boolean hasWarnedOfHeap;
   private boolean wasIndexFull;
-
-  /** The highest revision of the users and roles that another node has reported. */
-  private long usersRevision;
 
   PeerConditions(NodeContext node) {
     this.node = node;
@@ -73,16 +67,6 @@ final class PeerConditions {
         .space()
         .resultLimit(resultLimit(members.nodesWith(Role.LEARNER), refusing, conditions));
     conditions.forEach((name, condition) -> applyMemory(name, condition.memory(), members));
-    // Such a node cannot confirm its own replica with a linearizable read.
-    if (!node.config().has(Role.GATEWAY) || view.state() instanceof MemberState.Removed) {
-      conditions.remove(node.name());
-      conditions.values().forEach(condition -> applyUsers(condition.users()));
-    } else if (view.state() instanceof MemberState.Diverged) {
-      // It verifies no peer, but must know who may save its writes with a backup.
-      view.reports().values().stream()
-          .filter(report -> report.isOf(members.cluster()))
-          .forEach(report -> applyUsers(NodeCondition.of(report).users()));
-    }
   }
 
   /**
@@ -231,16 +215,6 @@ final class PeerConditions {
           memory.indexBytes() >> 20,
           memory.maxRequestBytes(),
           HeapBudget.advice(heap, isSufficient));
-    }
-  }
-
-  private void applyUsers(NodeCondition.@Nullable Users users) {
-    AccessKnowledge access = node.state().access();
-    if (users != null && users.revision() >= usersRevision) {
-      usersRevision = users.revision();
-      if (access.hasBeenCurrent() == users.areEnabled()) {
-        access.confirmCurrent(!users.areEnabled());
-      }
     }
   }
 }

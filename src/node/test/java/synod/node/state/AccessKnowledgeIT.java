@@ -15,8 +15,10 @@ import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.NodeServices;
 import synod.node.TestCluster;
 import synod.node.config.FreePorts;
+import synod.node.message.ChaosMessage;
 import synod.node.request.Requests;
 import synod.paxos.Role;
 
@@ -85,13 +87,37 @@ class AccessKnowledgeIT {
       cluster.start("n2");
       TestCluster.await(() -> knows(cluster, "n1") && knows(cluster, "n2"), "both know again");
 
-      AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
-      cluster.send(
-          "n1",
-          new Command.SetAccess(
-              new AccessControl(
-                  1, true, new byte[1], new TreeMap<>(Map.of("root", root)), new TreeMap<>())));
+      enableUsers(cluster);
       TestCluster.await(() -> !knows(cluster, "n2"), "n2 admits no strangers any more");
     }
+  }
+
+  @Test
+  void aNodeWhoseLearnerHasStoppedDistrustsItsUsersUntilItHasCaughtUp() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "")) {
+      cluster.startAll();
+      TestCluster.await(() -> knows(cluster, "n3"), "n3 knows of no users");
+      cluster.kill("n3", Role.LEARNER, Duration.ofHours(1));
+      TestCluster.await(() -> !cluster.status("n3").isUp(Role.LEARNER), "n3's learner is down");
+
+      enableUsers(cluster);
+      TestCluster.await(() -> !knows(cluster, "n3"), "n3 has noticed the change");
+      assertThat(knows(cluster, "n2")).isTrue();
+
+      NodeServices stopped = cluster.node("n3").services();
+      stopped.chaos().tell(new ChaosMessage.Restart(Role.LEARNER, stopped.system().ignoreRef()));
+      TestCluster.await(() -> knows(cluster, "n3"), "n3 has the users");
+    }
+  }
+
+  private static void enableUsers(TestCluster cluster) {
+    AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
+    cluster
+        .send(
+            "n1",
+            new Command.SetAccess(
+                new AccessControl(
+                    1, true, new byte[1], new TreeMap<>(Map.of("root", root)), new TreeMap<>())))
+        .join();
   }
 }

@@ -135,11 +135,9 @@ public final class AuthService {
 
   /** Throws an {@link EtcdError} unless the caller has full access. */
   private static void requireAll(AccessControl access, Principal caller) {
-    if (!access.isUnrestricted(caller)) {
-      AccessControl.Verdict verdict = access.judge(caller);
-      throw verdict == AccessControl.Verdict.ALLOWED
-          ? EtcdError.PERMISSION_DENIED
-          : EtcdError.of(verdict);
+    AccessControl.Verdict verdict = access.judgeUnrestricted(caller);
+    if (verdict != AccessControl.Verdict.ALLOWED) {
+      throw EtcdError.of(verdict);
     }
   }
 

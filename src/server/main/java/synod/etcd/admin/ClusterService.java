@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import synod.etcd.kv.MemberIds;
+import synod.etcd.kv.Outcomes;
 import synod.etcd.messages.MemberAddRequest;
 import synod.etcd.messages.MemberAddResponse;
 import synod.etcd.messages.MemberListRequest;
@@ -37,6 +38,7 @@ import synod.membership.Members;
 import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
+import synod.node.request.Requests;
 import synod.paxos.Role;
 import synod.server.EventLoop;
 import synod.server.SharedResources;
@@ -55,6 +57,7 @@ public final class ClusterService {
   private static final Duration PUBLISHED_WITHIN = Duration.ofSeconds(15);
 
   private final NodeServices services;
+  private final Requests requests;
   private final MemberIds ids;
   private final EtcdOptions options;
   private final EventLoop loop;
@@ -66,6 +69,7 @@ public final class ClusterService {
   public ClusterService(SharedResources resources, MemberIds ids, EtcdOptions options) {
     this.options = options;
     this.services = resources.services();
+    this.requests = resources.requests();
     this.loop = resources.loop();
     this.ids = ids;
   }
@@ -254,8 +258,14 @@ public final class ClusterService {
    */
   private CompletionStage<Members> change(
       RpcResponder<?> call, EtcdError notNow, Function<Members, Edit> editor) {
-    return change(
-        services.members().get(), System.nanoTime() + call.timeout().toNanos(), notNow, editor);
+    long deadline = System.nanoTime() + call.timeout().toNanos();
+    return requests
+        .confirmUnrestricted(call.principal(), call.timeout())
+        .thenCompose(
+            failed -> {
+              failed.ifPresent(Outcomes::answer);
+              return change(services.members().get(), deadline, notNow, editor);
+            });
   }
 
   private CompletionStage<Members> change(

@@ -21,6 +21,7 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Parameters;
 import synod.http.io.Problem;
+import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.live.HealthJson;
@@ -37,7 +38,9 @@ import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
 import synod.node.message.NodeCondition;
+import synod.node.request.Requests;
 import synod.paxos.Role;
+import synod.server.SharedResources;
 import synod.server.members.PublishedMembers;
 
 /** Handles {@code /v1/members}, whose ETag is the membership epoch, and {@code /v1/health}. */
@@ -52,11 +55,13 @@ public final class MembersHandler {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final NodeServices services;
+  private final Requests requests;
   private final Bodies bodies;
   private final RequestOptions options;
 
-  public MembersHandler(NodeServices services, Bodies bodies, RequestOptions options) {
-    this.services = services;
+  public MembersHandler(SharedResources shared, Bodies bodies, RequestOptions options) {
+    services = shared.services();
+    requests = shared.requests();
     this.bodies = bodies;
     this.options = options;
   }
@@ -164,10 +169,24 @@ public final class MembersHandler {
   public CompletionStage<HttpResponse> put(HttpRequest request, RequestTarget target) {
     long epoch = Conditions.epoch(request);
     Duration timeout = options.longTimeout(request, target);
-    return bodies.readJson(request, MembersJson.class, wanted -> change(epoch, wanted, timeout));
+    return bodies.readJson(
+        request,
+        MembersJson.class,
+        wanted -> {
+          ChangeRequest change = parse(epoch, wanted, timeout);
+          return requests
+              .confirmUnrestricted(request.principal(), options.timeout(request, target))
+              .thenCompose(
+                  failed -> {
+                    if (failed.isPresent()) {
+                      throw Problems.of(failed.get());
+                    }
+                    return submit(change);
+                  });
+        });
   }
 
-  private CompletionStage<HttpResponse> change(long epoch, MembersJson wanted, Duration timeout) {
+  private ChangeRequest parse(long epoch, MembersJson wanted, Duration timeout) {
     if (wanted.members == null) {
       throw Problem.invalid("field members is missing: it replaces the whole list of members");
     }
@@ -181,21 +200,23 @@ public final class MembersHandler {
         .forEach(member -> disks.put(member.name, member.disk));
     StatusJson.QuorumsJson quorums =
         wanted.quorums == null ? new StatusJson.QuorumsJson(0, 0) : wanted.quorums;
-    ChangeRequest change =
-        new ChangeRequest(
-            epoch,
-            wanted.members.stream().map(this::node).toList(),
-            quorums.phase1(),
-            quorums.phase2(),
-            disks,
-            Set.of(),
-            Set.copyOf(acknowledged),
-            timeout);
+    return new ChangeRequest(
+        epoch,
+        wanted.members.stream().map(this::node).toList(),
+        quorums.phase1(),
+        quorums.phase2(),
+        disks,
+        Set.of(),
+        Set.copyOf(acknowledged),
+        timeout);
+  }
+
+  private CompletionStage<HttpResponse> submit(ChangeRequest change) {
     return Actors.<MembersMessage, ChangeResult>ask(
             services,
             WHO,
             services.membership(),
-            timeout.plus(TIMEOUT),
+            change.timeout().plus(TIMEOUT),
             replyTo -> new MembersMessage.Change(change, replyTo))
         .thenApply(this::answer);
   }

@@ -84,7 +84,9 @@ public final class Authorization {
   private Problem problem(Caller.Decision decision, Requirement needed, HttpRequest request) {
     if (decision == Caller.Decision.NOT_KNOWN) {
       String advice =
-          needed == Requirement.BACKUP && shared.services().config().has(Role.GATEWAY)
+          needed == Requirement.BACKUP
+                  && shared.services().config().has(Role.GATEWAY)
+                  && !shared.services().state().access().isOutdated()
               ? ". It cannot know whether users are enabled, so a backup needs a token with the permission backup (docs/security.md)"
               : "";
       return new Problem(Problem.Type.UNAVAILABLE, shared.refusal() + advice);

@@ -1,0 +1,101 @@
+package synod.node.membership;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import synod.log.Log;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.MembershipView;
+import synod.membership.PeerReport;
+import synod.node.message.NodeCondition;
+import synod.node.state.AccessKnowledge;
+
+/**
+ * Compares this node's users with the users that other members report. A node answers clients even
+ * while its replica is stopped, damaged or behind, so the reports are its only way to find out that
+ * it authorizes them by an outdated copy. A report stays in force after its sender has fallen
+ * silent. Used only by the {@link MembershipActor}.
+ */
+final class ReportedUsers {
+  private static final Log LOG = Log.of(ReportedUsers.class);
+
+  /** A change of the users, and the time in nanoseconds by which the replica must have it. */
+  private record Change(NodeCondition.Users users, long dueAt) {}
+
+  private final AccessKnowledge access;
+  private final boolean hasGateway;
+
+  /** The changes that are not due yet, oldest first. */
+  private final Deque<Change> pending = new ArrayDeque<>();
+
+  private long highestRevision;
+  private boolean wasOutdated;
+
+  ReportedUsers(AccessKnowledge access, boolean hasGateway) {
+    this.access = access;
+    this.hasGateway = hasGateway;
+  }
+
+  /** Reads the reports of a view. Call it at least once in each report interval. */
+  void apply(MembershipView view, long now) {
+    Members members = view.members();
+    if (members == null) {
+      return;
+    }
+    // An isolated node verifies no peer, but must know who may save its writes with a backup.
+    List<PeerReport> reports =
+        view.state().kind().isIsolated()
+            ? view.reports().values().stream().filter(one -> one.isOf(members.cluster())).toList()
+            : view.verifiedReports();
+    boolean canRead =
+        hasGateway
+            && !(view.state() instanceof MemberState.Removed)
+            && !(view.state() instanceof MemberState.Diverged);
+    apply(
+        reports.stream()
+            .filter(report -> !report.name().equals(view.name()))
+            .map(report -> NodeCondition.of(report).users())
+            .filter(Objects::nonNull)
+            .toList(),
+        canRead,
+        now);
+  }
+
+  /**
+   * @param canRead whether this node can confirm its replica with a linearizable read. Any other
+   *     node relies on the reports to know that users are disabled
+   */
+  void apply(List<NodeCondition.Users> reported, boolean canRead, long now) {
+    for (NodeCondition.Users users : reported) {
+      if (users.revision() > highestRevision) {
+        highestRevision = users.revision();
+        pending.add(new Change(users, now + AccessKnowledge.USERS_LAG_MAX.toNanos()));
+      }
+      if (!canRead
+          && users.revision() == highestRevision
+          && access.hasBeenCurrent() == users.areEnabled()) {
+        access.confirmCurrent(!users.areEnabled());
+      }
+    }
+    while (!pending.isEmpty() && now - pending.element().dueAt() >= 0) {
+      access.require(pending.remove().users());
+    }
+    if (hasGateway && access.isOutdated() != wasOutdated) {
+      wasOutdated = !wasOutdated;
+      logChange();
+    }
+  }
+
+  private void logChange() {
+    if (wasOutdated) {
+      LOG.warn(
+          "this node has revision {} of the users, but the cluster has revision {}: until it catches up, it admits only probes and the tokens of its configuration",
+          access.control().revision(),
+          highestRevision);
+    } else {
+      LOG.info("this node has caught up with the users, and admits their requests again");
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package synod.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import synod.model.internal.AccessControl;
+import synod.node.message.NodeCondition.Users;
+import synod.node.role.RoleActorTest;
+import synod.node.state.AccessKnowledge;
+import synod.node.state.NodeState;
+
+class ReportedUsersTest {
+  private static final long LAG = AccessKnowledge.USERS_LAG_MAX.toNanos();
+
+  private final AccessKnowledge access = NodeState.initial(RoleActorTest.config()).access();
+  private final ReportedUsers reports = new ReportedUsers(access, true);
+
+  private void replicaHas(long revision, boolean areEnabled) {
+    AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
+    access.control(
+        new AccessControl(
+            revision,
+            areEnabled,
+            new byte[1],
+            new TreeMap<>(Map.of("root", root)),
+            new TreeMap<>()));
+    access.confirmCurrent(true);
+  }
+
+  private void hear(long now, Users... reported) {
+    reports.apply(List.of(reported), true, now);
+  }
+
+  @Test
+  void aReportCountsAfterTheAllowedLagEvenIfItsSenderHasFallenSilent() {
+    replicaHas(1, true);
+    hear(0, new Users(2, true));
+    hear(LAG - 1);
+    assertThat(access.isKnown()).isTrue();
+
+    hear(LAG);
+    assertThat(access.isKnown()).isFalse();
+    hear(2 * LAG, new Users(1, true));
+    assertThat(access.isKnown()).isFalse();
+
+    replicaHas(2, true);
+    assertThat(access.isKnown()).isTrue();
+  }
+
+  @Test
+  void aReplicaThatFollowsContinuousChangesIsNeverOutdated() {
+    for (int revision = 1; revision < 20; revision++) {
+      replicaHas(revision, true);
+      hear(revision * LAG / 2, new Users(revision + 1, true));
+      assertThat(access.isKnown()).isTrue();
+    }
+  }
+
+  @Test
+  void furtherChangesDoNotPostponeTheDeadline() {
+    replicaHas(0, false);
+    hear(0, new Users(1, true));
+    hear(LAG, new Users(2, true));
+
+    assertThat(access.isKnown()).isFalse();
+  }
+
+  @Test
+  void aMissedChangeMattersUnlessUsersAreDisabledBeforeAndAfterIt() {
+    replicaHas(0, false);
+    hear(0, new Users(7, false));
+    hear(LAG);
+    assertThat(access.isKnown()).isTrue();
+
+    replicaHas(3, true);
+    assertThat(access.isKnown()).isFalse();
+  }
+}
