@@ -10,17 +10,17 @@ import picocli.CommandLine.Option;
 import synod.bench.cluster.Servers;
 import synod.bench.fleet.FleetRun;
 import synod.bench.report.FigureReport;
+import synod.cli.io.Durations;
 
 /** {@code synod bench fleet}: measures how a fleet of agents survives a restart of its member. */
 @Command(
     name = "fleet",
     description = {
       "Measure how many agents one member serves, and how they recover when it restarts.",
-      "Each agent has its own connection to the same follower, a key under a lease of 30 s that it renews, and a watch. The follower is then killed and restarted.",
+      "Each agent has its own connection to the same follower, a key under a lease that it renews, and a watch. The follower is then killed and restarted.",
       ""
     })
 final class FleetCommand extends BenchmarkCommand<FigureReport> {
-  private static final Duration TTL = Duration.ofSeconds(30);
   private static final int AGENTS_MAX = 20_000;
 
   /** The open files that a process needs in addition to the agents' connections. */
@@ -41,6 +41,14 @@ final class FleetCommand extends BenchmarkCommand<FigureReport> {
       defaultValue = "200",
       description = "Agents that start per second (${DEFAULT-VALUE}).")
   private int rate;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      converter = Durations.class,
+      defaultValue = "30s",
+      description = "TTL of each agent's lease, in whole seconds (${DEFAULT-VALUE}).")
+  private Duration ttl;
 
   @Option(
       names = "--one-address",
@@ -71,6 +79,9 @@ final class FleetCommand extends BenchmarkCommand<FigureReport> {
               + (agents + OTHER_FILES));
     }
     Checks.atLeast("--rate", rate, 1);
+    Checks.require(
+        ttl.toNanosPart() == 0 && ttl.toSeconds() >= 1 && ttl.compareTo(FleetRun.TTL_MAX) <= 0,
+        "--ttl must be a whole number of seconds from 1s to " + FleetRun.TTL_MAX.toSeconds() + "s");
     checkNodes(3);
     stores.check(true);
   }
@@ -90,7 +101,7 @@ final class FleetCommand extends BenchmarkCommand<FigureReport> {
       new FleetRun(
               name,
               servers,
-              new FleetRun.Plan(agents, rate, oneAddress, TTL, isRolling, isGraceful),
+              new FleetRun.Plan(agents, rate, oneAddress, ttl, isRolling, isGraceful),
               report)
           .run();
     }

@@ -37,6 +37,7 @@ import synod.bench.report.Figure;
 import synod.bench.report.FigureReport;
 import synod.cli.io.CancellableWaits;
 import synod.concurrent.Causes;
+import synod.store.log.LogClock;
 
 /**
  * Connects a fleet of {@link FleetAgent}s to one follower, kills and restarts that member, and
@@ -53,8 +54,11 @@ public record FleetRun(String name, Servers servers, Plan plan, FigureReport rep
   private static final Duration POLL = Duration.ofMillis(50);
   private static final long CALL_SECONDS = 30;
 
-  /** Time limit for the recovery. It exceeds the TTL, so that abandoned leases have expired. */
+  /** Time limit for the recovery. Abandoned leases have expired by then. */
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
+
+  /** The longest TTL whose lease expires within the time limit, even if log time runs slowly. */
+  public static final Duration TTL_MAX = TIMEOUT.dividedBy(LogClock.SLOWDOWN);
 
   /**
    * The shape of a fleet.

@@ -183,6 +183,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     if (space.reclaimIfDue(replica) && node.config().has(Role.GATEWAY) && node.now() >= busyUntil) {
       send(new Command.Tick());
     }
+    // While the log time runs slowly, an entry falls short of the lease's end. Arming the timer
+    // only
+    // here limits the further attempts to one in each interval.
     long untilTick = logTime.get().untilDue(node.now());
     if (isCoordinator && untilTick < INTERVAL.toNanos()) {
       timers.startSingleTimer(Internal.TICK, Duration.ofNanos(Math.max(0, untilTick)));

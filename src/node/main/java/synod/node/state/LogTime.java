@@ -10,11 +10,12 @@ import synod.store.log.LogClock;
  *
  * @param millis the log time of the last applied entry
  * @param nextLeaseEnd see {@link KvStateMachine#nextLeaseEnd}
+ * @param leases the number of open leases
  * @param seenAt when that entry was applied, in nanoseconds of the node's clock
  */
-public record LogTime(long millis, long nextLeaseEnd, long seenAt) {
+public record LogTime(long millis, long nextLeaseEnd, int leases, long seenAt) {
   /** The log time that is reported until the replica has been opened. */
-  public static final LogTime INITIAL = new LogTime(0, Long.MAX_VALUE, 0);
+  public static final LogTime INITIAL = new LogTime(0, Long.MAX_VALUE, 0, 0);
 
   /**
    * Maximum time between two entries while leases exist. Log time advances by at most {@link
@@ -23,11 +24,13 @@ public record LogTime(long millis, long nextLeaseEnd, long seenAt) {
   static final Duration MAX_PAUSE = Duration.ofMillis(LogClock.MAX_STEP_MILLIS / 2);
 
   public static LogTime of(KvStateMachine machine, long now) {
-    return new LogTime(machine.logTime(), machine.nextLeaseEnd(), now);
+    return new LogTime(machine.logTime(), machine.nextLeaseEnd(), machine.leaseCount(), now);
   }
 
   /**
-   * Estimates the time by which an entry would advance the log time now, in milliseconds.
+   * Estimates the time by which an entry would advance the log time now, in milliseconds. The
+   * estimate is too high while the log time {@linkplain LogClock runs slowly}, so a TTL that is
+   * derived from it may be too short, but never too long.
    *
    * @param now the node's clock, in nanoseconds
    */

@@ -63,6 +63,7 @@ class ReportedFieldsIT {
                       new LogTime(
                           time.millis(),
                           time.nextLeaseEnd(),
+                          time.leases(),
                           time.seenAt() - Duration.ofSeconds(3).toNanos()));
       ttl = post("lease/timetolive", "{'ID':7}").path("TTL").asLong();
     } while (node.services().state().replica().logTime().get() != idle);

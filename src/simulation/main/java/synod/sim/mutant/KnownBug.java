@@ -95,6 +95,7 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
               EpochMutants.OnlyLeadersNotify::new),
           new KnownBug("stalls are not counted", 300, StateMutants.FollowsAWallClock::new),
           new KnownBug("stalls are not counted", 300, StateMutants.CountsStalls::new),
+          new KnownBug("terms begin slowly", 300, StateMutants.StartsAtFullSpeed::new),
           new KnownBug(
               "laggards catch up first",
               Scenario.A_LAGGARD_IS_THE_ONLY_CANDIDATE,

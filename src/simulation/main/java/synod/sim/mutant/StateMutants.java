@@ -208,7 +208,15 @@ final class StateMutants {
     @Override
     public Function<List<byte[]>, byte[]> clock(
         SimNode node, Function<List<byte[]>, byte[]> measured) {
-      return new LogClock(node::logTime, node::now, 0)::entry;
+      return new LogClock(node::logTime, node::leases, node::now, 0)::entry;
+    }
+  }
+
+  /** A new leader's log time runs at full speed, however many leases have to be renewed. */
+  static final class StartsAtFullSpeed implements Mutant {
+    @Override
+    public int leases(SimNode node) {
+      return 0;
     }
   }
 

@@ -173,6 +173,11 @@ public interface Mutant {
     return measured;
   }
 
+  /** Returns the number of leases that a leader's clock sees. */
+  default int leases(SimNode node) {
+    return node.leases();
+  }
+
   /** Returns the store in which a state machine keeps its state. */
   default OrderedStore store(SimNode node, OrderedStore store) {
     return store;

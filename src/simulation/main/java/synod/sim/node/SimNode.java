@@ -34,6 +34,8 @@ import synod.testsupport.ForwardingStore;
  * be stopped, and only durable state survives the restart.
  */
 public final class SimNode extends Computer {
+  private static final int FLEET = 100;
+
   private static final long HERE = 5_000;
 
   private final World sim;
@@ -45,6 +47,7 @@ public final class SimNode extends Computer {
   private long effectsUntilCrash = -1;
   private boolean lowSpace;
   private long logTime;
+  private int leases;
 
   /** The roles that wait until the membership lets them run. */
   private final Set<Role> standingBy = EnumSet.noneOf(Role.class);
@@ -282,8 +285,17 @@ public final class SimNode extends Computer {
     return logTime;
   }
 
-  void logTime(long millis) {
-    logTime = millis;
+  /**
+   * The number of leases that determines how slowly a term begins. The workload has only one lease,
+   * so it stands for a fleet whose slow period spans many entries.
+   */
+  public int leases() {
+    return FLEET * leases;
+  }
+
+  void publish(KvStateMachine machine) {
+    logTime = machine.logTime();
+    leases = machine.leaseCount();
   }
 
   @Override

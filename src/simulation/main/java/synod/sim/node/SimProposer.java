@@ -41,7 +41,13 @@ public final class SimProposer extends SimRole {
 
   private Function<List<byte[]>, byte[]> newEncoder() {
     long author = node.incarnation() + node.now(); // The incarnation is random.
-    LogClock clock = new LogClock(node::logTime, () -> proposer.clock().read(node.now()), author);
+    LogClock clock =
+        new LogClock(
+            node::logTime,
+            () -> sim.mutant().leases(node),
+            () -> proposer.clock().read(node.now()),
+            author);
+    sim.watch().termBegan(node);
     return sim.mutant()
         .clock(node, clock::entry)
         .andThen(

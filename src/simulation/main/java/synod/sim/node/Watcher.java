@@ -29,6 +29,9 @@ public interface Watcher {
   /** Called when the records of one write become durable. */
   default void written(Computer node, List<DurableRecord> records) {}
 
+  /** Called when a new leader starts the clock that stamps its entries. */
+  default void termBegan(SimNode node) {}
+
   /** Called when a leader creates a new entry, before it proposes the entry. */
   default void created(SimNode node, Ballot ballot, byte[] entry) {}
 

@@ -79,6 +79,7 @@ public final class Watchers implements Watcher {
             new StatesFollowTheDiagram(),
             new LogTimeIsMeasured(),
             new StallsAreNotCounted(),
+            new TermsBeginSlowly(),
             new LaggardsCatchUpFirst(settings)));
   }
 
@@ -171,6 +172,11 @@ public final class Watchers implements Watcher {
   @Override
   public void chosen(long slot, Ballot ballot, byte[] value) {
     dispatch(watcher -> watcher.chosen(slot, ballot, value));
+  }
+
+  @Override
+  public void termBegan(SimNode node) {
+    dispatch(node, watcher -> watcher.termBegan(node));
   }
 
   @Override

@@ -1,6 +1,8 @@
 package synod.store.log;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,6 +12,11 @@ import java.util.function.LongSupplier;
  * and the leader's {@link synod.paxos.proposer.PausingLeaderClock} excludes stalls. Time between
  * two entries is counted only up to {@link #MAX_STEP_MILLIS}, because later entries would otherwise
  * catch up immediately and expire sessions that had just been used.
+ *
+ * <p>At the start of a term, the log time runs {@link #SLOWDOWN} times more slowly for the {@link
+ * #slowPeriod}. A term begins after each election and each restart of an acceptor's process, which
+ * is when many clients reconnect at once and a cold JVM is slow to renew their leases. A lease
+ * therefore lasts at most three times its TTL, apart from stalls.
  *
  * <p>An entry that was never chosen may therefore have a later timestamp than the next leader's
  * entries. Proposers must prevent such an entry from being chosen after the next leader's entries;
@@ -24,39 +31,81 @@ public final class LogClock {
    */
   public static final long MAX_STEP_MILLIS = 10_000;
 
+  /** The real time that one unit of log time takes during the {@link #slowPeriod}. */
+  public static final int SLOWDOWN = 3;
+
+  /** About the CPU time that a cold member needs to take back one client, with TLS. */
+  private static final Duration SLOW_PERIOD_PER_LEASE = Duration.ofMillis(10);
+
+  private static final Duration SLOW_PERIOD_MAX = Duration.ofSeconds(90);
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
   private final LongSupplier logTime;
+  private final IntSupplier leases;
   private final LongSupplier nanoTime;
   private final long author;
+
+  /** The monotonic clock's reading at the start of the term. */
+  private final long startedAt;
+
+  /** The length of the slow period, in nanoseconds. Never decreases. */
+  private long slowNanos;
 
   /** The log time at the latest known entry. Never decreases. */
   private long time;
 
-  /** The monotonic clock's reading when {@code time} was last updated. */
-  private long measuredAt;
+  /** The nanoseconds of the term that have been converted to log time. */
+  private long measured;
+
+  /** The nanoseconds of log time that are not yet part of {@code time}; less than a millisecond. */
+  private long remainder;
 
   /**
+   * Starts the clock of a term.
+   *
    * @param logTime supplies the local replica's {@link synod.store.KvStateMachine#logTime()}; may
    *     be called on a thread other than the replica's
+   * @param leases supplies the number of leases in that replica, under the same conditions
    * @param nanoTime a monotonic clock, in nanoseconds
    * @param random a random number that identifies this term as the author of its entries: see
    *     {@link synod.store.LeaderHistory}
    */
-  public LogClock(LongSupplier logTime, LongSupplier nanoTime, long random) {
+  public LogClock(LongSupplier logTime, IntSupplier leases, LongSupplier nanoTime, long random) {
     this.author = Math.max(1, random & Long.MAX_VALUE);
     this.logTime = logTime;
+    this.leases = leases;
     this.nanoTime = nanoTime;
-    this.measuredAt = nanoTime.getAsLong();
-    this.time = Math.max(0, logTime.getAsLong());
+    this.startedAt = nanoTime.getAsLong();
+    inherit(Math.max(0, logTime.getAsLong()));
+  }
+
+  /** Returns for how long the log time runs slowly in a term that begins with this many leases. */
+  public static Duration slowPeriod(int leases) {
+    Duration period = SLOW_PERIOD_PER_LEASE.multipliedBy(leases);
+    return period.compareTo(SLOW_PERIOD_MAX) < 0 ? period : SLOW_PERIOD_MAX;
+  }
+
+  /** Continues from the time and the leases of earlier terms. */
+  private void inherit(long earlierTime) {
+    time = earlierTime;
+    slowNanos = Math.max(slowNanos, slowPeriod(leases.getAsInt()).toNanos());
   }
 
   /** The log time in milliseconds for an entry created now. */
   long millis() {
-    long passed = (nanoTime.getAsLong() - measuredAt) / 1_000_000;
-    measuredAt += passed * 1_000_000;
-    time += Math.min(passed, MAX_STEP_MILLIS);
-    // The replica may have just applied entries from earlier leaders, so catch up with its time.
-    // This leader's own entries never have timestamps ahead of this clock.
-    time = Math.max(time, logTime.getAsLong());
+    long elapsed = nanoTime.getAsLong() - startedAt;
+    long slow = Math.max(0, Math.min(elapsed, slowNanos) - measured);
+    long fast = elapsed - measured - slow;
+    long passed = remainder + slow / SLOWDOWN + fast;
+    measured = elapsed;
+    remainder = passed % NANOS_PER_MILLI;
+    time += Math.min(passed / NANOS_PER_MILLI, MAX_STEP_MILLIS);
+    // This leader's own entries never have timestamps ahead of this clock. If the replica is ahead,
+    // it was lagging when the term began, and has now applied entries from earlier leaders.
+    long applied = logTime.getAsLong();
+    if (applied > time) {
+      inherit(applied);
+    }
     return time;
   }
 

@@ -1,10 +1,13 @@
 package synod.store.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
 import synod.store.Replica;
@@ -16,6 +19,8 @@ class LogClockTest {
 
   /** The leader's monotonic clock, in milliseconds. */
   private long monotonic = -123_456;
+
+  private int leases;
 
   @Test
   void theLogsTimeGoesOnAsTheMonotonicClockDoes() {
@@ -83,8 +88,45 @@ class LogClockTest {
     assertThat(replica.machine.logTime()).isEqualTo(50_500);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 120000", "9, 119940", "3000, 100000", "9000, 60000", "120000, 60000"})
+  void aTermBeginsAtAThirdOfTheSpeedForTenMillisecondsPerLeaseAndNinetySecondsAtMost(
+      int open, long expected) {
+    leases = open;
+
+    assertThat(after(120_000, elected())).isCloseTo(expected, within(1L));
+  }
+
+  @Test
+  void leasesThatAreGrantedDuringATermDoNotSlowItDown() {
+    LogClock leader = elected();
+    leases = 3_000;
+
+    assertThat(after(6_000, leader)).isEqualTo(6_000);
+  }
+
+  @Test
+  void theLeasesOfEarlierTermsCountEvenIfTheyAreAppliedLate() {
+    LogClock leader = elected();
+    leases = 3_000;
+    replica.time = 50_000;
+    replica.apply();
+    write(leader);
+
+    assertThat(after(6_000, leader)).isCloseTo(52_000, within(1L));
+  }
+
+  /** Reads a clock in every millisecond, which would expose an error of rounding. */
+  private long after(long millis, LogClock leader) {
+    for (long end = monotonic + millis; monotonic < end; monotonic++) {
+      leader.millis();
+    }
+    return leader.millis();
+  }
+
   private LogClock elected() {
-    return new LogClock(() -> replica.machine.logTime(), () -> monotonic * 1_000_000, 0);
+    return new LogClock(
+        () -> replica.machine.logTime(), () -> leases, () -> monotonic * 1_000_000, 0);
   }
 
   private void write(LogClock leader) {

@@ -20,12 +20,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import synod.store.log.LogClock;
 
 /**
  * Checks the guarantees of leases. A lease lasts until it is revoked or its TTL elapses. The TTL is
  * measured from the time when the last acknowledged renewal was sent. When a lease ends, all its
  * keys are deleted in a single revision, and the lease never reappears. A lease that is not renewed
- * expires soon after its TTL, not counting the time during which the cluster was unavailable.
+ * expires soon after its TTL, not counting the time during which the cluster was unavailable, nor
+ * the time that a new leader {@linkplain LogClock allows for} renewals.
  */
 final class LeaseRules {
   static final String NOT_FOUND = "requested lease not found";
@@ -41,6 +43,7 @@ final class LeaseRules {
 
   /** The lifetime of one lease. Times are in nanoseconds, and Long.MAX_VALUE means never. */
   private static final class Life {
+    long grantSent = Long.MAX_VALUE;
     long promisedUntil;
     long revokeSent = Long.MAX_VALUE;
     long endSeen = Long.MAX_VALUE;
@@ -112,6 +115,7 @@ final class LeaseRules {
   private void promise(long lease, long seconds, Observation call) {
     Life life = life(lease);
     if (seconds > 0) {
+      life.grantSent = Math.min(life.grantSent, call.start());
       life.ttlNanos = TimeUnit.SECONDS.toNanos(seconds);
       life.promisedUntil = Math.max(life.promisedUntil, call.start() + life.ttlNanos);
       life.renewedBy = Math.max(life.renewedBy, call.end());
@@ -208,11 +212,22 @@ final class LeaseRules {
       long late = availableNanos(life.renewedBy, lastPut.getValue()) - life.ttlNanos;
       findings.count("lease ends that must be timely");
       findings.require(
-          late <= MAX_LATE_NANOS,
+          late <= MAX_LATE_NANOS + slowStartNanos(life.renewedBy, lastPut.getValue()),
           "a lease ends late",
           "lease %d outlived its TTL by %d ms before revision %d"
               .formatted(lease, TimeUnit.NANOSECONDS.toMillis(late), revision));
     }
+  }
+
+  /** Returns the log time that a term loses if it begins with the leases that a period has. */
+  private long slowStartNanos(long from, long to) {
+    long open =
+        leases.values().stream()
+            .filter(
+                life -> life.grantSent < to && Math.min(life.promisedUntil, life.endSeen) > from)
+            .count();
+    long period = LogClock.slowPeriod(Math.toIntExact(open)).toNanos();
+    return period - period / LogClock.SLOWDOWN;
   }
 
   /** Returns how much of a period the cluster spent acknowledging puts without a long gap. */

@@ -1,0 +1,46 @@
+package synod.sim.rule;
+
+import java.util.HashMap;
+import java.util.Map;
+import synod.paxos.Ballot;
+import synod.sim.base.SimulationFailure;
+import synod.sim.base.Swarm;
+import synod.sim.node.SimNode;
+import synod.sim.node.Watcher;
+import synod.store.log.EntryCodec;
+import synod.store.log.LogClock;
+
+/**
+ * Checks that log time runs at no more than a third of its speed during the {@link
+ * LogClock#slowPeriod} of a term, so that clients have time to reconnect and renew their leases.
+ */
+public final class TermsBeginSlowly implements Watcher {
+  /** The log time at a moment of a term, and the end of its slow period, on the leader's clock. */
+  private record Reading(long logTime, long at, long slowUntil) {}
+
+  private final Map<String, Reading> latest = new HashMap<>();
+
+  @Override
+  public void termBegan(SimNode node) {
+    long slowUntil = node.now() + LogClock.slowPeriod(node.leases()).toNanos();
+    latest.put(node.name(), new Reading(Math.max(0, node.logTime()), node.now(), slowUntil));
+  }
+
+  @Override
+  public void created(SimNode node, Ballot ballot, byte[] entry) {
+    Reading before = latest.get(node.name());
+    long timestamp = EntryCodec.decode(entry).timestampMillis();
+    long passed = (node.now() - before.at()) / Swarm.MILLI;
+    long allowed = before.logTime() + passed / LogClock.SLOWDOWN + 1;
+    // A new leader also adopts the timestamps of its predecessors' entries when it applies them.
+    if (node.now() < before.slowUntil() && timestamp > Math.max(allowed, node.logTime())) {
+      throw new SimulationFailure(
+          "terms begin slowly",
+          "%s advances the log time by %d ms in %d ms, although its term has just begun",
+          node,
+          timestamp - before.logTime(),
+          passed);
+    }
+    latest.put(node.name(), new Reading(timestamp, node.now(), before.slowUntil()));
+  }
+}
