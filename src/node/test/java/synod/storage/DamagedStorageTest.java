@@ -71,6 +71,22 @@ class DamagedStorageTest {
     assertRefusedUnchanged();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"state/CURRENT", "state/ACKNOWLEDGED", "acceptor/ACKNOWLEDGED"})
+  void everyFlippedBitInAControlFileIsDamage(String name) throws Exception {
+    written().close();
+    Path file = data().resolve(name);
+    byte[] intact = Directories.read(file);
+    for (int bit = 0; bit < intact.length * Byte.SIZE; bit++) {
+      byte[] flipped = intact.clone();
+      flipped[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+      Directories.write(file, flipped);
+      try (DataDirectory opened = DataDirectory.open(data(), "synod", "n1")) {
+        assertThatThrownBy(opened::openAcceptor, "bit %d", bit).matches(StorageFailure::isDamage);
+      }
+    }
+  }
+
   @Test
   void aStateThatIsOlderThanItsLastSnapshotIsDamage() throws Exception {
     opened("a").close();

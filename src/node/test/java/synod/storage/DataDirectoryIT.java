@@ -9,9 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
-import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.membership.NodeRecord;
 import synod.node.TestMembers;
 import synod.storage.file.Identity;
+import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.rocksdb.StateStorage;
 import synod.testsupport.Background;
@@ -107,16 +110,27 @@ class DataDirectoryIT {
   @Test
   void ofANewerFormatIsRefused() throws IOException {
     open().close();
-    rewriteIdentity(
-        text -> text.replace("synod-format=" + Identity.FORMAT, "synod-format=99") + "more=1\n");
+    rewriteIdentity(9);
     assertRefused(this::open)
-        .hasMessageContainingAll(path.toString(), "format 99", "run a newer program");
+        .hasMessageContainingAll(path.toString(), "format 9", "run a newer program");
+  }
+
+  @Test
+  void ofANewerFormatIsNotDamageWhateverFollowsItsFirstLine() throws IOException {
+    open().close();
+    for (String rest : List.of("", "crc32c=00000000\n", "\u00ff is not UTF-8")) {
+      Files.writeString(
+          path.resolve(Identity.FILE), "synod-format=9\n" + rest, StandardCharsets.ISO_8859_1);
+      assertRefused(this::open)
+          .hasMessageContaining("run a newer program")
+          .matches(refusal -> !StorageFailure.isDamage(refusal));
+    }
   }
 
   @Test
   void ofAnOlderFormatIsRefusedAndNotModified() throws IOException {
     open().close();
-    rewriteIdentity(text -> text.replace("synod-format=" + Identity.FORMAT, "synod-format=4"));
+    rewriteIdentity(4);
     Files.delete(path.resolve("LOCK"));
     var permissions = PosixFilePermissions.fromString("rwxr-xr-x");
     Files.setPosixFilePermissions(path, permissions);
@@ -134,10 +148,14 @@ class DataDirectoryIT {
     Path file = path.resolve(Identity.FILE);
     byte[] intact = Files.readAllBytes(file);
     for (int i = 0; i < intact.length; i++) {
-      byte[] flipped = intact.clone();
-      flipped[i] ^= 0x04;
-      Files.write(file, flipped);
-      assertRefused(this::open).hasMessageContaining(path.toString());
+      for (int bit = 0; bit < Byte.SIZE; bit++) {
+        byte[] flipped = intact.clone();
+        flipped[i] ^= (byte) (1 << bit);
+        Files.write(file, flipped);
+        assertRefused(this::open)
+            .hasMessageContaining(path.toString())
+            .matches(StorageFailure::isDamage);
+      }
     }
     for (int length = 0; length < intact.length; length++) {
       Files.write(file, java.util.Arrays.copyOf(intact, length));
@@ -242,10 +260,16 @@ class DataDirectoryIT {
     }
   }
 
-  private void rewriteIdentity(UnaryOperator<String> change) throws IOException {
+  /** Gives the identity another format, and the checksum that its program would have written. */
+  private void rewriteIdentity(int format) throws IOException {
     Path file = path.resolve(Identity.FILE);
-    String text = Files.readString(file, StandardCharsets.UTF_8);
-    Files.writeString(file, change.apply(text));
+    String old = Files.readString(file);
+    String text =
+        "synod-format=" + format + old.substring(old.indexOf('\n'), old.lastIndexOf("crc32c="));
+    CRC32C crc = new CRC32C();
+    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    Files.writeString(
+        file, text + "crc32c=" + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n");
   }
 
   private DataDirectory open() {

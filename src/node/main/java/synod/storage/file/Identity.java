@@ -1,7 +1,6 @@
 package synod.storage.file;
 
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,15 +115,16 @@ public final class Identity {
   private static Map<String, String> fields(Path directory, Path file) {
     String text;
     try {
-      text = Files.readString(file);
-    } catch (CharacterCodingException e) {
-      throw damaged(directory, "it is not text");
+      text = text(file);
     } catch (IOException e) {
       throw new StorageRefusedException(
           "data directory " + directory + ": its identity file can't be read: " + Causes.message(e),
           e);
     }
-    int end = text.lastIndexOf("crc32c=");
+    requireSupportedFormat(directory, text);
+    if (!hasValidChecksum(text)) {
+      throw damaged(directory, "its checksum is wrong or missing");
+    }
     Map<String, String> fields = new LinkedHashMap<>();
     for (String line : text.split("\n")) {
       int equals = line.indexOf('=');
@@ -132,12 +132,17 @@ public final class Identity {
         fields.put(line.substring(0, equals), line.substring(equals + 1));
       }
     }
-    // Check the format first, because another format may compute the checksum differently.
-    requireSupportedFormat(directory, text);
-    if (end < 0 || !text.substring(end).equals(checksumLine(text.substring(0, end)))) {
-      throw damaged(directory, "its checksum is wrong or missing");
-    }
     return fields;
+  }
+
+  /** Replaces malformed bytes, so that the format and the checksum decide what they mean. */
+  private static String text(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+
+  private static boolean hasValidChecksum(String text) {
+    int end = text.lastIndexOf("crc32c=");
+    return end >= 0 && text.substring(end).equals(checksumLine(text.substring(0, end)));
   }
 
   /**
@@ -149,16 +154,21 @@ public final class Identity {
    */
   public static void requireSupportedFormat(Path directory) {
     try {
-      requireSupportedFormat(directory, Files.readString(directory.resolve(FILE)));
+      requireSupportedFormat(directory, text(directory.resolve(FILE)));
     } catch (IOException e) {
       // Without a readable identity file there is no format to check.
     }
   }
 
+  /**
+   * Another format may compute its checksum differently, so a wrong checksum does not prove damage.
+   * But if the checksum is right for {@link #FORMAT}, this format wrote the file, and only the
+   * number is damaged.
+   */
   private static void requireSupportedFormat(Path directory, String text) {
     Matcher header = FORMAT_LINE.matcher(text);
     int found = header.lookingAt() ? Integer.parseInt(header.group(1)) : FORMAT;
-    if (found != FORMAT) {
+    if (found != FORMAT && !hasValidChecksum(header.replaceFirst(HEADER + "=" + FORMAT + "\n"))) {
       throw new StorageRefusedException(
           "data directory "
               + directory

@@ -1,5 +1,7 @@
 package synod.storage.rocksdb;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,8 @@ record Manifest(Path file) {
    */
   static Manifest current(Path database) throws IOException {
     Path current = database.resolve("CURRENT");
-    String name = Files.exists(current) ? Files.readString(current).strip() : "";
+    // Every byte is valid in this charset, so that damage gives a wrong name and not an exception.
+    String name = Files.exists(current) ? Files.readString(current, ISO_8859_1).strip() : "";
     if (!isName(name)) {
       throw StorageRefusedException.damage(
           "database " + database + ": the file CURRENT is missing or names no manifest");
