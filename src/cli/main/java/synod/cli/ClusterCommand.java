@@ -145,8 +145,8 @@ final class ClusterCommand {
           Path file,
       @Mixin NewClusterOptions options,
       @Mixin RevisionOptions numbering) {
-    Revisions revisions = numbering.revisions();
     BackupFile backup = BackupFile.verify(file);
+    Revisions revisions = numbering.revisions(backup);
     try (options) {
       LocalCluster cluster = existingOrNew(options);
       cluster.exclusively(() -> cluster.restore(backup, revisions, this::say));

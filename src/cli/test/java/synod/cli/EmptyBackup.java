@@ -1,11 +1,13 @@
 package synod.cli;
 
 import java.io.ByteArrayOutputStream;
+import java.time.Instant;
 import synod.model.internal.FormatVersion;
 import synod.storage.backup.BackupWriter;
 import synod.store.KvStateMachine;
 import synod.store.ReadView;
 import synod.store.ReadViews;
+import synod.store.Renumbering;
 import synod.store.backend.MemoryStore;
 
 /** Creates the backup of a store that has never been written. */
@@ -16,8 +18,20 @@ public final class EmptyBackup {
   private EmptyBackup() {}
 
   public static byte[] bytes() {
+    return of(new MemoryStore());
+  }
+
+  /** Returns the backup of an empty store that was restored when the clock had the given time. */
+  public static byte[] restoredAt(Instant time) {
+    MemoryStore store = new MemoryStore();
+    Renumbering.require(store, Renumbering.Revisions.RAISE);
+    Renumbering.carryOut(store, time.toEpochMilli());
+    return of(store);
+  }
+
+  private static byte[] of(MemoryStore store) {
     try (ReadViews views = new ReadViews()) {
-      new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
+      new KvStateMachine(store, FormatVersion.LATEST, views);
       try (ReadView view = views.pin()) {
         BackupWriter writer = new BackupWriter(view, CLUSTER, 1 << 20);
         ByteArrayOutputStream file = new ByteArrayOutputStream();

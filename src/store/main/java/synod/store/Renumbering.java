@@ -24,8 +24,9 @@ import synod.store.backend.StoreKeys;
  * backup differ for the same reason. Until the year 2255 the numbers stay below 2^53, so every JSON
  * parser can read them.
  *
- * <p>If the clock is not ahead of the backup's numbers, numbering continues {@link #LEAST_GAP}
- * above them.
+ * <p>This argument needs revisions that never pass the {@linkplain #revisionAt clock}, so the
+ * restore commands refuse a bump that would pass it. If the clock is nevertheless not ahead of the
+ * backup's numbers, numbering continues {@link #LEAST_GAP} above them.
  *
  * <p>All replicas must be renumbered identically, but each node restores on its own. The restore
  * therefore only {@linkplain #require marks} the state. Renumbering is {@linkplain #carryOut
@@ -48,14 +49,11 @@ public final class Renumbering {
   /**
    * How the revisions of a restored store continue. Session IDs always continue from the clock.
    *
-   * @param bump the amount that is added to the backup's revision, from 0 to {@link #MAX_BUMP}. It
-   *     is safe only if the old cluster made fewer revisions after the backup. Empty to continue
-   *     from the clock. The history is compacted unless the amount is 0
+   * @param bump the amount that is added to the backup's revision; 0 or more. It is safe only if
+   *     the old cluster made fewer revisions after the backup. Empty to continue from the clock.
+   *     The history is compacted unless the amount is 0
    */
   public record Revisions(OptionalLong bump) {
-    /** Keeps the revisions below the clock, which a later restore may rely on. */
-    public static final long MAX_BUMP = 1_000_000_000_000L;
-
     /** They continue above any that the old cluster can have used. */
     public static final Revisions RAISE = new Revisions(OptionalLong.empty());
 
@@ -84,6 +82,11 @@ public final class Renumbering {
 
   private Renumbering() {}
 
+  /** Returns the number from which a cluster continues if it forms at this time since 1970. */
+  public static long revisionAt(long millis) {
+    return millis * 1_000;
+  }
+
   /** Marks a state that was restored from a backup as needing new numbers. */
   public static void require(OrderedStore store, Revisions revisions) {
     store.commit(List.of(new OrderedStore.Change(StoreKeys.renumbering(), revisions.encode())));
@@ -105,7 +108,7 @@ public final class Renumbering {
     OptionalLong bump = Revisions.decode(mark).bump();
     long bumped = state.revision() + bump.orElse(0);
     long highest = Math.max(bumped, Restores.load(store).sessionNumber(state.applied()));
-    long now = formedAtMillis * 1_000;
+    long now = revisionAt(formedAtMillis);
     long base = now > highest ? now : highest + LEAST_GAP;
 
     Changes changes = new Changes(store);

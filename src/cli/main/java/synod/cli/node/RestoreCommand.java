@@ -66,9 +66,9 @@ public final class RestoreCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "give either NAME with the node's options, or --data-dir");
     }
-    Revisions revisions = numbering.revisions();
     NodeConfig config = name == null ? null : ConfigReader.read(options.load(), name);
     BackupFile backup = BackupFile.verify(file);
+    Revisions revisions = numbering.revisions(backup);
     if (config == null) {
       new EtcdData(requireNonNull(etcdData)).restore(backup, revisions);
     } else {

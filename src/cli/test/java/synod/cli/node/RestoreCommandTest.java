@@ -7,6 +7,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,46 @@ class RestoreCommandTest {
 
     assertThat(out.toString()).startsWith("restored revision ");
     assertThat(out.toString().contains("revision will jump")).isEqualTo(jumps);
+  }
+
+  /** The next restore continues from the clock, so it would move the revisions back. */
+  @ParameterizedTest
+  @ValueSource(strings = {"restore %s --data-dir %s", "cluster restore %s --dir %s"})
+  void aBumpPastTheClockIsRefused(String command, @TempDir Path directory) throws IOException {
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.restoredAt(Instant.now()));
+    Path target = directory.resolve("target");
+    String bumped =
+        command.formatted(backup, target) + " --mark-compacted --bump-revision 1000000000";
+    StringWriter err = new StringWriter();
+
+    int exitCode = Main.commandLine().setErr(new PrintWriter(err, true)).execute(bumped.split(" "));
+
+    assertThat(exitCode).isEqualTo(2);
+    assertThat(err.toString()).contains("past the current time", "Omit --bump-revision");
+    assertThat(target).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-1, '', ''",
+    "-1, --keep-revisions, if any cluster has passed revision",
+    "-1, --mark-compacted --bump-revision 1000, if any cluster has passed revision",
+    "1, '', is ahead of this machine's clock"
+  })
+  void aRestoreWarnsUnlessItsRevisionsFollowTheClock(
+      int hoursAhead, String options, String warning, @TempDir Path directory) throws IOException {
+    Instant restored = Instant.now().plus(Duration.ofHours(hoursAhead));
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.restoredAt(restored));
+    String command =
+        "restore %s --data-dir %s %s".formatted(backup, directory.resolve("a"), options);
+    StringWriter out = new StringWriter();
+
+    int exitCode =
+        Main.commandLine().setOut(new PrintWriter(out, true)).execute(command.split(" "));
+
+    assertThat(exitCode).isZero();
+    assertThat(out.toString()).contains(warning).doesNotContain("Lua");
+    assertThat(out.toString().contains("Warning:")).isEqualTo(!warning.isEmpty());
   }
 
   /** Nodes form a cluster only if their origins are equal. */
