@@ -46,9 +46,16 @@ public final class SynodCluster implements AutoCloseable {
 
   private final Map<String, SynodNode> nodes = new LinkedHashMap<>();
   private final Path directory;
-  private final CompletableFuture<SynodClient> client;
   private final Thread closeAtExit = new Thread(this::shutDown, "synod-junit-shutdown");
-  private boolean isClosed;
+  private volatile boolean isClosed;
+
+  /**
+   * Not the cluster's own lock, because a callback may ask for the client while the cluster closes.
+   */
+  private final Object clientLock = new Object();
+
+  /** Guarded by {@link #clientLock}. */
+  private CompletableFuture<SynodClient> client;
 
   private SynodCluster(int count) {
     List<NodeSpec.Member> members =
@@ -127,9 +134,17 @@ public final class SynodCluster implements AutoCloseable {
     return settings.build();
   }
 
-  /** Returns a client that uses all nodes. It is closed with the cluster. */
+  /**
+   * Returns a shared client that uses all nodes. It is closed with the cluster. If a test closes it
+   * earlier, the next call returns a new client.
+   */
   public SynodClient client() {
-    return client.join();
+    synchronized (clientLock) {
+      if (!isClosed && client.join().isClosed()) {
+        client = CompletableFuture.completedFuture(SynodClient.connect(clientSettings()));
+      }
+      return client.join();
+    }
   }
 
   /** Returns all nodes, including stopped nodes. */

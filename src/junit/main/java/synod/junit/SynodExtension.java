@@ -91,7 +91,9 @@ public final class SynodExtension
     return running().clientEndpoints();
   }
 
-  /** A client that uses all nodes. It is closed with the cluster. */
+  /**
+   * Returns the cluster's {@linkplain SynodCluster#client shared client}, which a test may close.
+   */
   public SynodClient client() {
     return running().client();
   }

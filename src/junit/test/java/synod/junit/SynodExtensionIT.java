@@ -86,6 +86,16 @@ class SynodExtensionIT {
   }
 
   @Test
+  void aClientThatATestHasClosedIsReplaced() {
+    try (SynodClient client = synod.client()) {
+      client.put("door", "open").block();
+    }
+
+    assertThat(synod.client().get("door").block().text()).contains("open");
+    assertThat(synod.client()).isSameAs(synod.client());
+  }
+
+  @Test
   void aTestSeesNoDataFromEarlierTests() throws Exception {
     SynodNode stopped = synod.leader();
     try (Client etcd = etcd(synod.clientEndpoints())) {
