@@ -56,8 +56,12 @@ public interface SynodClient extends AutoCloseable {
   /**
    * Creates a client that connects to the nodes over HTTP, using daemon threads. Does not wait for
    * a connection: if no node is reachable, the first operation fails.
+   *
+   * @throws IllegalStateException if SLF4J is missing. A modular application must declare {@code
+   *     requires org.slf4j}
    */
   static SynodClient connect(ClientSettings settings) {
+    requireSlf4j();
     return new DefaultClient(new HttpWorker(settings), new SystemScheduler());
   }
 
@@ -374,6 +378,17 @@ public interface SynodClient extends AutoCloseable {
    */
   @Override
   void close();
+
+  /** The client is an automatic module, which cannot declare its own dependencies. */
+  private static void requireSlf4j() {
+    try {
+      Class.forName("org.slf4j.Logger");
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(
+          "Synod's client needs slf4j-api. On the module path, add \"requires org.slf4j;\" to module-info.java",
+          e);
+    }
+  }
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);

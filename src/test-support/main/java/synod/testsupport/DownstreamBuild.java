@@ -72,10 +72,17 @@ public final class DownstreamBuild {
     Path reduced = module.resolve("dependency-reduced-pom.xml");
     Files.copy(
         Files.exists(reduced) ? reduced : module.resolve("pom.xml"), target.resolve(name + ".pom"));
-    Path jar = module.resolve("target").resolve(name + ".jar");
+    Path jar = jar(module);
     if (Files.exists(jar)) {
       Files.copy(jar, target.resolve(name + ".jar"));
     }
+  }
+
+  /** Returns where the build writes the jar of the module in a directory. */
+  public static Path jar(Path module) throws IOException {
+    String artifact = element("artifactId", module.resolve("pom.xml"));
+    String version = element("version", Repository.path("pom.xml"));
+    return module.resolve("target").resolve(artifact + "-" + version + ".jar");
   }
 
   /** Returns the text of the first such element outside the POM's reference to its parent. */
