@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
-import synod.node.security.SecretFile;
+import synod.io.SecretFile;
 import synod.server.net.Listener;
 import synod.server.net.Listener.Service;
 

@@ -112,6 +112,34 @@ class ClientCertificatesIT {
         .hasMessageContainingAll(lab.ca().toString(), "openssl pkcs8");
   }
 
+  /** kubeadm writes traditional RSA keys, and cfssl writes traditional EC keys. */
+  @ParameterizedTest
+  @ValueSource(strings = {"RSA", "EC"})
+  void theJavaClientPresentsATraditionalKey(String algorithm) throws Exception {
+    String name = algorithm.equals("EC") ? "ann" : "rsa";
+    if (name.equals("rsa")) {
+      lab.makeWithRsaKey(name);
+    }
+    Path key = directory.resolve(name + ".pem");
+    Certificates.openssl(
+        "pkey", "-traditional", "-in", lab.key(name).toString(), "-out", key.toString());
+    assertThat(key).content().contains("BEGIN " + algorithm + " PRIVATE KEY");
+
+    ClientSettings.Builder builder = ClientSettings.builder().address(url.getAuthority());
+    builder.tls(lab.ca(), lab.certificate(name), key).requestTimeout(Duration.ofSeconds(30));
+    try (SynodClient client = SynodClient.connect(builder.build())) {
+      assertThat(client.put(name, "v").block().isApplied()).isTrue();
+    }
+  }
+
+  @Test
+  void theJavaClientRefusesTheKeyOfAnotherCertificate() {
+    assertThatThrownBy(
+            () -> ClientSettings.builder().tls(lab.ca(), lab.certificate("ann"), lab.key("a")))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(lab.key("a") + ": is not the key of the certificate");
+  }
+
   @Test
   void localToolsPresentTheConfiguredCertificate() throws Exception {
     Config config =

@@ -389,9 +389,10 @@ public final class ClientSettings {
      *
      * @param ca a PEM file with the CA of the nodes' certificates
      * @param certificate a PEM file with the client's certificate and any intermediate CAs
-     * @param key a PEM file with an unencrypted RSA or EC key in PKCS #8 ({@code BEGIN PRIVATE
-     *     KEY})
-     * @throws IllegalArgumentException if a file can't be used
+     * @param key a PEM file with an unencrypted key, in any format that a node accepts: {@code
+     *     PRIVATE KEY}, {@code RSA PRIVATE KEY} or {@code EC PRIVATE KEY}
+     * @throws IllegalArgumentException if a file can't be used, a certificate is not valid now, or
+     *     the key belongs to another certificate
      */
     public Builder tls(Path ca, Path certificate, Path key) {
       return tls(PemContexts.presenting(ca, certificate, key));

@@ -3,38 +3,36 @@ package synod.client.config;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
+import synod.io.OwnCertificate;
+import synod.io.PemFiles;
 
 /** Creates TLS contexts from PEM files, which the JDK cannot do by itself. */
 final class PemContexts {
   private PemContexts() {}
 
   static SSLContext trusting(Path ca) {
-    return build(SslContextBuilder.forClient(), ca);
+    try {
+      return build(SslContextBuilder.forClient(), ca);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   static SSLContext presenting(Path ca, Path certificate, Path key) {
-    SslContextBuilder builder = SslContextBuilder.forClient();
     try {
-      builder.keyManager(certificate.toFile(), key.toFile());
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          e.getMessage()
-              + "; PEM files are expected, and \"openssl pkcs8 -topk8 -nodes\" converts a key to the supported format",
-          e);
+      // Like etcdctl, accept keys that others may read, such as the files of a Kubernetes Secret.
+      OwnCertificate own = PemFiles.own(certificate, key, true);
+      return build(SslContextBuilder.forClient().keyManager(own.key(), own.chain()), ca);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
     }
-    return build(builder, ca);
   }
 
-  private static SSLContext build(SslContextBuilder builder, Path ca) {
-    try {
-      return ((JdkSslContext)
-              builder.sslProvider(SslProvider.JDK).trustManager(ca.toFile()).build())
-          .context();
-    } catch (SSLException e) {
-      throw new IllegalArgumentException("the TLS files can't be used: " + e.getMessage(), e);
-    }
+  private static SSLContext build(SslContextBuilder builder, Path ca) throws IOException {
+    builder.sslProvider(SslProvider.JDK).trustManager(PemFiles.cas(ca));
+    return ((JdkSslContext) builder.build()).context();
   }
 }

@@ -8,10 +8,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import synod.concurrent.Causes;
+import synod.io.OwnCertificate;
 import synod.log.Log;
 import synod.node.config.NodeConfig;
 import synod.node.message.NodeCondition;
-import synod.node.security.OwnCertificate;
 
 /**
  * Reloads certificates, CAs, revocation lists and tokens while the node runs. If a file is invalid,

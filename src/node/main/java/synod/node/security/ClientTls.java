@@ -14,6 +14,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
+import synod.io.OwnCertificate;
+import synod.io.PemFiles;
 
 /**
  * TLS on the client ports. The certificate, the CAs and the revocation list are reloaded

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
+import synod.io.OwnCertificate;
 
 /** Presents the current certificate in each new handshake. The alias is the key's algorithm. */
 final class ReloadingKeys extends X509ExtendedKeyManager {

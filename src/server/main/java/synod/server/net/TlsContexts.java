@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
+import synod.io.OwnCertificate;
 import synod.log.Log;
 import synod.node.security.ClientTls;
-import synod.node.security.OwnCertificate;
 
 /**
  * Supplies Netty's TLS context for the current certificate, CAs and revocation lists of a client

@@ -1,4 +1,4 @@
-package synod.node.security;
+package synod.io;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

@@ -1,9 +1,7 @@
-package synod.node.security;
+package synod.io;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import akka.pki.pem.DERPrivateKeyLoader;
-import akka.pki.pem.PEMDecoder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,24 +22,39 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads certificates, private keys and revocation lists. An empty or truncated file is invalid, so
- * that a file is not used while it is being rewritten. Every {@link IOException} names the file and
- * says what is wrong with it.
+ * Reads certificates, private keys and revocation lists, for nodes and clients alike. An empty or
+ * truncated file is invalid, so that a file is not used while it is being rewritten. Every {@link
+ * IOException} names the file and says what is wrong with it.
  */
-final class PemFiles {
+public final class PemFiles {
+  private static final Pattern KEY =
+      Pattern.compile("(?s)-----BEGIN ([A-Z ]*PRIVATE KEY)-----(.*?)-----END \\1-----");
+
+  /** The DER encoding of the version and the algorithm of an RSA key in PKCS #8 (RFC 5208). */
+  private static final String RSA_HEADER = "020100300d06092a864886f70d0101010500";
+
   private interface Parser<T> {
     T parse(CertificateFactory factory, InputStream block) throws GeneralSecurityException;
   }
 
   private PemFiles() {}
 
-  /** Reads a currently valid certificate, any intermediate CAs that follow it, and its key. */
-  static OwnCertificate own(Path certificate, Path key, boolean keyMayBeOpen) throws IOException {
+  /**
+   * Reads a currently valid certificate, any intermediate CAs that follow it, and its key.
+   *
+   * @param key an unencrypted RSA, EC or EdDSA key in PKCS #8, PKCS #1 or SEC 1
+   * @param keyMayBeOpen whether to accept a key file that every user of the machine can access
+   */
+  public static OwnCertificate own(Path certificate, Path key, boolean keyMayBeOpen)
+      throws IOException {
     List<X509Certificate> chain = certificates(certificate);
     requireOneValid(certificate, chain.subList(0, 1));
     PublicKey shown = chain.get(0).getPublicKey();
@@ -57,14 +70,14 @@ final class PemFiles {
   }
 
   /** Reads the certificates of one or more CAs, at least one of which must be valid now. */
-  static List<X509Certificate> cas(Path file) throws IOException {
+  public static List<X509Certificate> cas(Path file) throws IOException {
     List<X509Certificate> cas = certificates(file);
     requireOneValid(file, cas);
     return cas;
   }
 
   /** Reads one or more revocation lists. As with etcd, signatures and dates are not checked. */
-  static List<X509CRL> revocationLists(Path file) throws IOException {
+  public static List<X509CRL> revocationLists(Path file) throws IOException {
     return parse(
         file,
         "X509 CRL",
@@ -123,16 +136,20 @@ final class PemFiles {
   }
 
   private static PrivateKey key(Path file, boolean mayBeOpen, PublicKey shown) throws IOException {
-    String pem = SecretFile.read(file, mayBeOpen);
+    Matcher block = KEY.matcher(SecretFile.read(file, mayBeOpen));
     try {
-      PEMDecoder.DERData key = PEMDecoder.decode(blocks(pem, "[A-Z ]*PRIVATE KEY").get(0));
-      return switch (key.label()) {
-        case "PRIVATE KEY" -> pkcs8(key.bytes());
-        case "EC PRIVATE KEY" -> sec1(key.bytes(), (ECPublicKey) shown);
-        default -> DERPrivateKeyLoader.load(key);
+      if (!block.find()) {
+        throw new InvalidKeySpecException("there is no complete PEM block with a private key");
+      }
+      byte[] der = Base64.getDecoder().decode(block.group(2).replaceAll("\\s", ""));
+      return switch (block.group(1)) {
+        case "PRIVATE KEY" -> pkcs8(der);
+        case "RSA PRIVATE KEY" -> pkcs1(der);
+        case "EC PRIVATE KEY" -> sec1(der, (ECPublicKey) shown);
+        default -> throw new InvalidKeySpecException(block.group(1));
       };
-    } catch (Exception e) {
-      // Akka's Scala code throws various undeclared exceptions for malformed keys.
+    } catch (GeneralSecurityException | RuntimeException e) {
+      // A malformed key causes various unchecked exceptions.
       throw new IOException(
           file
               + ": is not a supported private key;"
@@ -151,6 +168,20 @@ final class PemFiles {
       }
     }
     return KeyFactory.getInstance("RSA").generatePrivate(encoded);
+  }
+
+  /**
+   * Decodes the format that kubeadm writes (RFC 8017). The JDK reads it only inside PKCS #8, which
+   * is a DER sequence of a header and an octet string with the key.
+   */
+  private static PrivateKey pkcs1(byte[] der) throws GeneralSecurityException {
+    String key = element("04", HexFormat.of().formatHex(der));
+    return pkcs8(HexFormat.of().parseHex(element("30", RSA_HEADER + key)));
+  }
+
+  /** Encodes a DER element of 256 to 65,535 bytes. The arguments and the result are hexadecimal. */
+  private static String element(String tag, String content) {
+    return tag + "82" + HexFormat.of().toHexDigits((short) (content.length() / 2)) + content;
   }
 
   /**

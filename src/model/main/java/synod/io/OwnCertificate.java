@@ -1,4 +1,4 @@
-package synod.node.security;
+package synod.io;
 
 import java.nio.file.Path;
 import java.security.PrivateKey;
