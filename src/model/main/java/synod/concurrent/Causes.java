@@ -13,6 +13,7 @@ import java.nio.file.NotDirectoryException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
+import synod.io.HostLookups;
 
 /** Finds the causes of failures. */
 public final class Causes {
@@ -72,7 +73,11 @@ public final class Causes {
 
   /** Returns why a connection could not be opened, as in "can't be reached (unknown host)". */
   public static String unreachable(Throwable failure) {
-    return isUnknownHost(root(failure)) ? "can't be reached (unknown host)" : "can't be reached";
+    Throwable root = root(failure);
+    if (root instanceof HostLookups.Unanswered) {
+      return "can't be reached (the name server does not answer)";
+    }
+    return isUnknownHost(root) ? "can't be reached (unknown host)" : "can't be reached";
   }
 
   private static boolean isUnknownHost(Throwable failure) {

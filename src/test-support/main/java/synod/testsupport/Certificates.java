@@ -4,12 +4,19 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /**
  * Creates test certificates. Valid certificates come from {@code scripts/certs}, and special cases
@@ -113,6 +120,32 @@ public record Certificates(Path directory) {
     Path list = directory.resolve("crl");
     openssl("ca", "-config", config, "-gencrl", "-out", list.toString());
     return list;
+  }
+
+  /** Returns an unstarted HTTPS server that presents the named certificate. */
+  public HttpsServer server(String name, InetSocketAddress address)
+      throws IOException, GeneralSecurityException {
+    Path bundle = directory.resolve(name + ".p12");
+    String password = "test";
+    openssl(
+        "pkcs12",
+        "-export",
+        "-in",
+        certificate(name).toString(),
+        "-inkey",
+        key(name).toString(),
+        "-out",
+        bundle.toString(),
+        "-passout",
+        "pass:" + password);
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+    keys.init(
+        KeyStore.getInstance(bundle.toFile(), password.toCharArray()), password.toCharArray());
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), null, null);
+    HttpsServer server = HttpsServer.create(address, 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(context));
+    return server;
   }
 
   /** Returns the TLS settings for a node that uses these certificates. */

@@ -29,6 +29,9 @@ public final class RemoteGateway implements AutoCloseable {
   /** Number of requests received. */
   public final AtomicInteger requests = new AtomicInteger();
 
+  /** The ID of the cluster that the responses name. */
+  public volatile String cluster = "fake";
+
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -37,14 +40,27 @@ public final class RemoteGateway implements AutoCloseable {
    * @param answer computes the outcome of a request, or returns null to send no reply
    */
   RemoteGateway(Function<Request, Outcome> answer) {
-    try {
-      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    this(answer, unstarted());
+  }
+
+  private RemoteGateway(Function<Request, Outcome> answer, HttpServer server) {
+    this.server = server;
     server.setExecutor(threads);
     server.createContext("/v1/batch", exchange -> serve(exchange, answer));
     server.start();
+  }
+
+  private static HttpServer unstarted() {
+    try {
+      return HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Like {@link #store()}, but starts the given server, which may have any address or use TLS. */
+  public static RemoteGateway store(HttpServer server) {
+    return new RemoteGateway(new FakeStore(), server);
   }
 
   /** Creates a gateway that is backed by a fake store and accepts any session. */
@@ -78,6 +94,7 @@ public final class RemoteGateway implements AutoCloseable {
         replies.add(new Reply(request.id(), outcome));
       }
     }
+    exchange.getResponseHeaders().set("Synod-Cluster", cluster);
     exchange.sendResponseHeaders(200, 0);
     OutputStream body = exchange.getResponseBody();
     // Send each reply in a separate list, and split the lists at arbitrary byte offsets.

@@ -1,32 +1,33 @@
 package synod.node.security;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import synod.io.HostLookups;
 import synod.node.security.TlsSettings.AddressCheck;
 
 /**
- * Compares a peer's certificate with the peer's address, after the CA has been checked. The
- * comparison may query DNS. It is therefore part of the handshake's delegated tasks, which do not
- * run on the node's loop. An engine without a peer host is exempt: see {@link
- * ReloadingSslEngines#createServerSSLEngine}. Thread-safe.
+ * Compares a peer's certificate with the peer's address, after the CA has been checked. The host
+ * that this node dials is compared during the handshake. The source of an incoming connection may
+ * need name lookups, so {@link #checkSource} compares it after the handshake. Thread-safe.
  */
 final class PeerAddresses extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager cas;
   private final AddressCheck check;
 
-  /** The hosts to which this node has tried to connect. */
-  private final Set<String> peerHosts;
-
-  PeerAddresses(X509ExtendedTrustManager cas, AddressCheck check, Set<String> peerHosts) {
-    this.peerHosts = peerHosts;
+  PeerAddresses(X509ExtendedTrustManager cas, AddressCheck check) {
     this.cas = cas;
     this.check = check;
   }
@@ -37,8 +38,9 @@ final class PeerAddresses extends X509ExtendedTrustManager {
     cas.checkServerTrusted(chain, type, engine);
     String host = engine.getPeerHost();
     if (host != null && check != AddressCheck.OFF && !isValidFor(chain[0], host)) {
-      throw refusal(
-          chain[0], host, "at which this node reaches it; add that host to the certificate");
+      throw new CertificateException(
+          refusal(
+              chain[0], host, "at which this node reaches it; add that host to the certificate"));
     }
   }
 
@@ -47,13 +49,59 @@ final class PeerAddresses extends X509ExtendedTrustManager {
       throws CertificateException {
     KnownAlgorithms.require(chain);
     cas.checkClientTrusted(chain, type, engine);
-    String address = engine.getPeerHost();
-    if (address != null && check == AddressCheck.BOTH && !mayConnectFrom(chain[0], address)) {
-      throw refusal(
-          chain[0],
-          address,
-          "from which it connects; add that address to the certificate, or set"
-              + " --peer-skip-client-san-verification (synod.security.tls.check-addresses = outgoing)");
+  }
+
+  /**
+   * Checks that a certificate may be used from an address. As in etcd, a certificate that names no
+   * host may be used from any address.
+   *
+   * @param peerHosts the hosts to which this node has tried to connect
+   * @return the reason for a refusal, or empty
+   */
+  static CompletableFuture<Optional<String>> checkSource(
+      X509Certificate certificate, InetAddress source, Set<String> peerHosts)
+      throws CertificateException {
+    List<String> hosts = AllowedNames.hostsOf(certificate);
+    String address = source.getHostAddress();
+    CompletableFuture<Boolean> isValid =
+        completedFuture(hosts.isEmpty() || isValidFor(certificate, address));
+    // A wildcard cannot be resolved. The peers' hosts come before the reverse lookup, because Java
+    // returns only one of an address's names, and a Kubernetes pod has one for each Service.
+    for (String host : Stream.concat(peerHosts.stream(), hosts.stream()).toList()) {
+      if (!host.startsWith("*") && isValidFor(certificate, host)) {
+        isValid =
+            or(isValid, () -> HostLookups.addressesOf(host).thenApply(all -> all.contains(source)));
+      }
+    }
+    if (hosts.stream().anyMatch(host -> host.startsWith("*"))) {
+      isValid =
+          or(
+              isValid,
+              () -> HostLookups.nameOf(source).thenApply(name -> isNameOf(certificate, name)));
+    }
+    String refusal =
+        refusal(
+            certificate,
+            address,
+            "from which it connects; add that address to the certificate, or set"
+                + " --peer-skip-client-san-verification (synod.security.tls.check-addresses = outgoing)");
+    return isValid.thenApply(valid -> valid ? Optional.empty() : Optional.of(refusal));
+  }
+
+  /**
+   * Starts the second test only if the first is negative. A failed lookup is a negative result,
+   * because certificates often list names that only some machines can resolve.
+   */
+  private static CompletableFuture<Boolean> or(
+      CompletableFuture<Boolean> first, Supplier<CompletableFuture<Boolean>> second) {
+    return first.thenCompose(passed -> passed ? first : second.get().exceptionally(e -> false));
+  }
+
+  private static boolean isNameOf(X509Certificate certificate, String name) {
+    try {
+      return isValidFor(certificate, name);
+    } catch (CertificateException e) {
+      throw new CompletionException(e);
     }
   }
 
@@ -62,47 +110,16 @@ final class PeerAddresses extends X509ExtendedTrustManager {
     return AllowedNames.isValidForAny(certificate, List.of(host));
   }
 
-  /** As in etcd, a certificate that names no host may be used from any address. */
-  private boolean mayConnectFrom(X509Certificate certificate, String address)
+  private static String refusal(X509Certificate certificate, String host, String advice)
       throws CertificateException {
-    List<String> hosts = AllowedNames.hostsOf(certificate);
-    if (hosts.isEmpty() || isValidFor(certificate, address)) {
-      return true;
-    }
-    InetAddress source = resolve(address).get(0);
-    // A wildcard cannot be resolved. The peers' hosts come before the reverse lookup, because Java
-    // returns only one of an address's names, and a Kubernetes pod has one for each Service.
-    for (String host : Stream.concat(peerHosts.stream(), hosts.stream()).toList()) {
-      if (!host.startsWith("*")
-          && isValidFor(certificate, host)
-          && resolve(host).contains(source)) {
-        return true;
-      }
-    }
-    return hosts.stream().anyMatch(host -> host.startsWith("*"))
-        && isValidFor(certificate, source.getCanonicalHostName());
-  }
-
-  private static List<InetAddress> resolve(String host) {
-    try {
-      return List.of(InetAddress.getAllByName(host));
-    } catch (UnknownHostException e) {
-      // Certificates often list names that only some machines can resolve.
-      return List.of();
-    }
-  }
-
-  private static CertificateException refusal(
-      X509Certificate certificate, String host, String advice) throws CertificateException {
-    return new CertificateException(
-        "the certificate of the peer "
-            + certificate.getSubjectX500Principal()
-            + " is valid for "
-            + AllowedNames.hostsOf(certificate)
-            + ", but not for "
-            + host
-            + ", "
-            + advice);
+    return "the certificate of the peer "
+        + certificate.getSubjectX500Principal()
+        + " is valid for "
+        + AllowedNames.hostsOf(certificate)
+        + ", but not for "
+        + host
+        + ", "
+        + advice;
   }
 
   @Override

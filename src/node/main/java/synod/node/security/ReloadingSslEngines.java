@@ -41,7 +41,7 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
    */
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return latest().acceptingEngine(null, -1, this::refused);
+    return latest().acceptingEngine(this::refused);
   }
 
   private void refused(Throwable reason) {

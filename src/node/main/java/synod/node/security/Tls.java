@@ -2,6 +2,7 @@ package synod.node.security;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -61,7 +64,10 @@ public final class Tls implements Encryption {
   private record Contexts(SSLContext server, SSLContext client) {}
 
   private final TlsSettings settings;
+
+  /** The hosts to which this node has tried to connect. */
   private final Set<String> peerHosts = ConcurrentHashMap.newKeySet();
+
   private final Reloadable<Contents> contents;
   private final HandshakeBudget handshakes = new HandshakeBudget();
 
@@ -182,7 +188,7 @@ public final class Tls implements Encryption {
   @Override
   public SSLEngine engine(String host, int port, boolean isClient) {
     if (!isClient) {
-      return acceptingEngine(host, port, failure -> {});
+      return acceptingEngine(failure -> {});
     }
     peerHosts.add(host);
     return configured(contexts.client().createSSLEngine(host, port), true);
@@ -191,12 +197,11 @@ public final class Tls implements Encryption {
   /**
    * Creates an engine for an incoming connection.
    *
-   * @param address null if the source is unknown, as on Akka's port
    * @param report receives the engine's first failure
    */
-  SSLEngine acceptingEngine(@Nullable String address, int port, Consumer<SSLException> report) {
+  SSLEngine acceptingEngine(Consumer<SSLException> report) {
     SSLContext context = contexts.server();
-    SSLEngine engine = configured(context.createSSLEngine(address, port), false);
+    SSLEngine engine = configured(context.createSSLEngine(), false);
     return new AcceptingEngine(context, engine, handshakes, report);
   }
 
@@ -243,6 +248,20 @@ public final class Tls implements Encryption {
       if (settings.peers() == Peers.SHARED_NAME) {
         AllowedNames.requireSharedName(other, now.own().chain().get(0));
       }
+    } catch (CertificateException e) {
+      throw new SSLException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> checkSource(SSLSession session, InetAddress source)
+      throws SSLException {
+    if (settings.addresses() != AddressCheck.BOTH || settings.peers() == Peers.ANYONE) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    try {
+      X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
+      return PeerAddresses.checkSource(certificate, source, peerHosts);
     } catch (CertificateException e) {
       throw new SSLException(e.getMessage(), e);
     }
@@ -299,7 +318,7 @@ public final class Tls implements Encryption {
     TrustManager trust =
         settings.peers() == Peers.ANYONE
             ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]
-            : new PeerAddresses(trust(contents.cas()), settings.addresses(), peerHosts);
+            : new PeerAddresses(trust(contents.cas()), settings.addresses());
     return new Contexts(
         context(new KeyManager[] {new ReloadingKeys(contents::own)}, trust),
         context(new KeyManager[] {new ReloadingKeys(contents::client)}, trust));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.io.HostLookups;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
@@ -85,7 +87,14 @@ class PeerCertificatesIT {
   }
 
   private static void connect(Tls from, String source, Tls to, String host) throws SSLException {
-    connect(from, from.engine(host, 1, true), to, to.engine(source, 1, false));
+    SSLEngine accepted = to.engine(source, 1, false);
+    connect(from, from.engine(host, 1, true), to, accepted);
+    InetAddress address = HostLookups.addressesOf(source).join().get(0);
+    Optional<String> refusal =
+        to.checkSource(accepted.getSession(), address).toCompletableFuture().join();
+    if (refusal.isPresent()) {
+      throw new SSLException(refusal.get());
+    }
   }
 
   private static void connect(Tls from, SSLEngine client, Tls to, SSLEngine server)
@@ -141,7 +150,7 @@ class PeerCertificatesIT {
             Optional.of(node),
             new ClientTls.Sources(null, null, null, null, false),
             new ClientTls.Policy(true, Set.of(), List.of(), AllowedNames.ANY));
-    PeerAddresses peers = new PeerAddresses(Tls.trust(node.cas()), AddressCheck.OFF, Set.of());
+    PeerAddresses peers = new PeerAddresses(Tls.trust(node.cas()), AddressCheck.OFF);
 
     assertThatThrownBy(() -> clients.checkClientTrusted(forged, "UNKNOWN"))
         .hasMessageContaining("does not know");

@@ -7,8 +7,13 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import synod.concurrent.Causes;
 
 /**
@@ -17,13 +22,19 @@ import synod.concurrent.Causes;
  */
 final class PeerCheck extends ChannelInboundHandlerAdapter {
   private final Encryption encryption;
+  private final boolean isIncoming;
   private final Consumer<String> report;
+
+  /** The data that was read before the verification ended. Reading pauses to limit its size. */
+  private final Queue<Object> early = new ArrayDeque<>();
+
   private boolean isVerified;
 
   /**
    * @param report receives the reason if the handshake or the proof fails
    */
-  PeerCheck(Encryption encryption, Consumer<String> report) {
+  PeerCheck(Encryption encryption, boolean isIncoming, Consumer<String> report) {
+    this.isIncoming = isIncoming;
     this.encryption = encryption;
     this.report = report;
   }
@@ -33,27 +44,61 @@ final class PeerCheck extends ChannelInboundHandlerAdapter {
     // This event is forwarded only after the handshake.
   }
 
-  /** Drops any data that arrived with the handshake if the peer failed the identity check. */
   @Override
   public void channelRead(ChannelHandlerContext context, Object data) {
     if (isVerified) {
       context.fireChannelRead(data);
     } else {
-      ReferenceCountUtil.release(data);
+      early.add(data);
     }
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    early.forEach(ReferenceCountUtil::release);
+    early.clear();
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws SSLException {
     if (event instanceof SslHandshakeCompletionEvent done) {
       if (done.isSuccess()) {
-        encryption.check(context.pipeline().get(SslHandler.class).engine().getSession());
-        isVerified = true;
-        context.fireChannelActive();
+        verify(context, context.pipeline().get(SslHandler.class).engine().getSession());
       }
     } else {
       context.fireUserEventTriggered(event);
     }
+  }
+
+  private void verify(ChannelHandlerContext context, SSLSession session) throws SSLException {
+    encryption.check(session);
+    if (!isIncoming) {
+      admit(context);
+      return;
+    }
+    context.channel().config().setAutoRead(false);
+    InetSocketAddress source = (InetSocketAddress) context.channel().remoteAddress();
+    encryption
+        .checkSource(session, source.getAddress())
+        .thenAcceptAsync(refusal -> sourceChecked(context, refusal), context.executor());
+  }
+
+  private void sourceChecked(ChannelHandlerContext context, Optional<String> refusal) {
+    if (refusal.isPresent()) {
+      exceptionCaught(context, new SSLException(refusal.get()));
+    } else if (context.channel().isActive()) {
+      context.channel().config().setAutoRead(true);
+      admit(context);
+    }
+  }
+
+  private void admit(ChannelHandlerContext context) {
+    isVerified = true;
+    context.fireChannelActive();
+    while (!early.isEmpty()) {
+      context.fireChannelRead(early.remove());
+    }
+    context.fireChannelReadComplete();
   }
 
   @Override

@@ -23,6 +23,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import synod.concurrent.Causes;
+import synod.io.AddressRotation;
+import synod.io.HostLookups;
 import synod.io.TcpKeepAlive;
 import synod.log.Log;
 import synod.membership.Hosts;
@@ -46,7 +48,6 @@ public final class PeerPort {
   private final NodeLoop loop;
   private final Optional<Encryption> encryption;
   private final Executor handshakes = threads("synod-handshake", 2);
-  private final Executor lookups = threads("synod-dns", 8);
   private final ConnectionLimit unidentified = new ConnectionLimit(MAX_UNIDENTIFIED);
 
   public PeerPort(NodeLoop loop, Optional<Encryption> encryption) {
@@ -144,15 +145,22 @@ public final class PeerPort {
         .connect(address);
   }
 
-  /** Resolves an address on another thread, and runs the callback on the loop's thread. */
-  void resolve(String host, int port, Consumer<InetSocketAddress> then) {
-    lookups.execute(
-        () -> {
-          InetSocketAddress address = new InetSocketAddress(host, port);
-          if (!loop.isShuttingDown()) {
-            loop.execute(() -> then.accept(address));
-          }
-        });
+  /**
+   * Looks up a host without blocking, and runs the callback later on the loop's thread.
+   *
+   * @param addresses chooses among the host's addresses
+   * @param then receives an unresolved address if the lookup has failed
+   */
+  void resolve(String host, int port, AddressRotation addresses, Consumer<InetSocketAddress> then) {
+    HostLookups.addressesOf(host)
+        .thenApply(found -> new InetSocketAddress(addresses.update(found), port))
+        .exceptionally(unknown -> InetSocketAddress.createUnresolved(host, port))
+        .thenAccept(
+            address -> {
+              if (!loop.isShuttingDown()) {
+                loop.execute(() -> then.accept(address));
+              }
+            });
   }
 
   /**
@@ -185,6 +193,6 @@ public final class PeerPort {
                 .pipeline()
                 .addLast(
                     new PeerTlsHandler(tls.engine(host, port, isClient), handshakes),
-                    new PeerCheck(tls, report)));
+                    new PeerCheck(tls, !isClient, report)));
   }
 }

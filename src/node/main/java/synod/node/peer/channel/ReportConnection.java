@@ -10,13 +10,15 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
+import synod.io.AddressRotation;
 import synod.log.Log;
 import synod.membership.Address;
 import synod.membership.Membership;
 
 /**
  * This node's connection to one address, on which it receives reports. It reconnects until it is
- * closed, and resolves the host name for every attempt. Confined to the loop's thread.
+ * closed, and resolves the host name for every attempt. An attempt that brings no report moves on
+ * to the name's next address. Confined to the loop's thread.
  */
 final class ReportConnection {
   private static final Log LOG = Log.of(ReportConnection.class);
@@ -28,6 +30,7 @@ final class ReportConnection {
 
   private final ReportChannels channels;
   private final Address address;
+  private final AddressRotation addresses = new AddressRotation();
   private ReportSubscription subscription;
   private @Nullable Channel channel;
   private @Nullable Future<?> retry;
@@ -64,7 +67,7 @@ final class ReportConnection {
 
   private void connect() {
     retry = null;
-    channels.port.resolve(address.host(), address.port(), this::dial);
+    channels.port.resolve(address.host(), address.port(), addresses, this::dial);
   }
 
   private void dial(InetSocketAddress resolved) {
@@ -75,13 +78,23 @@ final class ReportConnection {
       return;
     }
     int maxBytes = ReportChannels.MAX_REPORT_BYTES;
+    Handler handler = new Handler();
     ChannelFuture dialed =
         channels.port.connect(
             resolved,
             maxBytes,
             new ReadTimeoutHandler(channels.silenceNanos, TimeUnit.NANOSECONDS),
             new FrameCodec(maxBytes),
-            new Handler());
+            handler);
+    dialed
+        .channel()
+        .closeFuture()
+        .addListener(
+            closed -> {
+              if (!handler.hasReported) {
+                addresses.failed(resolved.getAddress());
+              }
+            });
     // If no socket could be created, Netty notifies the listener on another thread.
     dialed.addListener(
         done -> {
@@ -114,6 +127,8 @@ final class ReportConnection {
   }
 
   private final class Handler extends SimpleChannelInboundHandler<byte[]> {
+    private boolean hasReported;
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
       if (isClosed) {
@@ -129,6 +144,7 @@ final class ReportConnection {
       ByteReader reader = new ByteReader(frame);
       int kind = reader.oneByte();
       if (kind == Frame.REPORT && !isClosed) {
+        hasReported = true;
         channels.refusals.remove(address);
         channels.listener.reported(address, reader.rest());
       } else if (kind == Frame.REFUSED && !isClosed) {
