@@ -19,6 +19,16 @@ public final class Batch {
   private final Map<Long, List<ReadPart>> parts = new HashMap<>();
 
   private long partReceivedAt;
+  private Runnable whenUnserved = () -> {};
+
+  /** Sets what the batch's sender does each time that the node fails to serve one of its calls. */
+  void whenUnserved(Runnable action) {
+    whenUnserved = action;
+  }
+
+  void unserved() {
+    whenUnserved.run();
+  }
 
   void add(Call.Attempt attempt) {
     attempts.add(attempt);

@@ -310,7 +310,7 @@ public final class ClientCore {
   }
 
   private void onUnserved(Call.Attempt attempt, boolean again, String why) {
-    targets.failed(attempt.node(), why, clock.getAsLong());
+    failOver(attempt, why, clock.getAsLong());
     if (again) {
       Call call = attempt.call();
       if (call.refusals() % targets.size() != 0) {
@@ -321,6 +321,12 @@ public final class ClientCore {
         call.pause(clock.getAsLong() + pause);
       }
     }
+  }
+
+  /** Moves on to the next node, and to the next address of the failed node's host name. */
+  private void failOver(Call.Attempt attempt, String why, long now) {
+    attempt.batch().unserved();
+    targets.failed(attempt.node(), why, now);
   }
 
   /**
@@ -411,7 +417,7 @@ public final class ClientCore {
       } else if (current != null && current.isOver(now)) {
         outbox.end(current.batch());
         long millis = TimeUnit.NANOSECONDS.toMillis(current.limit());
-        targets.failed(current.node(), "no answer within " + millis + " ms", now);
+        failOver(current, "no answer within " + millis + " ms", now);
         call.timedOut(targets.isHeardSince(current.node(), current.sentAt()));
         outbox.add(call);
       } else if (call.resumes(now)) {

@@ -1,17 +1,10 @@
 package synod.client.internal;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioChannelOption;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +26,12 @@ import synod.client.config.ClientSettings.Node;
 import synod.client.thread.SerialListener;
 import synod.client.thread.SystemScheduler;
 import synod.concurrent.Worker;
-import synod.io.TcpKeepAlive;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /** The client's single thread, with its connections to the nodes' HTTP servers. */
 public final class HttpWorker implements Worker, ClientCore.Shell {
   private static final Logger LOG = LoggerFactory.getLogger(HttpWorker.class);
-  private static final int CONNECT_MILLIS = 2_000;
 
   private final ClientSettings settings;
   private final SerialListener<ClientSettings.Failover> failovers;
@@ -53,7 +44,7 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
 
   // The following fields are confined to the client's thread.
 
-  private final Map<Node, List<NodeConnection>> connections = new HashMap<>();
+  private final Map<Node, NodeEndpoint> endpoints = new HashMap<>();
   private final Optional<Login> login;
   private ClientCore core;
 
@@ -198,42 +189,19 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
 
   /** Closes connections whose response is overdue. */
   private void endLate() {
-    connections.values().forEach(all -> List.copyOf(all).forEach(NodeConnection::endIfLate));
+    endpoints.values().forEach(NodeEndpoint::endLate);
   }
 
   @Override
   public void send(Node node, Batch batch, byte[] requests, Duration useful) {
-    List<NodeConnection> toNode = connections.computeIfAbsent(node, none -> new ArrayList<>());
-    for (NodeConnection connection : toNode) {
-      if (connection.isFree()) {
-        connection.send(core, batch, requests, useful);
-        return;
-      }
-    }
-    NodeConnection connection = new NodeConnection(this, settings, login, node, toNode::remove);
-    toNode.add(connection);
+    NodeEndpoint endpoint = endpoints.computeIfAbsent(node, key -> new NodeEndpoint(key, thread));
+    Optional<NodeConnection> free = endpoint.freeConnection();
+    NodeConnection connection =
+        free.orElseGet(() -> new NodeConnection(this, settings, login, endpoint));
+    batch.whenUnserved(() -> endpoint.avoidAddressOf(connection));
     connection.send(core, batch, requests, useful);
-    new Bootstrap()
-        .group(thread)
-        .channel(NioSocketChannel.class)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-        .handler(
-            new ChannelInitializer<SocketChannel>() {
-              @Override
-              protected void initChannel(SocketChannel channel) {
-                TcpKeepAlive.enable(
-                    (option, value) ->
-                        channel.config().setOption(NioChannelOption.of(option), value));
-                connection.begin(channel);
-              }
-            })
-        .connect(node.host(), node.port())
-        .addListener(
-            connected -> {
-              if (!connected.isSuccess()) {
-                connection.end(connected.cause());
-              }
-            });
+    if (free.isEmpty()) {
+      endpoint.open(connection);
+    }
   }
 }

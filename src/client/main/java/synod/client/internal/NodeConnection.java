@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -86,7 +86,13 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final ClientSettings settings;
   private final Optional<Login> login;
   private final Node node;
-  private final Consumer<NodeConnection> whenEnded;
+  private final NodeEndpoint endpoint;
+
+  /** The address of the node's host that this connection uses; empty during the lookup. */
+  private Optional<InetAddress> address = Optional.empty();
+
+  /** False if the address comes from an earlier lookup, so that it may have a new owner. */
+  private boolean isAddressConfirmed;
 
   /** The channel; null while connecting. The request is written once the channel is active. */
   private @Nullable Channel channel;
@@ -126,16 +132,21 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
    * @param login empty unless the client logs in as a user
    */
   NodeConnection(
-      HttpWorker worker,
-      ClientSettings settings,
-      Optional<Login> login,
-      Node node,
-      Consumer<NodeConnection> whenEnded) {
+      HttpWorker worker, ClientSettings settings, Optional<Login> login, NodeEndpoint endpoint) {
     this.worker = worker;
     this.settings = settings;
     this.login = login;
-    this.node = node;
-    this.whenEnded = whenEnded;
+    this.node = endpoint.node();
+    this.endpoint = endpoint;
+  }
+
+  Optional<InetAddress> address() {
+    return address;
+  }
+
+  void assign(InetAddress chosen, boolean isConfirmed) {
+    address = Optional.of(chosen);
+    isAddressConfirmed = isConfirmed;
   }
 
   boolean isFree() {
@@ -147,6 +158,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     made.pipeline().addLast(new HttpClientCodec()).addLast(this);
   }
 
+  /** The certificate must be valid for the node's host as configured, not for its address. */
   private SSLEngine engine(SSLContext tls) {
     SSLEngine engine = tls.createSSLEngine(node.host(), node.port());
     engine.setUseClientMode(true);
@@ -176,13 +188,12 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     hasLoggedIn |= isLoggingIn;
     byte[] body = isLoggingIn ? new byte[0] : sent.requests();
     String path = isLoggingIn ? Login.PATH : PATH;
-    String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
     FullHttpRequest request =
         new DefaultFullHttpRequest(
             HttpVersion.HTTP_1_1, HttpMethod.POST, path, Unpooled.wrappedBuffer(body));
     request
         .headers()
-        .set(HttpHeaderNames.HOST, host + ":" + node.port())
+        .set(HttpHeaderNames.HOST, NodeSelector.authority(node))
         .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
     authorization().ifPresent(by -> request.headers().set(HttpHeaderNames.AUTHORIZATION, by));
     sent.cluster().ifPresent(id -> request.headers().set(CLUSTER, id));
@@ -215,12 +226,19 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    channel = context.channel();
-    write();
+    if (ended) {
+      context.close();
+    } else {
+      channel = context.channel();
+      write();
+    }
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject part) throws IOException {
+    if (failure != null) {
+      return; // The connection is closing, and the rest of the response must not count.
+    }
     if (part.decoderResult().isFailure()) {
       throw new IOException("the response is not valid HTTP", part.decoderResult().cause());
     }
@@ -232,6 +250,9 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       text = new StringBuilder();
       String cluster = head.headers().get(CLUSTER);
       if (cluster != null) {
+        if (!isAddressConfirmed && !worker.cluster().orElse(cluster).equals(cluster)) {
+          throw new IOException("another cluster answers at the last known address of its name");
+        }
         worker.run(() -> worker.answeredBy(cluster));
       }
       String nodes = head.headers().get(NODES);
@@ -359,7 +380,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     ended = true;
-    whenEnded.accept(this);
+    endpoint.remove(this);
     if (channel != null) {
       channel.close();
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import synod.client.config.ClientSettings;
@@ -50,7 +51,7 @@ final class NodeSelector {
   /** The reason to report when another node replaces the {@link #served} node. */
   private String reason = NOT_LISTED;
 
-  /** The latest failure of each node since a request was last served, by node name. */
+  /** The latest failure of each node since a request was last served, by its description. */
   private final Map<String, String> troubles = new TreeMap<>();
 
   NodeSelector(ClientSettings settings, int first, Consumer<Failover> listener, Logger log) {
@@ -92,12 +93,29 @@ final class NodeSelector {
   }
 
   /**
-   * Describes each distinct failure, because a node that is off must not hide what the others say.
+   * Describes each distinct failure with the addresses of its nodes, because a node that is off
+   * must not hide what the others say.
    */
   String trouble() {
+    if (troubles.isEmpty()) {
+      return "no node has answered yet; the client is trying " + describe(current());
+    }
     Map<String, String> byReason = new LinkedHashMap<>();
-    troubles.forEach((node, why) -> byReason.putIfAbsent(why, "node " + node + ": " + why));
-    return troubles.isEmpty() ? "no node has answered yet" : String.join("; ", byReason.values());
+    troubles.forEach(
+        (node, why) -> byReason.merge(why, node, (first, next) -> first + ", node " + next));
+    return byReason.entrySet().stream()
+        .map(entry -> "node " + entry.getValue() + ": " + entry.getKey())
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String describe(Node node) {
+    String address = authority(node);
+    return node.name().equals(address) ? address : node.name() + " at " + address;
+  }
+
+  /** Returns {@code HOST:PORT}, with an IPv6 address in brackets. */
+  static String authority(Node node) {
+    return (node.host().contains(":") ? "[" + node.host() + "]" : node.host()) + ":" + node.port();
   }
 
   /** Records any response from a node, including a refusal. */
@@ -163,7 +181,7 @@ final class NodeSelector {
    */
   void failed(Node node, String why, long now) {
     failedAt.put(node, now);
-    troubles.put(node.name(), why);
+    troubles.put(describe(node), why);
     if (node != current()) {
       return;
     }

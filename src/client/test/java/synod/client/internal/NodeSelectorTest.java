@@ -28,4 +28,18 @@ class NodeSelectorTest {
     assertThat(failovers)
         .containsExactly(new Failover("n2", "n1", "the cluster no longer lists it"));
   }
+
+  @Test
+  void theTroubleNamesEveryAddressThatHasFailed() {
+    ClientSettings settings =
+        ClientSettings.builder().node("n1", "::1", 1).address("b:2,c:3").build();
+    NodeSelector selector = new NodeSelector(settings, 0, failover -> {}, NOPLogger.NOP_LOGGER);
+
+    for (String why : List.of("it is off", "it is off", "it has no quorum")) {
+      selector.failed(selector.current(), why, 0);
+    }
+
+    assertThat(selector.trouble())
+        .isEqualTo("node b:2, node n1 at [::1]:1: it is off; node c:3: it has no quorum");
+  }
 }

@@ -1,0 +1,159 @@
+package synod.client.internal;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.client.config.ClientSettings.Node;
+import synod.concurrent.Causes;
+import synod.io.AddressRotation;
+import synod.io.HostLookups;
+import synod.io.TcpKeepAlive;
+
+/**
+ * The client's connections to one host and port. Each new connection looks up the host's name. If
+ * the lookup is late or fails, the connection uses the last known addresses, so that the client can
+ * still fail over and renew its leases without a name server. Confined to the client's thread.
+ */
+final class NodeEndpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeEndpoint.class);
+  private static final int CONNECT_MILLIS = 2_000;
+
+  /** The time after which a lookup is late. It is well below the default timeout of an attempt. */
+  private static final long LOOKUP_MILLIS = 250;
+
+  private final Node node;
+  private final EventLoopGroup thread;
+  private final AddressRotation addresses = new AddressRotation();
+  private final List<NodeConnection> connections = new ArrayList<>();
+
+  /** Fires when the pending lookup is late; null if no lookup is pending. */
+  private @Nullable Future<?> lookupTimer;
+
+  /** Whether the log says that the last known addresses are in use. */
+  private boolean hasWarned;
+
+  NodeEndpoint(Node node, EventLoopGroup thread) {
+    this.node = node;
+    this.thread = thread;
+  }
+
+  Node node() {
+    return node;
+  }
+
+  /** Returns an idle connection to the address that is in use. */
+  Optional<NodeConnection> freeConnection() {
+    Optional<InetAddress> current = addresses.current();
+    return connections.stream()
+        .filter(connection -> connection.isFree() && connection.address().equals(current))
+        .findFirst();
+  }
+
+  /** Connects a new connection, or ends it with the reason why that is impossible. */
+  void open(NodeConnection connection) {
+    connections.add(connection);
+    if (lookupTimer == null) {
+      Future<?> timer = thread.schedule(this::lookupIsLate, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
+      lookupTimer = timer;
+      HostLookups.addressesOf(node.host())
+          .whenCompleteAsync(
+              (found, failure) -> {
+                timer.cancel(false);
+                lookedUp(found, failure);
+              },
+              thread);
+    } else if (lookupTimer.isDone()) {
+      lookupIsLate();
+    }
+  }
+
+  private void lookupIsLate() {
+    dialWaiting(new HostLookups.Unanswered(node.host()));
+  }
+
+  private void lookedUp(List<InetAddress> found, @Nullable Throwable failure) {
+    lookupTimer = null;
+    if (failure == null) {
+      addresses.update(found);
+      if (hasWarned) {
+        LOG.info("The name {} resolves again", node.host());
+      }
+      hasWarned = false;
+    } else if (!hasWarned && addresses.current().isPresent()) {
+      LOG.warn(
+          "Cannot look up {}, so its last known addresses stay in use: {}",
+          node.host(),
+          Causes.message(failure));
+      hasWarned = true;
+    }
+    dialWaiting(failure);
+  }
+
+  /**
+   * @param lookupFailure null if the lookup has confirmed the addresses
+   */
+  private void dialWaiting(@Nullable Throwable lookupFailure) {
+    Optional<InetAddress> address = addresses.current();
+    for (NodeConnection connection : List.copyOf(connections)) {
+      if (address.isEmpty()) {
+        connection.end(lookupFailure);
+      } else if (connection.address().isEmpty()) {
+        connection.assign(address.get(), lookupFailure == null);
+        dial(connection, address.get());
+      }
+    }
+  }
+
+  private void dial(NodeConnection connection, InetAddress address) {
+    new Bootstrap()
+        .group(thread)
+        .channel(NioSocketChannel.class)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+        .handler(
+            new ChannelInitializer<SocketChannel>() {
+              @Override
+              protected void initChannel(SocketChannel channel) {
+                TcpKeepAlive.enable(
+                    (option, value) ->
+                        channel.config().setOption(NioChannelOption.of(option), value));
+                connection.begin(channel);
+              }
+            })
+        .connect(address, node.port())
+        .addListener(
+            connected -> {
+              if (!connected.isSuccess()) {
+                connection.end(connected.cause());
+              }
+            });
+  }
+
+  /** Sends later batches to the host's next address, if it has several. */
+  void avoidAddressOf(NodeConnection connection) {
+    connection.address().ifPresent(addresses::failed);
+  }
+
+  /** Forgets a connection that has ended. */
+  void remove(NodeConnection connection) {
+    connections.remove(connection);
+  }
+
+  /** Closes connections whose response is overdue. */
+  void endLate() {
+    List.copyOf(connections).forEach(NodeConnection::endIfLate);
+  }
+}
