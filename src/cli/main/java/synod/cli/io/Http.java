@@ -2,8 +2,11 @@ package synod.cli.io;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -11,28 +14,58 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
+import synod.io.AddressRotation;
+import synod.io.HostLookups;
+import synod.membership.Hosts;
 
 /**
  * The HTTP/1.1 client used by all commands, tests and benchmarks. Supports TLS and bearer tokens.
  * Thread-safe.
+ *
+ * <p>The JDK's client connects only to the first address of a name. If a name has several, this
+ * class tries them in turn until one accepts the connection. A request that may have been sent is
+ * never repeated, but after a failure the next request goes to the next address.
  *
  * <p>The blocking methods throw an {@link IOException} if the server is unreachable or the response
  * is lost. If the thread is interrupted, they throw a {@link CancelledException} and preserve the
  * interrupt status.
  */
 public final class Http {
+  static {
+    // A request to one of a name's addresses must still name the host. The JDK reads this once.
+    System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
+  }
+
+  private static final int SERVICE_UNAVAILABLE = 503;
+
   private final HttpClient client;
+  private final Optional<SSLContext> trust;
+
+  /** The servers whose names have several addresses, by the host and port of their URLs. */
+  private final Map<String, Service> services = new ConcurrentHashMap<>();
+
   private final Duration timeout;
   private final Optional<Supplier<String>> token;
+
+  /**
+   * @param client accepts only certificates for the service's name, although its URLs have IP
+   *     addresses
+   */
+  private record Service(AddressRotation addresses, HttpClient client) {}
 
   /** Creates a client for servers that require neither TLS nor tokens. */
   public Http(Duration timeout) {
@@ -46,14 +79,19 @@ public final class Http {
    * @param trust the TLS context, for nodes that use TLS
    */
   public Http(Duration timeout, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
+    this.timeout = timeout;
+    this.token = token;
+    this.trust = trust;
+    this.client = newClient(trust);
+  }
+
+  private HttpClient newClient(Optional<SSLContext> tls) {
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
     // The Java client connects directly too, and all commands must reach the same nodes.
     builder.proxy(HttpClient.Builder.NO_PROXY);
-    trust.ifPresentOrElse(builder::sslContext, () -> disableTls(builder));
-    this.client = builder.build();
-    this.timeout = timeout;
-    this.token = token;
+    tls.ifPresentOrElse(builder::sslContext, () -> disableTls(builder));
+    return builder.build();
   }
 
   /**
@@ -100,8 +138,86 @@ public final class Http {
   public <T> HttpResponse<T> ask(HttpRequest.Builder request, BodyHandler<T> body)
       throws IOException {
     Duration limit = request.build().timeout().orElse(timeout);
-    CompletableFuture<HttpResponse<T>> response =
-        client.sendAsync(authorized(request.timeout(limit)), body);
+    HttpRequest built = authorized(request.timeout(limit));
+    long deadline = System.nanoTime() + limit.toNanos();
+    List<InetAddress> found = addressesOf(built.uri().getHost(), limit);
+    if (found.size() == 1) {
+      return send(client, until(deadline, built).build(), body);
+    }
+    Service service =
+        services.computeIfAbsent(built.uri().getAuthority(), key -> newService(built.uri()));
+    for (int untried = found.size() - 1; ; untried--) {
+      InetAddress address = service.addresses().update(found);
+      try {
+        HttpResponse<T> response =
+            send(service.client(), addressed(built, address, deadline), body);
+        if (response.statusCode() == SERVICE_UNAVAILABLE) {
+          service.addresses().failed(address);
+        }
+        return response;
+      } catch (IOException e) {
+        service.addresses().failed(address);
+        if (!isNeverSent(e) || untried == 0 || System.nanoTime() - deadline >= 0) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Looks up all addresses of a host.
+   *
+   * @throws ConnectException if the host is unknown, or the name server has not answered in time
+   */
+  public static List<InetAddress> addressesOf(String host, Duration limit) throws ConnectException {
+    Throwable cause;
+    try {
+      return HostLookups.addressesOf(host).get(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      cause = new HostLookups.Unanswered(host);
+    } catch (ExecutionException e) {
+      cause = Causes.root(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancelledException(e);
+    }
+    ConnectException failure = new ConnectException(host + " " + Causes.unreachable(cause));
+    failure.initCause(cause);
+    throw failure;
+  }
+
+  private Service newService(URI url) {
+    return new Service(
+        new AddressRotation(),
+        trust.map(tls -> newClient(Optional.of(NamedTls.of(tls, url.getHost())))).orElse(client));
+  }
+
+  /** Copies a request, with the time that is left as its timeout. */
+  private static HttpRequest.Builder until(long deadline, HttpRequest request) {
+    return HttpRequest.newBuilder(request, (name, value) -> true)
+        .timeout(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
+  }
+
+  /** Copies a request for one address of its host. */
+  private static HttpRequest addressed(HttpRequest request, InetAddress address, long deadline) {
+    URI url = request.uri();
+    String rest = url.toString().substring((url.getScheme() + "://" + url.getHost()).length());
+    return until(deadline, request)
+        .uri(URI.create(url.getScheme() + "://" + Hosts.bracketed(address.getHostAddress()) + rest))
+        .setHeader("Host", url.getAuthority())
+        .build();
+  }
+
+  private static boolean isNeverSent(IOException failure) {
+    return failure instanceof ConnectException
+        || failure instanceof HttpConnectTimeoutException
+        || failure instanceof SSLHandshakeException;
+  }
+
+  private static <T> HttpResponse<T> send(
+      HttpClient client, HttpRequest request, BodyHandler<T> body) throws IOException {
+    Duration limit = request.timeout().orElseThrow();
+    CompletableFuture<HttpResponse<T>> response = client.sendAsync(request, body);
     try {
       // The request's own timeout ends with the headers, but a node can also stall in the body.
       return response.get(limit.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS);

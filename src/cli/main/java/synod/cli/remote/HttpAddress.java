@@ -1,17 +1,22 @@
 package synod.cli.remote;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
 import synod.client.config.ClientSettings;
+import synod.io.HostLookups;
 import synod.membership.Hosts;
 
 /**
@@ -22,7 +27,7 @@ import synod.membership.Hosts;
  */
 public record HttpAddress(String name, String host, int port, boolean tls, boolean servesClients)
     implements HttpNode {
-  private static final int PROBE_MILLIS = 100;
+  private static final Duration PROBE = Duration.ofMillis(100);
   private static final Pattern ADDRESS =
       Pattern.compile(
           "(?i)((?<scheme>https?)://)?(?<host>\\[[^/]+]|[^/:@?#]+)(:(?<port>[0-9]+))?/?");
@@ -77,15 +82,32 @@ public record HttpAddress(String name, String host, int port, boolean tls, boole
   }
 
   /**
-   * Whether connecting to this address fails immediately. Returns false for a node that is merely
-   * slow.
+   * Whether connecting fails immediately at every address of the host. Returns false for a node or
+   * a name server that is merely slow.
    */
   boolean refusesConnections() {
+    try {
+      return Http.addressesOf(host, PROBE).stream().allMatch(this::refusesAt);
+    } catch (ConnectException e) {
+      return !(e.getCause() instanceof HostLookups.Unanswered);
+    }
+  }
+
+  private boolean refusesAt(InetAddress address) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(host, port), PROBE_MILLIS);
+      socket.connect(new InetSocketAddress(address, port), (int) PROBE.toMillis());
       return false;
     } catch (IOException e) {
       return !(e instanceof SocketTimeoutException);
+    }
+  }
+
+  /** Returns how many addresses the host has; 0 if its name does not resolve within the limit. */
+  int countAddresses(Duration limit) {
+    try {
+      return Http.addressesOf(host, limit).size();
+    } catch (ConnectException e) {
+      return 0;
     }
   }
 
@@ -96,6 +118,6 @@ public record HttpAddress(String name, String host, int port, boolean tls, boole
 
   /** Returns the URL, with a remark if its host name does not resolve. Blocks. */
   String describe() {
-    return url() + (new InetSocketAddress(host, port).isUnresolved() ? " (unknown host)" : "");
+    return url() + (countAddresses(PROBE) == 0 ? " (unknown host)" : "");
   }
 }

@@ -83,11 +83,17 @@ public final class HttpNodes {
         .body();
   }
 
-  /** Returns the nodes that serve clients, in round-robin order from a random starting node. */
+  /**
+   * Returns the nodes that serve clients, in round-robin order from a random starting node. A
+   * single name may stand for the whole cluster, so it gets one turn for each of its addresses.
+   */
   public List<HttpAddress> gatewaysInTurn() {
     if (gateways.isEmpty()) {
       throw new RefusedException(
           Reason.UNAVAILABLE, HttpAddress.names(addresses) + " doesn't serve clients");
+    } else if (gateways.size() == 1) {
+      HttpAddress only = gateways.get(0);
+      return Collections.nCopies(Math.max(1, only.countAddresses(CONNECT_TIMEOUT)), only);
     }
     List<HttpAddress> order = new ArrayList<>(gateways);
     Collections.rotate(order, ThreadLocalRandom.current().nextInt(order.size()));
@@ -131,14 +137,15 @@ public final class HttpNodes {
     Map<HttpAddress, String> troubles = new HashMap<>();
     while (true) {
       int unreachable = 0;
-      for (HttpAddress node : gatewaysInTurn()) {
+      List<HttpAddress> turns = gatewaysInTurn();
+      for (HttpAddress node : turns) {
         Duration left = Duration.ofNanos(deadline - System.nanoTime());
         if (left.toMillis() < 1) {
           throw refused("not served within " + timeout.toMillis() + " ms", troubles);
         }
         // Reads can be retried, so reserve time to try another node if this node doesn't respond.
         Duration limit =
-            isWrite || gateways.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
+            isWrite || turns.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
         try {
           HttpAnswer answer = ask(request.apply(node, limit), limit);
           if (answer.status() != SERVICE_UNAVAILABLE) {
@@ -165,7 +172,7 @@ public final class HttpNodes {
           }
         }
       }
-      if (unreachable == gateways.size()) {
+      if (unreachable == turns.size()) {
         throw unreachable("(" + text(troubles) + ")");
       }
       CancellableWaits.pause(PAUSE);
