@@ -33,6 +33,7 @@ final class ClientContext {
   private final LeaseRenewer renewer;
   private final Operations operations;
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+  private final RetryLog watchRetries = new RetryLog(this, "watch for changes");
   private final LockHolds holds = new LockHolds();
   private final KeyUpdates updates = new KeyUpdates();
   private final LeaseKeeper leases = new LeaseKeeper();
@@ -44,7 +45,7 @@ final class ClientContext {
     this.worker = worker;
     this.scheduler = scheduler;
     this.operations = new Operations(worker);
-    this.renewer = new LeaseRenewer(operations, scheduler);
+    this.renewer = new LeaseRenewer(operations, scheduler, new RetryLog(this, "renew leases"));
     this.history = new ObservedRevisions(this);
     operations.onStoreReplaced(this::storeReplaced);
     stopped = worker.stopped().handle((done, failure) -> true).thenRun(this::stop);
@@ -84,6 +85,11 @@ final class ClientContext {
   /** Returns the watches that have not ended. */
   Set<Watch> watches() {
     return watches;
+  }
+
+  /** All watches share one log, so that an outage causes one warning instead of thousands. */
+  RetryLog watchRetries() {
+    return watchRetries;
   }
 
   LockHolds holds() {

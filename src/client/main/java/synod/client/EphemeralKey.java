@@ -32,6 +32,7 @@ public final class EphemeralKey implements AutoCloseable {
   private final String key;
   private final String value;
   private final Duration ttl;
+  private final RetryLog retries;
   private final CompletableFuture<Void> registered = new CompletableFuture<>();
 
   // The following fields are guarded by this object's monitor.
@@ -47,7 +48,6 @@ public final class EphemeralKey implements AutoCloseable {
   /** Whether the first write, which alone replaces any existing value, has succeeded. */
   private boolean wasWritten;
 
-  private @Nullable String lastWarning;
   private boolean isClosed;
 
   private EphemeralKey(SynodClient client, String key, String value, Duration ttl) {
@@ -58,6 +58,7 @@ public final class EphemeralKey implements AutoCloseable {
     }
     this.value = Objects.requireNonNull(value, "value");
     this.ttl = LeaseBudget.requireValid(ttl);
+    this.retries = new RetryLog(Internals.context(client), "register " + key);
   }
 
   static EphemeralKey register(SynodClient client, String key, String value, Duration ttl) {
@@ -158,7 +159,7 @@ public final class EphemeralKey implements AutoCloseable {
       }
       wasWritten = true;
       isAttached = isOwn;
-      lastWarning = null;
+      retries.succeeded();
       registered.complete(null);
       Retries.after(client, ttl.dividedBy(3), () -> check(owner));
     }
@@ -173,6 +174,7 @@ public final class EphemeralKey implements AutoCloseable {
         .whenComplete(
             (read, failure) -> {
               if (failure != null) {
+                report(failure);
                 Retries.later(client, () -> check(owner));
               } else if (read.entry().isEmpty()) {
                 put(owner, WriteOptions.DEFAULT.ifAbsent());
@@ -191,10 +193,7 @@ public final class EphemeralKey implements AutoCloseable {
     if (!Retries.isTransient(client, failure)) {
       registered.completeExceptionally(failure);
     }
-    if (lastWarning == null) {
-      lastWarning = String.valueOf(failure.getMessage());
-      LOG.warn("Cannot register {}, and will keep trying: {}", key, lastWarning);
-    }
+    retries.failed(failure);
   }
 
   /**

@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.exception.RefusedException;
 import synod.client.internal.RecipeKind;
 import synod.client.thread.Scheduler;
@@ -43,7 +41,6 @@ import synod.model.internal.LeaseBudget;
  * must not overlap. Thread-safe.
  */
 public final class GroupMembership implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
 
   /** Configures a member or an observer. Not thread-safe. */
   public static final class Builder {
@@ -120,6 +117,9 @@ public final class GroupMembership implements AutoCloseable {
 
   private final SynodClient client;
   private final Scheduler scheduler;
+  private final RetryLog joining;
+  private final RetryLog following;
+  private final RetryLog publishing;
   private final String name;
   private final String prefix;
   private final Duration ttl;
@@ -150,7 +150,6 @@ public final class GroupMembership implements AutoCloseable {
 
   private @Nullable LockRequest request;
   private @Nullable Ownership place;
-  private @Nullable String lastWarning;
   private boolean isClosed;
 
   private GroupMembership(Builder builder, @Nullable String id) {
@@ -162,6 +161,10 @@ public final class GroupMembership implements AutoCloseable {
     payload = builder.payload;
     ttl = builder.ttl;
     listener = new SerialListener<>(builder.listener, scheduler.callbacks());
+    ClientContext context = Internals.context(client);
+    joining = new RetryLog(context, "join the group " + name);
+    following = new RetryLog(context, "follow the group " + name);
+    publishing = new RetryLog(context, "publish the payload in the group " + name);
   }
 
   /**
@@ -232,7 +235,13 @@ public final class GroupMembership implements AutoCloseable {
       isWritingPayload = true;
       current
           .publish(wanted)
-          .whenComplete((exists, failure) -> retry(failure, this::payloadWritten));
+          .whenComplete(
+              (exists, failure) -> {
+                if (failure == null) {
+                  publishing.succeeded();
+                }
+                retry(publishing, failure, this::payloadWritten);
+              });
     }
   }
 
@@ -245,11 +254,11 @@ public final class GroupMembership implements AutoCloseable {
     if (hasEnded()) {
       return;
     }
-    request = LockRequest.start(queue, payload.getBytes(UTF_8), LockRequest.FOREVER);
+    request = LockRequest.start(queue, payload.getBytes(UTF_8), LockRequest.FOREVER, joining);
     request
         .granted()
         .thenCompose(granted -> stay(granted.orElseThrow()))
-        .whenComplete((left, failure) -> retry(failure, () -> join(queue)));
+        .whenComplete((left, failure) -> retry(joining, failure, () -> join(queue)));
   }
 
   /** Completes when the membership has ended and the listener has been notified. */
@@ -279,10 +288,11 @@ public final class GroupMembership implements AutoCloseable {
         && Causes.unwrap(failure) instanceof RefusedException refused) {
       refusal = refused;
     }
-    retry(failure, this::follow);
+    retry(following, failure, this::follow);
   }
 
   private synchronized void update(PrefixCache updated) {
+    following.succeeded();
     cache = updated;
     refusal = null;
     if (isClosed) {
@@ -339,16 +349,14 @@ public final class GroupMembership implements AutoCloseable {
     return hasEnded;
   }
 
-  private synchronized void retry(@Nullable Throwable failure, Runnable attempt) {
+  private synchronized void retry(RetryLog log, @Nullable Throwable failure, Runnable attempt) {
     if (hasEnded()) {
       return;
     }
-    if (failure != null && !Retries.isTransient(client, failure)) {
-      ready.completeExceptionally(failure);
-      String problem = Causes.unwrap(failure).getMessage();
-      if (!Objects.equals(lastWarning, problem)) {
-        lastWarning = problem;
-        LOG.warn("Cannot use the group {}, and will keep trying: {}", name, problem);
+    if (failure != null) {
+      log.failed(failure);
+      if (!Retries.isTransient(client, failure)) {
+        ready.completeExceptionally(failure);
       }
     }
     Retries.later(client, attempt);

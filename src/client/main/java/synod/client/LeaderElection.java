@@ -150,6 +150,7 @@ public final class LeaderElection implements AutoCloseable {
   private final SynodClient client;
   private final Scheduler scheduler;
   private final LockQueue queue;
+  private final RetryLog retries;
   private final byte[] value;
   private final List<Listener> listeners;
   private final CompletableFuture<String> finished = new CompletableFuture<>();
@@ -170,13 +171,13 @@ public final class LeaderElection implements AutoCloseable {
   /** The store's rejection of the latest request, until the next request is made. */
   private @Nullable Throwable rejection;
 
-  private @Nullable String lastWarning;
   private boolean isClosed;
 
   private LeaderElection(Builder builder) {
     client = builder.client;
     queue = LockQueue.exclusive(client, builder.name, builder.prefix, builder.ttl);
     scheduler = Internals.scheduler(client);
+    retries = new RetryLog(Internals.context(client), "join the election " + builder.name);
     value = builder.value;
     listeners = List.copyOf(builder.listeners);
   }
@@ -280,7 +281,7 @@ public final class LeaderElection implements AutoCloseable {
       finished.complete("closed");
       return;
     }
-    request = LockRequest.start(queue, value, LockRequest.FOREVER);
+    request = LockRequest.start(queue, value, LockRequest.FOREVER, retries);
     request
         .granted()
         .whenCompleteAsync(
@@ -301,9 +302,8 @@ public final class LeaderElection implements AutoCloseable {
     request = null;
     rejection = failure;
     notifyAll();
-    if (!client.isClosed() && !Objects.equals(lastWarning, failure.getMessage())) {
-      lastWarning = failure.getMessage();
-      LOG.warn("Cannot join the election {}, and will keep trying: {}", name(), lastWarning);
+    if (!client.isClosed()) {
+      retries.failed(failure);
     }
     Retries.later(client, this::campaign);
   }

@@ -27,13 +27,15 @@ final class LeaseRenewer {
 
   private final Operations operations;
   private final Scheduler scheduler;
+  private final RetryLog retries;
 
   /** The leases without a renewal in flight, and their timers. Guarded by this monitor. */
   private final Map<Lease, Future<?>> waiting = new LinkedHashMap<>();
 
-  LeaseRenewer(Operations operations, Scheduler scheduler) {
+  LeaseRenewer(Operations operations, Scheduler scheduler, RetryLog retries) {
     this.operations = operations;
     this.scheduler = scheduler;
+    this.retries = retries;
   }
 
   /** Schedules the next renewal of leases. */
@@ -83,6 +85,7 @@ final class LeaseRenewer {
   private void take(List<Lease> leases, long sentAt, Outcome outcome) {
     if (outcome instanceof Outcome.Written written
         && written.result() instanceof Result.LeasesRenewed renewed) {
+      retries.succeeded();
       List<Lease> alive = new ArrayList<>();
       for (int i = 0; i < leases.size(); i++) {
         Lease lease = leases.get(i);
@@ -102,6 +105,7 @@ final class LeaseRenewer {
       // The store refuses the whole batch if the user may not write the keys of one lease.
       leases.forEach(lease -> renew(List.of(lease)));
     } else {
+      retries.failed(outcome);
       schedule(leases, PAUSE);
     }
   }

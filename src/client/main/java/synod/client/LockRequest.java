@@ -14,8 +14,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
@@ -30,7 +28,6 @@ import synod.model.Reason;
  * from {@link #granted} or call {@link #withdraw}. Thread-safe.
  */
 final class LockRequest {
-  private static final Logger LOG = LoggerFactory.getLogger(LockRequest.class);
 
   /** The timeout of a request that waits without a limit. */
   static final long FOREVER = Long.MAX_VALUE;
@@ -42,6 +39,7 @@ final class LockRequest {
   private final LockQueue queue;
   private final byte[] value;
   private final boolean waits;
+  private final RetryLog retries;
   private final CompletableFuture<Optional<Ownership>> granted = new CompletableFuture<>();
 
   /** Completes when the request has to wait for another holder or for the store. */
@@ -50,13 +48,12 @@ final class LockRequest {
   /** This request's latest key in the queue; null until the request has joined the queue. */
   private volatile @Nullable Ownership place;
 
-  private volatile boolean hasFailed;
-
-  private LockRequest(LockQueue queue, byte[] value, boolean waits) {
+  private LockRequest(LockQueue queue, byte[] value, boolean waits, RetryLog retries) {
     this.client = queue.client();
     this.queue = queue;
     this.value = value;
     this.waits = waits;
+    this.retries = retries;
   }
 
   /**
@@ -64,7 +61,15 @@ final class LockRequest {
    *     to wait, or {@link #FOREVER}
    */
   static LockRequest start(LockQueue queue, byte[] value, long nanos) {
-    LockRequest request = new LockRequest(queue, value, nanos > 0);
+    RetryLog retries = new RetryLog(Internals.context(queue.client()), "acquire " + queue.name());
+    return start(queue, value, nanos, retries);
+  }
+
+  /**
+   * @param retries the log of a recipe that repeats a request that the store has rejected
+   */
+  static LockRequest start(LockQueue queue, byte[] value, long nanos, RetryLog retries) {
+    LockRequest request = new LockRequest(queue, value, nanos > 0, retries);
     if (nanos > 0 && nanos != FOREVER) {
       request.after(nanos, () -> request.blocked.thenRun(request::giveUp));
       request.after(Math.max(nanos, FIRST_ATTEMPT.toNanos()), request::giveUp);
@@ -221,6 +226,7 @@ final class LockRequest {
     if (granted.isDone()) {
       own.leave();
     } else if (isFirst) {
+      retries.succeeded();
       atFront.complete(true);
     } else {
       findPredecessors(own, atFront);
@@ -238,6 +244,7 @@ final class LockRequest {
         .thenAcceptBoth(
             previous,
             (read, found) -> {
+              retries.succeeded();
               if (!own.isOwnKey(read)) {
                 atFront.completeExceptionally(unavailable("the request's key was deleted"));
               } else if (queue.admits(found.entries())) {
@@ -251,6 +258,7 @@ final class LockRequest {
         .exceptionally(
             failure -> {
               if (waits && Retries.isTransient(client, failure)) {
+                retries.failed(failure);
                 Retries.later(client, () -> findPredecessors(own, atFront));
               } else {
                 atFront.completeExceptionally(failure);
@@ -286,13 +294,7 @@ final class LockRequest {
     } else if (!waits || !Retries.isTransient(client, cause)) {
       granted.completeExceptionally(cause);
     } else if (!granted.isDone()) {
-      String format = "The request for {} waits until the store is available: {}";
-      if (hasFailed) {
-        LOG.debug(format, queue.name(), cause.getMessage());
-      } else {
-        LOG.info(format, queue.name(), cause.getMessage());
-      }
-      hasFailed = true;
+      retries.failed(cause);
       blocked.complete(null);
       Retries.later(client, this::attempt);
     }

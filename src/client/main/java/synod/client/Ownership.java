@@ -201,24 +201,37 @@ public final class Ownership implements AutoCloseable {
 
   /** Starts watching the owner's key, because an operator can delete it or revoke its lease. */
   void watchKeyLater() {
-    Future<?> timer = Retries.after(client, WATCH_DELAY, this::checkKey);
+    Future<?> timer =
+        Retries.after(client, WATCH_DELAY, () -> checkKey(retryLog("check the ownership of")));
     ended.thenRun(() -> timer.cancel(false));
   }
 
-  private void checkKey() {
+  private RetryLog retryLog(String verb) {
+    return new RetryLog(Internals.context(client), verb + " " + name());
+  }
+
+  private void checkKey(RetryLog retries) {
     if (isHeld()) {
       client
           .get(key)
           .whenComplete(
               (read, failure) -> {
                 if (failure != null) {
-                  Retries.later(client, this::checkKey);
+                  checkKeyAgain(retries, failure);
                 } else if (isOwnKey(read)) {
-                  watchKey(read.revision() + 1);
+                  retries.succeeded();
+                  watchKey(read.revision() + 1, retries);
                 } else {
                   loseKey();
                 }
               });
+    }
+  }
+
+  private void checkKeyAgain(RetryLog retries, Throwable failure) {
+    if (isHeld()) {
+      retries.failed(failure);
+      Retries.later(client, () -> checkKey(retries));
     }
   }
 
@@ -227,7 +240,7 @@ public final class Ownership implements AutoCloseable {
     lose(whyKeyIsGone());
   }
 
-  private void watchKey(long from) {
+  private void watchKey(long from, RetryLog retries) {
     Watch watch =
         client.watchEach(
             WatchQuery.of(KeyRange.of(key)).from(from),
@@ -242,7 +255,7 @@ public final class Ownership implements AutoCloseable {
         .whenComplete(
             (end, failure) -> {
               if (failure != null) {
-                Retries.later(client, this::checkKey);
+                Retries.later(client, () -> checkKey(retries));
               }
             });
   }
@@ -263,6 +276,10 @@ public final class Ownership implements AutoCloseable {
    * @return the result of the first attempt
    */
   CompletionStage<Void> downgrade() {
+    return downgrade(retryLog("downgrade"));
+  }
+
+  private CompletionStage<Void> downgrade(RetryLog retries) {
     isDowngraded = true;
     if (!isHeld()) {
       return CompletableFuture.failedStage(lostException());
@@ -270,8 +287,11 @@ public final class Ownership implements AutoCloseable {
     return publish(LockQueue.DOWNGRADED)
         .whenComplete(
             (exists, failure) -> {
-              if (failure != null && Retries.isTransient(client, failure)) {
-                Retries.later(client, this::downgrade);
+              if (failure == null) {
+                retries.succeeded();
+              } else if (Retries.isTransient(client, failure)) {
+                retries.failed(failure);
+                Retries.later(client, () -> downgrade(retries));
               }
             })
         .thenAccept(

@@ -62,6 +62,7 @@ public final class PrefixCache implements AutoCloseable {
   private final ClientContext context;
   private final String prefix;
   private final Listener listener;
+  private final RetryLog retries;
   private final CompletableFuture<PrefixCache> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -95,6 +96,7 @@ public final class PrefixCache implements AutoCloseable {
     this.context = Internals.context(client);
     this.prefix = Objects.requireNonNull(prefix, "prefix");
     this.listener = Objects.requireNonNull(listener, "listener");
+    this.retries = new RetryLog(context, "reload the cache of " + prefix);
     this.history = context.history();
   }
 
@@ -223,6 +225,7 @@ public final class PrefixCache implements AutoCloseable {
               if (problem != null) {
                 loadFailed(Causes.unwrap(problem));
               } else if (asked.equals(context.history())) {
+                retries.succeeded();
                 take(asked, difference(read), read.revision(), true);
                 watch(asked, read.revision() + 1);
               } else {
@@ -238,6 +241,7 @@ public final class PrefixCache implements AutoCloseable {
     } else if (client.isClosed()) {
       close();
     } else if (problem instanceof CompactedException || Retries.isTransient(client, problem)) {
+      retries.failed(problem);
       Retries.after(client, PAUSE, this::load);
     } else {
       end(problem);

@@ -49,6 +49,11 @@ final class Retries {
    * @return the result of the first attempt
    */
   static CompletionStage<?> revoke(SynodClient client, Lease lease) {
+    String work = "revoke the lease " + lease.name();
+    return revoke(client, lease, new RetryLog(Internals.context(client), work));
+  }
+
+  private static CompletionStage<?> revoke(SynodClient client, Lease lease, RetryLog retries) {
     if (client.isClosed()) {
       // A closing client revokes its leases itself, after it has notified their holders.
       return CompletableFuture.completedStage(null);
@@ -57,8 +62,11 @@ final class Retries {
         .revoke()
         .whenComplete(
             (revision, failure) -> {
-              if (failure != null && isTransient(client, failure)) {
-                later(client, () -> revoke(client, lease));
+              if (failure == null) {
+                retries.succeeded();
+              } else if (isTransient(client, failure)) {
+                retries.failed(failure);
+                later(client, () -> revoke(client, lease, retries));
               }
             });
   }

@@ -130,6 +130,7 @@ final class Revisions {
             null,
             outcome -> {
               if (!take(first, outcome)) {
+                client.watchRetries().failed(outcome);
                 client.scheduler().later(PAUSE, this::again);
               }
             });
@@ -147,6 +148,7 @@ final class Revisions {
    */
   private boolean take(Waiter first, Outcome outcome) {
     if (outcome instanceof Outcome.Answered answered) {
+      client.watchRetries().succeeded();
       synchronized (this) {
         known = Math.max(known, answered.answer().revision());
       }

@@ -125,6 +125,7 @@ public final class Watch implements AutoCloseable {
               } else if (!asked.equals(client.history())) {
                 findStart();
               } else {
+                client.watchRetries().succeeded();
                 long revision = answered.answer().revision();
                 start(asked, revision + 1);
                 deliver(List.of(), next, revision);
@@ -216,6 +217,7 @@ public final class Watch implements AutoCloseable {
 
   /** Handles the changes that follow the read position. */
   void take(Query.ChangesAnswer page) {
+    client.watchRetries().succeeded();
     position = page.position();
     begun.addAll(page.changes());
     if (page.next() == next && position > 0) {
@@ -266,6 +268,7 @@ public final class Watch implements AutoCloseable {
     } else if (outcome instanceof Outcome.Refused refused && Refusals.isPermanent(refused)) {
       end(new RefusedException(refused.reason(), refused.detail()));
     } else if (!hasEnded()) {
+      client.watchRetries().failed(outcome);
       client.scheduler().later(PAUSE, again);
     }
   }

@@ -4,23 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import synod.client.ManualStore.Sent;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.client.thread.Scheduler;
-import synod.concurrent.Worker;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -32,62 +27,8 @@ import synod.model.request.Outcome;
 class CleanupTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 
-  private final Manual store = new Manual();
+  private final ManualStore store = new ManualStore();
   private final DefaultClient client = new DefaultClient(store, store);
-
-  private record Sent(Operation operation, Consumer<Outcome> whenDone) {}
-
-  /** Lets the test answer each operation, and runs callbacks on the test's thread. */
-  private static final class Manual implements Worker, Scheduler {
-    final Queue<Sent> sent = new ArrayDeque<>();
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    final Queue<Runnable> timers = new ArrayDeque<>();
-
-    long nanos;
-
-    void reply(Outcome outcome) {
-      sent.remove().whenDone().accept(outcome);
-      runTasks();
-    }
-
-    void runTasks() {
-      while (!tasks.isEmpty()) {
-        tasks.remove().run();
-      }
-    }
-
-    @Override
-    public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-      sent.add(new Sent(operation, whenDone));
-    }
-
-    @Override
-    public void close() {
-      stopped.complete(null);
-    }
-
-    @Override
-    public CompletionStage<?> stopped() {
-      return stopped;
-    }
-
-    @Override
-    public long nanoTime() {
-      return nanos;
-    }
-
-    @Override
-    public Future<?> later(Duration delay, Runnable task) {
-      timers.add(task);
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public Executor callbacks() {
-      return tasks::add;
-    }
-  }
 
   @Test
   void aLeaseThatIsGrantedAfterAnInterruptIsRevoked() {
