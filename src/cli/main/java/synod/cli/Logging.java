@@ -18,6 +18,9 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.status.NopStatusListener;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -28,6 +31,7 @@ import org.slf4j.Marker;
 import synod.cli.io.Launcher;
 import synod.log.Log;
 import synod.log.LogQueue;
+import synod.storage.file.ExternalFiles;
 
 /**
  * Configures Logback for the command line and its nodes. The configuration is written in Java,
@@ -100,7 +104,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
         "json".equals(System.getProperty("synod.log.format")) ? new JsonLine() : new Line());
     encoder.start();
     OutputStreamAppender<ILoggingEvent> appender;
-    if (target.equals("System.out") || target.equals("System.err")) {
+    if (isConsole(target)) {
       ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
       console.setTarget(target);
       appender = console;
@@ -112,8 +116,11 @@ public final class Logging extends ContextAwareBase implements Configurator {
     appender.setContext(logs);
     appender.setName(target);
     appender.setEncoder(encoder);
-    appender.start();
     return appender;
+  }
+
+  private static boolean isConsole(String target) {
+    return target.equals("System.out") || target.equals("System.err");
   }
 
   private static String message(ILoggingEvent event) {
@@ -159,7 +166,29 @@ public final class Logging extends ContextAwareBase implements Configurator {
       LogQueue.SHARED.add(
           String.valueOf(event.getFormattedMessage()).length(),
           event.getThrowableProxy() != null,
-          () -> target.doAppend(event));
+          () -> ExternalFiles.access(target.getName(), this::warnOnConsole, () -> write(event)));
+    }
+
+    /** The first line opens the target, because opening a file can hang like writing to it. */
+    private void write(ILoggingEvent event) {
+      if (!target.isStarted()) {
+        target.start();
+      }
+      target.doAppend(event);
+    }
+
+    /**
+     * A log file that hangs cannot show the warning about itself. Standard error may hang as well,
+     * so the warning gets a thread of its own, which does not hold the lock of {@link System#err}.
+     */
+    private void warnOnConsole(String warning) {
+      if (!isConsole(target.getName())) {
+        PrintStream err =
+            new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+        Thread thread = new Thread(() -> err.println("synod: " + warning), "synod-log-warning");
+        thread.setDaemon(true);
+        thread.start();
+      }
     }
   }
 

@@ -91,6 +91,7 @@ class LoggingTest {
             written.complete(event.getFormattedMessage());
           }
         };
+    pipe.setName("System.out");
     pipe.start();
     Logger logger = new LoggerContext().getLogger("io.netty");
     new Logging.Queued(pipe).doAppend(new LoggingEvent("", logger, Level.WARN, "slow", null, null));

@@ -47,16 +47,23 @@ public final class PemFiles {
 
   private PemFiles() {}
 
+  /** Reads a currently valid certificate, and any intermediate CAs that follow it. */
+  public static List<X509Certificate> chain(Path file) throws IOException {
+    List<X509Certificate> chain = certificates(file);
+    requireOneValid(file, chain.subList(0, 1));
+    return chain;
+  }
+
   /**
-   * Reads a currently valid certificate, any intermediate CAs that follow it, and its key.
+   * Reads the key of a certificate.
    *
+   * @param chain the {@link #chain} in the file {@code certificate}
    * @param key an unencrypted RSA, EC or EdDSA key in PKCS #8, PKCS #1 or SEC 1
    * @param keyMayBeOpen whether to accept a key file that every user of the machine can access
    */
-  public static OwnCertificate own(Path certificate, Path key, boolean keyMayBeOpen)
+  public static OwnCertificate withKey(
+      Path certificate, List<X509Certificate> chain, Path key, boolean keyMayBeOpen)
       throws IOException {
-    List<X509Certificate> chain = certificates(certificate);
-    requireOneValid(certificate, chain.subList(0, 1));
     PublicKey shown = chain.get(0).getPublicKey();
     PrivateKey secret = key(key, keyMayBeOpen, shown);
     try {
@@ -96,10 +103,11 @@ public final class PemFiles {
   private static <T> List<T> parse(Path file, String label, String what, Parser<T> parser)
       throws IOException {
     SecretFile.requireReadable(file);
+    String text = Files.readString(file, ISO_8859_1);
     List<T> parsed = new ArrayList<>();
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      for (String block : blocks(Files.readString(file, ISO_8859_1), label)) {
+      for (String block : blocks(text, label)) {
         parsed.add(parser.parse(factory, new ByteArrayInputStream(block.getBytes(ISO_8859_1))));
       }
     } catch (GeneralSecurityException e) {

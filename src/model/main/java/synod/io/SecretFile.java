@@ -54,7 +54,8 @@ public final class SecretFile {
 
   static void requireReadable(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException(file + ": no such file");
+      throw new IOException(
+          file + (Files.exists(file) ? ": is not a regular file" : ": no such file"));
     }
     if (!Files.isReadable(file)) {
       throw new IOException(file + ": can't be read by this user");

@@ -1,7 +1,7 @@
 package synod.http;
 
 import com.typesafe.config.ConfigFactory;
-import java.time.Instant;
+import java.time.InstantSource;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -20,6 +20,6 @@ public final class TestCredentials {
 
   /** Reloads the credentials, as a running node does every ten seconds. */
   public static void renew(NodeConfig.Security security) {
-    new CredentialRenewal(security).look(Instant.now());
+    CredentialRenewal.checks(security, InstantSource.system()).forEach(Runnable::run);
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.concurrent.Causes;
+import synod.storage.file.ExternalFiles;
 
 /**
  * The pid file of a local cluster's node, as that node sees it. A node runs only while the file
@@ -59,8 +60,8 @@ public final class PidFile {
   /** Blocks until the node must stop, and returns the reason. */
   public String awaitStop() {
     Path request = stopRequest(file);
-    while (!Files.notExists(file)) {
-      if (Files.exists(request)) {
+    while (!ExternalFiles.access(file, () -> Files.notExists(file))) {
+      if (ExternalFiles.access(file, () -> Files.exists(request))) {
         return "a command has requested it";
       }
       CancellableWaits.pause(POLL);

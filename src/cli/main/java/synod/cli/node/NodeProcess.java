@@ -45,7 +45,7 @@ final class NodeProcess {
    * Runs the node until it is stopped.
    *
    * @param akka the complete configuration of the node's actor system
-   * @param whenReady called once the node is ready
+   * @param whenReady called on a thread of its own once the node is ready
    * @param others further endpoints of the node
    * @throws CommandFailedException if the node stops unexpectedly
    */
@@ -95,7 +95,8 @@ final class NodeProcess {
     }
     node.whenReleased().thenRun(this::stopAfterRemoval);
     if (node.awaitReady()) {
-      whenReady.run();
+      // Printing blocks if the output hangs, and this thread must still notice the end of the node.
+      runAsDaemon("when-ready", whenReady);
       Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
       runAsDaemon("after-start", NodeProcess::afterStart);
     }

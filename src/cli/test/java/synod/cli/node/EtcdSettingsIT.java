@@ -28,6 +28,7 @@ import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
 import synod.node.security.Tls;
+import synod.node.security.TlsSettings;
 import synod.server.net.Listener;
 import synod.testsupport.Certificates;
 
@@ -230,7 +231,9 @@ class EtcdSettingsIT {
     Tls tls = node.security().tls().orElseThrow();
     assertThat(tls.certificates().map(OwnCertificate::file))
         .containsExactly(lab.certificate("a"), lab.certificate("b"));
-    assertThat(tls.akkaSettings()).containsValues("CA", List.of("a", "b"));
+    assertThat(tls)
+        .extracting("settings.peers", "settings.names.commonNames")
+        .containsExactly(TlsSettings.Peers.CA, List.of("a", "b"));
     assertThat(node.listening().host()).isEqualTo("10.0.0.1");
     assertThat(settings.warnings())
         .containsExactly("Of --listen-peer-urls, only https://10.0.0.1:2380 is used.");

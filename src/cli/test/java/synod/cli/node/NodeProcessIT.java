@@ -6,9 +6,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.Main;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.NodeLauncher;
@@ -23,10 +26,12 @@ import synod.membership.MembershipEffect;
 import synod.membership.NodeRecord;
 import synod.node.Endpoint;
 import synod.node.Synod;
+import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
+import synod.testsupport.ChildProcesses;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NodeProcessIT {
@@ -39,7 +44,7 @@ class NodeProcessIT {
 
   @Test
   void aStopDuringTheRestartForARepairStopsTheNewNode(@TempDir Path directory) throws Exception {
-    Config settings = threeNodes(directory);
+    Config settings = cluster(directory, 3);
     try (Synod n1 = Synod.start("n1", settings, List::of);
         Synod n2 = Synod.start("n2", settings, List::of)) {
       try (Synod n3 = Synod.start("n3", settings, List::of)) {
@@ -77,12 +82,58 @@ class NodeProcessIT {
     }
   }
 
-  private static Config threeNodes(Path directory) throws IOException {
+  @Test
+  void aNodeStopsWhileItsReadyLineCannotBePrinted(@TempDir Path directory) throws Exception {
+    Config settings = cluster(directory, 1);
+    NodeProcess process = new NodeProcess(ConfigReader.read(settings, "n1"));
+    started.add(Synod.start("n1", settings, List::of));
+    CompletableFuture<Void> printed = new CompletableFuture<>();
+
+    process.serve(
+        () -> started.get(0),
+        () -> {
+          process.requestStop();
+          printed.join();
+        });
+
+    printed.complete(null);
+    assertThat(started.get(0).hasEnded()).isTrue();
+  }
+
+  @Test
+  void aNodeWhoseLogFileHangsSaysSoServesAndStops(@TempDir Path directory) throws Exception {
+    Path log = directory.resolve("log");
+    assertThat(new ProcessBuilder("mkfifo", log.toString()).start().waitFor()).isZero();
+    LocalCluster.create(directory, Ports.free(1), "", NodeLauncher.REAL);
+    LocalFiles files = new LocalFiles(directory);
+    List<String> command =
+        ChildProcesses.java(
+            "-Dsynod.log.target=" + log,
+            "-cp",
+            System.getProperty("java.class.path"),
+            Main.class.getName(),
+            "node",
+            "n1",
+            "--cluster=" + files.cluster(),
+            "--data=" + files.data());
+    Path output = directory.resolve("output");
+    try (ChildProcesses processes = new ChildProcesses()) {
+      processes.start("n1", new ProcessBuilder(command), output);
+
+      for (String line : List.of(log + " hangs", "n1 serves at")) {
+        TestCluster.await(() -> ChildProcesses.read(output).contains(line), line);
+      }
+      assertThat(processes.stop("n1", Duration.ofSeconds(30))).isTrue();
+      assertThat(processes.get("n1").exitValue()).isZero();
+    }
+  }
+
+  private static Config cluster(Path directory, int size) throws IOException {
     LocalCluster cluster =
         LocalCluster.create(
             directory.resolve("cluster"),
-            Collections.nCopies(3, "127.0.0.1"),
-            Ports.free(3),
+            Collections.nCopies(size, "127.0.0.1"),
+            Ports.free(size),
             "",
             NodeLauncher.REAL);
     LocalFiles files = new LocalFiles(cluster.directory());

@@ -24,7 +24,7 @@ final class PemContexts {
   static SSLContext presenting(Path ca, Path certificate, Path key) {
     try {
       // Like etcdctl, accept keys that others may read, such as the files of a Kubernetes Secret.
-      OwnCertificate own = PemFiles.own(certificate, key, true);
+      OwnCertificate own = PemFiles.withKey(certificate, PemFiles.chain(certificate), key, true);
       return build(SslContextBuilder.forClient().keyManager(own.key(), own.chain()), ca);
     } catch (IOException e) {
       throw new IllegalArgumentException(e.getMessage(), e);

@@ -73,7 +73,9 @@ public final class AkkaSettings {
       derived.put(BIND + ".port", listenPort == 0 ? akkaPort : listenPort);
       derived.put(ROLES, self.roles().stream().map(Role::label).sorted().toList());
       derived.put(ConfigReader.FINGERPRINT, node.fingerprint());
-      node.security().tls().ifPresent(tls -> derived.putAll(tls.akkaSettings()));
+      if (node.security().tls().isPresent()) {
+        derived.put("akka.remote.artery.transport", "tls-tcp");
+      }
     }
     return ConfigFactory.parseMap(derived, "derived from synod").withFallback(config);
   }

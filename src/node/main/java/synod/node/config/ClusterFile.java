@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,12 +15,16 @@ import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.MembershipSettings;
+import synod.storage.file.ExternalFiles;
 
 /**
  * Reads the list of nodes again while a node runs, so that the members can list a new node without
  * a restart. Thread-safe.
  */
 public final class ClusterFile {
+  /** The pause between two checks of a running node. */
+  public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
   private static final Log LOG = Log.of(ClusterFile.class);
 
   private static final String NAME = "synod.cluster.name";
@@ -81,7 +86,7 @@ public final class ClusterFile {
 
   private static String read(Path file) {
     try {
-      return Files.readString(file);
+      return ExternalFiles.access(file, () -> Files.readString(file));
     } catch (IOException e) {
       return Causes.message(e); // The parser reports the problem, once.
     }

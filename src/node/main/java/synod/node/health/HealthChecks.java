@@ -163,6 +163,12 @@ final class HealthChecks {
           "has a certificate that " + (valid < 0 ? "has expired" : "expires in " + text(valid)),
           "Replace the certificate and key files. No restart is needed.");
     }
+    for (String file : condition.hangingFiles()) {
+      add(
+          "file",
+          "gets no answer from " + file,
+          "Check its disk, its file server, or the program at the other end of its pipe. No restart is needed.");
+    }
     NodeCondition.Backup backup = condition.backup();
     if (backup != null) {
       checkBackup(backup);

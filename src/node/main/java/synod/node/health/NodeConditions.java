@@ -59,7 +59,8 @@ public final class NodeConditions {
         status.akka().map(AkkaStatus::condition).orElse(null),
         status.limits().lasting().stream()
             .map(limit -> new NodeCondition.Refusing(limit.label(), limit.remedy()))
-            .toList());
+            .toList(),
+        status.hangingFiles());
   }
 
   private static NodeCondition.Backup backup(

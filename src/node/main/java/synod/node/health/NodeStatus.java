@@ -1,6 +1,7 @@
 package synod.node.health;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,7 @@ public final class NodeStatus {
   private volatile @Nullable String backupProblem;
   private volatile Map<Address, String> refusals = Map.of();
   private volatile Supplier<String> whyStuck = () -> "";
+  private volatile Supplier<List<String>> hangingFiles = List::of;
 
   public NodeStatus(NodeState state) {
     this.state = state;
@@ -58,6 +60,16 @@ public final class NodeStatus {
   /** Sets the thread-safe source of {@link #whyStuck()}. */
   public void whyStuck(Supplier<String> source) {
     whyStuck = source;
+  }
+
+  /** The files outside the data directory that do not answer this process. */
+  public List<String> hangingFiles() {
+    return hangingFiles.get();
+  }
+
+  /** Sets the thread-safe source of {@link #hangingFiles()}. */
+  public void hangingFiles(Supplier<List<String>> source) {
+    hangingFiles = source;
   }
 
   /** Returns why only a restart can make the node serve; empty if the node is live. */

@@ -1,12 +1,12 @@
 package synod.node.maintenance;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.io.OwnCertificate;
 import synod.log.Log;
@@ -31,30 +31,29 @@ public final class CredentialRenewal {
     boolean renew() throws IOException;
   }
 
-  private final NodeConfig.Security security;
+  private CredentialRenewal() {}
 
-  /** The error from the last attempt to load each file. */
-  private final Map<Object, String> problems = new HashMap<>();
-
-  private Instant remindedAt = Instant.MIN;
-
-  public CredentialRenewal(NodeConfig.Security security) {
-    this.security = security;
+  /** Starts the periodic checks. */
+  public static void begin(FileTasks tasks, NodeConfig.Security security) {
+    checks(security, InstantSource.system())
+        .forEach(check -> tasks.repeat("credentials", EVERY, check));
   }
 
-  /** Checks the files periodically until the actor system terminates. */
-  public static void begin(ActorSystem<?> system, NodeConfig.Security security) {
-    if (security.firstToExpire().isEmpty() && security.tokens().isEmpty()) {
-      return;
+  /**
+   * Returns the checks, each of which must be used by one thread at a time. They are separate so
+   * that a certificate that hangs cannot delay the revocation of a token, for example.
+   */
+  public static List<Runnable> checks(NodeConfig.Security security, InstantSource clock) {
+    List<Runnable> checks = new ArrayList<>();
+    security.tls().ifPresent(tls -> checks.add(new Reload(tls, tls::renew)));
+    security
+        .clientTls()
+        .ifPresent(tls -> tls.files().forEach(file -> checks.add(new Reload(file, file::renew))));
+    security.tokens().ifPresent(tokens -> checks.add(new Reload(tokens, tokens::renew)));
+    if (security.firstToExpire().isPresent()) {
+      checks.add(new Reminder(security, clock));
     }
-    CredentialRenewal renewal = new CredentialRenewal(security);
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            Duration.ZERO,
-            EVERY,
-            () -> renewal.look(Instant.now()),
-            system.dispatchers().lookup(DispatcherSelector.blocking()));
+    return checks;
   }
 
   /** Whether a certificate is due for renewal. */
@@ -62,38 +61,57 @@ public final class CredentialRenewal {
     return now.plus(SOON).isAfter(expiry);
   }
 
-  public synchronized void look(Instant now) {
-    security.tls().ifPresent(tls -> renew(tls, tls::renew));
-    security.clientTls().ifPresent(tls -> tls.files().forEach(file -> renew(file, file::renew)));
-    security.tokens().ifPresent(tokens -> renew(tokens, tokens::renew));
-    security
-        .firstToExpire()
-        .filter(own -> isDue(own.expires(), now))
-        .ifPresent(own -> remind(own, now));
-  }
+  private static final class Reload implements Runnable {
+    private final Object name;
+    private final Files files;
 
-  private void renew(Object file, Files files) {
-    try {
-      if (files.renew()) {
-        LOG.info("{} was renewed and is in use from now on", file);
-      }
-      problems.remove(file);
-    } catch (IOException e) {
-      if (!Causes.message(e).equals(problems.put(file, Causes.message(e)))) {
-        LOG.warn("the previous version of a file stays in use: {}", Causes.message(e));
+    /** The error of the last attempt; null if it succeeded. */
+    private @Nullable String problem;
+
+    Reload(Object name, Files files) {
+      this.name = name;
+      this.files = files;
+    }
+
+    @Override
+    public void run() {
+      try {
+        if (files.renew()) {
+          LOG.info("{} was renewed and is in use from now on", name);
+        }
+        problem = null;
+      } catch (IOException e) {
+        if (!Causes.message(e).equals(problem)) {
+          problem = Causes.message(e);
+          LOG.warn("the previous version of a file stays in use: {}", problem);
+        }
       }
     }
   }
 
-  private void remind(OwnCertificate own, Instant now) {
-    if (now.isAfter(remindedAt.plus(REMIND_EVERY))) {
-      remindedAt = now;
-      LOG.warn(
-          "the certificate in {} {} at {}, and new connections fail from then on: renew it (docs/security.md shows how); a restart isn't"
-              + " needed",
-          own,
-          now.isAfter(own.expires()) ? "expired" : "expires",
-          own.expires());
+  private static final class Reminder implements Runnable {
+    private final NodeConfig.Security security;
+    private final InstantSource clock;
+    private Instant remindedAt = Instant.MIN;
+
+    Reminder(NodeConfig.Security security, InstantSource clock) {
+      this.security = security;
+      this.clock = clock;
+    }
+
+    @Override
+    public void run() {
+      Instant now = clock.instant();
+      OwnCertificate own = security.firstToExpire().orElseThrow();
+      if (isDue(own.expires(), now) && now.isAfter(remindedAt.plus(REMIND_EVERY))) {
+        remindedAt = now;
+        LOG.warn(
+            "the certificate in {} {} at {}, and new connections fail from then on: renew it (docs/security.md shows how); a restart isn't"
+                + " needed",
+            own,
+            now.isAfter(own.expires()) ? "expired" : "expires",
+            own.expires());
+      }
     }
   }
 }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.node.config.NodeConfig;
@@ -24,8 +23,7 @@ import synod.store.ReadView;
  * so the loss of a machine never takes the only recent backup with it. The schedule continues from
  * the newest file, so restarts neither postpone backups nor displace older ones.
  *
- * <p>The work has its own thread, because a backup disk may be slow or hang. A failure is logged
- * and counted, and has no other effect on the node.
+ * <p>A failure is logged and counted, and has no other effect on the node.
  */
 public final class ScheduledBackups {
   private static final Log LOG = Log.of(ScheduledBackups.class);
@@ -51,34 +49,14 @@ public final class ScheduledBackups {
     this.status = status;
   }
 
-  /** Starts the backups if they are configured, and returns a task that stops them. */
-  public static Runnable begin(NodeConfig config, NodeState state, NodeStatus status) {
-    Optional<NodeConfig.Backups> settings = config.housekeeping().backups();
-    if (settings.isEmpty()) {
-      return () -> {};
-    }
-    ScheduledBackups backups = new ScheduledBackups(config, settings.get(), state, status);
-    Thread thread = new Thread(backups::run, "synod-backup-" + config.self().name());
-    thread.setDaemon(true);
-    thread.start();
-    return () -> stop(thread);
-  }
-
-  /** Gives the thread a moment to delete a partial file, but does not wait for a hanging disk. */
-  private static void stop(Thread thread) {
-    thread.interrupt();
-    try {
-      thread.join(NodeConfig.SHUTDOWN_STEP_TIMEOUT.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void run() {
-    while (!Thread.currentThread().isInterrupted()) {
-      backUpIfDue(Instant.now());
-      LockSupport.parkNanos(POLL.toNanos());
-    }
+  /** Starts the backups if they are configured. */
+  public static void begin(FileTasks tasks, NodeConfig config, NodeState state, NodeStatus status) {
+    config
+        .housekeeping()
+        .backups()
+        .map(settings -> new ScheduledBackups(config, settings, state, status))
+        .ifPresent(
+            backups -> tasks.repeat("backup", POLL, () -> backups.backUpIfDue(Instant.now())));
   }
 
   void backUpIfDue(Instant now) {

@@ -19,6 +19,7 @@ import synod.membership.PeerReport;
  * @param backup null if the node takes no scheduled backups
  * @param akka null if the node does not use the Akka cluster
  * @param refusing the limits that have been refusing clients for some time
+ * @param hangingFiles the files outside the data directory that do not answer
  */
 public record NodeCondition(
     String failure,
@@ -31,7 +32,8 @@ public record NodeCondition(
     @Nullable Long certificateSeconds,
     @Nullable Backup backup,
     @Nullable Akka akka,
-    List<Refusing> refusing) {
+    List<Refusing> refusing,
+    List<String> hangingFiles) {
 
   /** How long before its expiry a certificate should be renewed. */
   public static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
@@ -139,6 +141,7 @@ public record NodeCondition(
                         each.nomination, (end, own) -> end.varint(own.rank).string(own.founder)))
         .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
         .varint(space.lowBytes)
+        .list(hangingFiles, ByteWriter::string)
         .toBytes();
   }
 
@@ -168,6 +171,8 @@ public record NodeCondition(
             in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
     List<Refusing> refusing = from.list(in -> new Refusing(in.string(), in.string()));
     Space space = new Space(nearlyFull, overQuota, freeBytes, dataBytes, quotaBytes, from.varint());
+    // A condition of release 1.1.0 ends here.
+    List<String> hangingFiles = from.remaining() == 0 ? List.of() : from.list(ByteReader::string);
     return new NodeCondition(
         failure,
         trouble,
@@ -179,7 +184,8 @@ public record NodeCondition(
         certificate,
         backup,
         akka,
-        refusing);
+        refusing,
+        hangingFiles);
   }
 
   private static @Nullable Nomination nomination(ByteReader from) {

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import synod.io.SecretFile;
 
 /**
  * The bearer tokens that a node accepts, with their permissions. Only hashes are stored, so that no
@@ -100,7 +99,7 @@ public final class AccessTokens {
   private static List<Line> lines(Path file) throws IOException {
     List<Line> lines = new ArrayList<>();
     int number = 0;
-    for (String text : SecretFile.read(file).lines().map(String::strip).toList()) {
+    for (String text : CredentialFiles.secret(file).lines().map(String::strip).toList()) {
       number++;
       String place = file + ": line " + number;
       if (!text.isEmpty() && !text.startsWith("#")) {

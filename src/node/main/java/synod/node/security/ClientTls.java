@@ -15,7 +15,6 @@ import java.util.function.Supplier;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import synod.io.OwnCertificate;
-import synod.io.PemFiles;
 
 /**
  * TLS on the client ports. The certificate, the CAs and the revocation list are reloaded
@@ -61,11 +60,13 @@ public final class ClientTls implements X509TrustManager {
             ? shared::own
             : file(
                 from.certificate,
-                () -> PemFiles.own(from.certificate, from.key, from.keyMayBeOpen));
+                () -> CredentialFiles.own(from.certificate, from.key, from.keyMayBeOpen));
     Supplier<List<X509Certificate>> defaultCas = shared != null ? shared::cas : List::of;
-    cas = from.ca == null ? defaultCas : file(from.ca, () -> PemFiles.cas(from.ca));
+    cas = from.ca == null ? defaultCas : file(from.ca, () -> CredentialFiles.cas(from.ca));
     revocations =
-        from.crl == null ? List::of : file(from.crl, () -> PemFiles.revocationLists(from.crl));
+        from.crl == null
+            ? List::of
+            : file(from.crl, () -> CredentialFiles.revocationLists(from.crl));
   }
 
   private <T> Supplier<T> file(Path path, Reloadable.Loader<T> loader) throws IOException {

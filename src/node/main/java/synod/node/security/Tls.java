@@ -11,7 +11,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +29,6 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import synod.io.OwnCertificate;
-import synod.io.PemFiles;
 import synod.node.peer.channel.Encryption;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
@@ -61,7 +59,7 @@ public final class Tls implements Encryption {
       List<X509Certificate> cas,
       List<X509CRL> revocations) {}
 
-  private record Contexts(SSLContext server, SSLContext client) {}
+  private record Contexts(Contents source, SSLContext server, SSLContext client) {}
 
   private final TlsSettings settings;
 
@@ -72,7 +70,7 @@ public final class Tls implements Encryption {
   private final HandshakeBudget handshakes = new HandshakeBudget();
 
   /** Replaced whenever the files change, so that earlier TLS sessions cannot be resumed. */
-  private volatile Contexts contexts;
+  private Contexts contexts;
 
   /**
    * Reads and validates the files.
@@ -80,9 +78,22 @@ public final class Tls implements Encryption {
    * @throws IOException if a file is invalid; the message names it and says why
    */
   public Tls(TlsSettings settings) throws IOException {
+    this(settings, new Reloadable<>(settings.own().certificate(), () -> load(settings)));
+  }
+
+  private Tls(TlsSettings settings, Reloadable<Contents> contents) {
     this.settings = settings;
-    contents = new Reloadable<>(settings.own().certificate(), () -> load(settings));
+    this.contents = contents;
     contexts = contexts(contents.get());
+  }
+
+  /**
+   * Returns an instance that follows this one's renewals, without reading any file. It has its own
+   * sessions and its own budget for handshakes, so that a connection to one port can neither skip
+   * the checks of the other port nor evict its handshakes.
+   */
+  Tls forAnotherPort() {
+    return new Tls(settings, contents);
   }
 
   /**
@@ -112,18 +123,14 @@ public final class Tls implements Encryption {
    * @return whether the files have changed
    * @throws IOException as for {@link #read}; the previous contents then stay in use
    */
-  public synchronized boolean renew() throws IOException {
-    boolean isNew = contents.renew();
-    if (isNew) {
-      contexts = contexts(contents.get());
-    }
-    return isNew;
+  public boolean renew() throws IOException {
+    return contents.renew();
   }
 
   private static Contents load(TlsSettings from) throws IOException {
     OwnCertificate own = load(from.own(), from);
     OwnCertificate client = from.client().isPresent() ? load(from.client().get(), from) : own;
-    List<X509Certificate> cas = PemFiles.cas(from.ca());
+    List<X509Certificate> cas = CredentialFiles.cas(from.ca());
     for (OwnCertificate each : List.of(own, client)) {
       if (each.chain().stream()
           .noneMatch(link -> cas.stream().anyMatch(by -> isIssued(link, by)))) {
@@ -134,11 +141,11 @@ public final class Tls implements Encryption {
         own,
         client,
         cas,
-        from.crl().isPresent() ? PemFiles.revocationLists(from.crl().get()) : List.of());
+        from.crl().isPresent() ? CredentialFiles.revocationLists(from.crl().get()) : List.of());
   }
 
   private static OwnCertificate load(Identity files, TlsSettings from) throws IOException {
-    return PemFiles.own(files.certificate(), files.key(), from.keyMayBeOpen());
+    return CredentialFiles.own(files.certificate(), files.key(), from.keyMayBeOpen());
   }
 
   private static boolean isIssued(X509Certificate certificate, X509Certificate ca) {
@@ -156,7 +163,7 @@ public final class Tls implements Encryption {
    * @throws IOException if the file can't be used; the message names it and says why
    */
   public static SSLContext trusting(Path ca) throws IOException {
-    return context(null, PemFiles.cas(ca));
+    return context(null, CredentialFiles.cas(ca));
   }
 
   /**
@@ -169,16 +176,9 @@ public final class Tls implements Encryption {
       return trusting(ca);
     }
     // Like etcdctl, accept keys that others may read, such as the files of a Kubernetes Secret.
-    OwnCertificate own = PemFiles.own(identity.get().certificate(), identity.get().key(), true);
-    return context(new KeyManager[] {new ReloadingKeys(() -> own)}, PemFiles.cas(ca));
-  }
-
-  /**
-   * Returns Akka settings that require mutual TLS with certificates issued by the CA; see {@link
-   * ReloadingSslEngines}.
-   */
-  public Map<String, Object> akkaSettings() {
-    return settings.forAkka();
+    OwnCertificate own =
+        CredentialFiles.own(identity.get().certificate(), identity.get().key(), true);
+    return context(new KeyManager[] {new ReloadingKeys(() -> own)}, CredentialFiles.cas(ca));
   }
 
   /**
@@ -191,7 +191,7 @@ public final class Tls implements Encryption {
       return acceptingEngine(failure -> {});
     }
     peerHosts.add(host);
-    return configured(contexts.client().createSSLEngine(host, port), true);
+    return configured(currentContexts().client().createSSLEngine(host, port), true);
   }
 
   /**
@@ -200,7 +200,7 @@ public final class Tls implements Encryption {
    * @param report receives the engine's first failure
    */
   SSLEngine acceptingEngine(Consumer<SSLException> report) {
-    SSLContext context = contexts.server();
+    SSLContext context = currentContexts().server();
     SSLEngine engine = configured(context.createSSLEngine(), false);
     return new AcceptingEngine(context, engine, handshakes, report);
   }
@@ -314,12 +314,21 @@ public final class Tls implements Encryption {
     }
   }
 
+  private synchronized Contexts currentContexts() {
+    Contents now = contents.get();
+    if (!contexts.source().equals(now)) {
+      contexts = contexts(now);
+    }
+    return contexts;
+  }
+
   private Contexts contexts(Contents contents) {
     TrustManager trust =
         settings.peers() == Peers.ANYONE
             ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]
             : new PeerAddresses(trust(contents.cas()), settings.addresses());
     return new Contexts(
+        contents,
         context(new KeyManager[] {new ReloadingKeys(contents::own)}, trust),
         context(new KeyManager[] {new ReloadingKeys(contents::client)}, trust));
   }

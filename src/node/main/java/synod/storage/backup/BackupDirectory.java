@@ -17,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import synod.storage.file.DurableFiles;
+import synod.storage.file.ExternalFiles;
 
 /**
  * The scheduled backups of one cluster in one node's backup directory. A file is named after its
@@ -53,7 +54,7 @@ public final class BackupDirectory {
    * now}.
    */
   public Optional<Instant> newest(Instant now) throws IOException {
-    return Optional.ofNullable(times(cluster).floor(now));
+    return Optional.ofNullable(ExternalFiles.access(directory, () -> times(cluster)).floor(now));
   }
 
   /**
@@ -69,6 +70,13 @@ public final class BackupDirectory {
    */
   public Path add(BackupWriter writer, Instant time, int keep, Path data, long reserveBytes)
       throws IOException {
+    return ExternalFiles.access(
+        directory, () -> addAndPrune(writer, time, keep, data, reserveBytes));
+  }
+
+  private Path addAndPrune(
+      BackupWriter writer, Instant time, int keep, Path data, long reserveBytes)
+      throws IOException {
     if (Files.isRegularFile(directory)) {
       throw new IOException(directory + " is a file, not a directory");
     }
@@ -78,7 +86,7 @@ public final class BackupDirectory {
     Path part = directory.resolve("unverified.part");
     Files.deleteIfExists(part);
     while (!writer.measure()) {
-      requireNotInterrupted();
+      nextStep();
     }
     boolean sharesDisk = Files.getFileStore(directory).equals(Files.getFileStore(data));
     requireRoom(writer.fileBytes(), sharesDisk ? reserveBytes : 0);
@@ -96,6 +104,7 @@ public final class BackupDirectory {
       others.addAll(newestFirst(source.get(), time));
     }
     for (Path old : others.stream().skip(keep - 1L).toList()) {
+      ExternalFiles.progress();
       DurableFiles.delete(old);
     }
     return added;
@@ -130,14 +139,15 @@ public final class BackupDirectory {
   private static void write(BackupWriter writer, Path file) throws IOException {
     try (OutputStream out = DurableFiles.create(file)) {
       do {
-        requireNotInterrupted();
+        nextStep();
         writer.plan(PART_BYTES);
         out.write(writer.read());
       } while (!writer.isLast());
     }
   }
 
-  private static void requireNotInterrupted() throws InterruptedIOException {
+  private static void nextStep() throws InterruptedIOException {
+    ExternalFiles.progress();
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedIOException("the backup was interrupted");
     }

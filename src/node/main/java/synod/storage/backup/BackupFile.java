@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
+import synod.storage.file.ExternalFiles;
 import synod.storage.snapshot.SnapshotException;
 import synod.store.StateBuilder;
 import synod.store.backend.OrderedStore;
@@ -121,6 +122,7 @@ public final class BackupFile {
   }
 
   private static void fill(FileChannel channel, long offset, ByteBuffer into) {
+    ExternalFiles.progress();
     try {
       while (into.hasRemaining()) {
         if (channel.read(into, offset + into.position()) < 0) {

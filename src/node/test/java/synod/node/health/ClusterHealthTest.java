@@ -71,7 +71,8 @@ class ClusterHealthTest {
               certificateSeconds,
               backup,
               akka,
-              refusing);
+              refusing,
+              List.of());
       RoleProgress progress =
           new RoleProgress(
               0, applied, applied, applied, 1, Ballot.NONE, leads, true, accepts, true, null);

@@ -17,16 +17,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import synod.log.LogQueue;
+import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.security.AccessTokens;
+import synod.node.security.AllowedNames;
+import synod.node.security.ClientTls;
 import synod.node.security.Permission;
 import synod.node.security.Tls;
 import synod.testsupport.Certificates;
@@ -39,6 +43,8 @@ class CredentialRenewalIT {
   @TempDir private Path directory;
   private final Logger logger = (Logger) LoggerFactory.getLogger(CredentialRenewal.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private List<Runnable> checks;
+  private Instant now;
 
   @BeforeEach
   void listen() {
@@ -60,26 +66,57 @@ class CredentialRenewalIT {
         .toList();
   }
 
-  @Test
-  void changedTokensTakeEffectAndAnInvalidFileIsIgnored() throws IOException {
+  private void look(Instant time) {
+    now = time;
+    checks.forEach(Runnable::run);
+  }
+
+  private Path tokensFile() throws IOException {
     Path file =
         Files.createFile(
             directory.resolve("tokens"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(file, "read " + OLD);
+    return Files.writeString(file, "read " + OLD);
+  }
+
+  @Test
+  void aTokenIsRevokedWhileTheRenewalOfACertificateHangs() throws IOException {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    ClientTls tls =
+        new ClientTls(
+            Optional.empty(),
+            new ClientTls.Sources(lab.certificate("n1"), lab.key("n1"), null, null, false),
+            new ClientTls.Policy(false, Set.of(), List.of(), AllowedNames.ANY));
+    Path file = tokensFile();
     AccessTokens tokens = AccessTokens.read(file);
-    CredentialRenewal renewal =
-        new CredentialRenewal(
-            new NodeConfig.Security(Optional.empty(), Optional.of(tokens), false));
+    Files.writeString(file, "read " + NEW);
+
+    try (FileTasks tasks = new FileTasks("n1")) {
+      // A renewal needs this lock.
+      synchronized (tls.files().get(0)) {
+        CredentialRenewal.begin(
+            tasks, new NodeConfig.Security(Optional.of(tls), Optional.of(tokens), false));
+        TestCluster.await(() -> tokens.of(OLD).isEmpty(), "the token is revoked");
+      }
+    }
+  }
+
+  @Test
+  void changedTokensTakeEffectAndAnInvalidFileIsIgnored() throws IOException {
+    Path file = tokensFile();
+    AccessTokens tokens = AccessTokens.read(file);
+    checks =
+        CredentialRenewal.checks(
+            new NodeConfig.Security(Optional.empty(), Optional.of(tokens), false), () -> now);
 
     Files.writeString(file, "write " + NEW);
-    renewal.look(Instant.now());
+    look(Instant.now());
     assertThat(tokens.of(OLD)).isEmpty();
     assertThat(tokens.of(NEW)).contains(Permission.WRITE);
 
     Files.writeString(file, "wirte " + OLD);
-    renewal.look(Instant.now());
-    renewal.look(Instant.now());
+    look(Instant.now());
+    look(Instant.now());
     assertThat(tokens.of(NEW)).contains(Permission.WRITE);
     assertThat(said(Level.WARN))
         .singleElement()
@@ -117,15 +154,15 @@ class CredentialRenewalIT {
                 ConfigFactory.parseString(lab.settings()).withFallback(ConfigFiles.DEFAULT.load()),
                 "n1")
             .security();
-    CredentialRenewal renewal = new CredentialRenewal(security);
+    checks = CredentialRenewal.checks(security, () -> now);
     Instant early = security.certificateExpiry().orElseThrow().minus(Duration.ofDays(31));
 
-    renewal.look(early);
+    look(early);
     assertThat(said(Level.WARN)).isEmpty();
-    renewal.look(early.plus(Duration.ofDays(2)));
-    renewal.look(early.plus(Duration.ofDays(2).plusHours(1)));
+    look(early.plus(Duration.ofDays(2)));
+    look(early.plus(Duration.ofDays(2).plusHours(1)));
     assertThat(said(Level.WARN)).singleElement().asString().contains("n1.crt expires at");
-    renewal.look(early.plus(Duration.ofDays(4)));
+    look(early.plus(Duration.ofDays(4)));
     assertThat(said(Level.WARN)).hasSize(2);
   }
 }

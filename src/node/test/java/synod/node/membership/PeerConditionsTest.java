@@ -142,6 +142,7 @@ class PeerConditionsTest {
             null,
             null,
             null,
+            List.of(),
             List.of()));
   }
 }

@@ -35,11 +35,12 @@ class NodeConditionTest {
           new NodeCondition.Backup(9, -10L, "problem"),
           new NodeCondition.Akka(
               11, false, true, "fallback", new NodeCondition.Nomination(2, "n1")),
-          List.of(new NodeCondition.Refusing("limit", "remedy")));
+          List.of(new NodeCondition.Refusing("limit", "remedy")),
+          List.of("cluster.conf"));
 
   private static final NodeCondition BARE =
       new NodeCondition(
-          "", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null, null, List.of());
+          "", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null, null, List.of(), List.of());
 
   @Test
   void aConditionArrivesAsItWasSent() {
@@ -53,9 +54,19 @@ class NodeConditionTest {
     assertThat(decode(Arrays.copyOf(FULL.encode(), 1000))).isEqualTo(FULL);
   }
 
+  /** Release 1.1.0 lacks the list of hanging files, which takes one byte if it is empty. */
+  private static byte[] ofPreviousRelease() {
+    return Arrays.copyOf(BARE.encode(), BARE.encode().length - 1);
+  }
+
+  @Test
+  void aConditionOfThePreviousReleaseIsAccepted() {
+    assertThat(decode(ofPreviousRelease())).isEqualTo(BARE);
+  }
+
   @Test
   void aTruncatedConditionIsRefused() {
-    byte[] whole = BARE.encode();
+    byte[] whole = ofPreviousRelease();
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);

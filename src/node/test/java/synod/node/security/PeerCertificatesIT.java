@@ -299,4 +299,20 @@ class PeerCertificatesIT {
     connect(node, node);
     connect(node, node);
   }
+
+  @Test
+  void akkasPortPresentsTheCertificateThatTheNodeLoadedLast(@TempDir Path own) throws IOException {
+    Certificates files = Certificates.make(own, "n1=127.0.0.1", "n2=127.0.0.1");
+    Tls n1 = node(files, "n1", Peers.CA, AllowedNames.ANY);
+    Tls n2 = node(files, "n2", Peers.CA, AllowedNames.ANY);
+    TlsEngines engines = new TlsEngines(n1);
+    assertThat(Certificates.certs(own, "--renew", "n1=127.0.0.1").exitCode()).isZero();
+    assertThat(n1.renew()).isTrue();
+    Files.delete(files.certificate("n1"));
+
+    SSLEngine client = n2.engine("n1", 1, true);
+    connect(n2, client, n1, engines.createServerSSLEngine("n1", 1));
+
+    assertThat(client.getSession().getPeerCertificates()[0]).isEqualTo(n1.own().chain().get(0));
+  }
 }

@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
@@ -66,13 +64,12 @@ class TlsIT {
   void matchingFilesAreAccepted() throws IOException {
     Tls tls = Tls.read(lab.certificate("n1"), lab.key("n1"), lab.ca());
 
-    assertThat(tls.akkaSettings()).containsEntry("akka.remote.artery.transport", "tls-tcp");
     assertThat(tls.engine("n2", 1, true).getEnabledProtocols()).containsExactly("TLSv1.3");
     assertThat(tls.own().key().getAlgorithm()).isEqualTo("EC");
   }
 
   @Test
-  void anOpenKeyFileThatIsAllowedIsAlsoAcceptedForAkkasConnections() throws IOException {
+  void anOpenKeyFileThatIsAllowedIsAccepted() throws IOException {
     Path key = Files.copy(lab.key("n1"), directory.resolve("allowed.key"));
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
     Tls tls =
@@ -87,20 +84,16 @@ class TlsIT {
                 new AllowedNames(List.of("n1"), List.of("a", "b")),
                 true));
 
-    Tls forAkka = new Tls(TlsSettings.ofAkka(ConfigFactory.parseMap(tls.akkaSettings())));
-    assertThat(forAkka.akkaSettings()).isEqualTo(tls.akkaSettings());
-
-    assertThat(forAkka.own().chain()).isEqualTo(tls.own().chain());
+    assertThat(tls.own().file()).isEqualTo(lab.certificate("n1"));
   }
 
   @Test
   void garbageAtAkkasPortIsLoggedAtALimitedRate() throws IOException {
     Tls tls = Tls.read(lab.certificate("n1"), lab.key("n1"), lab.ca());
-    Config config = ConfigFactory.parseMap(tls.akkaSettings());
-    ReloadingSslEngines engines = new ReloadingSslEngines(TlsSettings.ofAkka(config));
+    TlsEngines engines = new TlsEngines(tls);
     ListAppender<ILoggingEvent> written = new ListAppender<>();
     written.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(ReloadingSslEngines.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(TlsEngines.class);
     logger.addAppender(written);
 
     for (int i = 0; i < 3; i++) {

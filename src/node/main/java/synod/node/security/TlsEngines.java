@@ -1,9 +1,8 @@
 package synod.node.security;
 
-import akka.actor.ActorSystem;
+import akka.actor.setup.ActorSystemSetup;
 import akka.remote.artery.tcp.SSLEngineProvider;
-import java.io.IOException;
-import java.time.Duration;
+import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -12,27 +11,23 @@ import synod.concurrent.Causes;
 import synod.log.Log;
 
 /**
- * Provides Akka's TLS engines for peer connections, and verifies the peer's certificate. The TLS
- * files are reloaded when a connection is opened, at most every 10 seconds. If the new files are
- * invalid, the previous contents stay in use; Akka's own provider would refuse all connections.
- * Akka instantiates this class by reflection.
+ * Provides Akka's TLS engines for peer connections, and verifies the peer's certificate. Akka may
+ * call this class on the node's loop, so it never reads a file: it uses the contents that the node
+ * has loaded last. Thread-safe.
  */
-public final class ReloadingSslEngines implements SSLEngineProvider {
-  private static final Log LOG = Log.of(ReloadingSslEngines.class);
-  private static final long READ_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
-
+public final class TlsEngines implements SSLEngineProvider {
   /** A stranger can connect many times per second, so the limit is low. */
-  private final Log refusals = Log.limited(ReloadingSslEngines.class, 1);
+  private final Log refusals = Log.limited(TlsEngines.class, 1);
 
   private final Tls tls;
-  private volatile long readAt = System.nanoTime();
 
-  public ReloadingSslEngines(ActorSystem system) throws IOException {
-    this(TlsSettings.ofAkka(system.settings().config()));
+  TlsEngines(Tls ofPeerPort) {
+    tls = ofPeerPort.forAnotherPort();
   }
 
-  ReloadingSslEngines(TlsSettings settings) throws IOException {
-    tls = new Tls(settings);
+  /** Adds these engines to the setup of an actor system. */
+  public static ActorSystemSetup addTo(ActorSystemSetup setup, Tls ofPeerPort) {
+    return setup.and(SSLEngineProviderSetup.create(system -> new TlsEngines(ofPeerPort)));
   }
 
   /**
@@ -41,7 +36,7 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
    */
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return latest().acceptingEngine(this::refused);
+    return tls.acceptingEngine(this::refused);
   }
 
   private void refused(Throwable reason) {
@@ -52,7 +47,7 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
 
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
-    return latest().engine(hostname, port, true);
+    return tls.engine(hostname, port, true);
   }
 
   @Override
@@ -76,19 +71,5 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
     } catch (SSLException e) {
       return Option.apply(e);
     }
-  }
-
-  private Tls latest() {
-    long now = System.nanoTime();
-    if (now - readAt > READ_EVERY_NANOS) {
-      readAt = now;
-      try {
-        tls.renew();
-      } catch (IOException e) {
-        // The node's periodic reload reports this error to the operator.
-        LOG.debug("the TLS files are invalid, so the previous files stay in use", e);
-      }
-    }
-    return tls;
   }
 }

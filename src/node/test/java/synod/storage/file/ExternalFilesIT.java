@@ -1,0 +1,38 @@
+package synod.storage.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import synod.node.TestCluster;
+
+class ExternalFilesIT {
+  @Test
+  void onlyAnAccessWithoutProgressHangsAndOnlyUntilItEnds() throws InterruptedException {
+    CompletableFuture<String> warning = new CompletableFuture<>();
+    CompletableFuture<Void> answer = new CompletableFuture<>();
+    Thread reader = new Thread(() -> ExternalFiles.access("dead", warning::complete, answer::join));
+    try {
+      List<String> hanging =
+          ExternalFiles.access(
+              "slow",
+              () -> {
+                reader.start();
+                TestCluster.await(
+                    () -> {
+                      ExternalFiles.progress();
+                      return warning.isDone();
+                    },
+                    "the warning");
+                return ExternalFiles.hanging();
+              });
+      assertThat(hanging).contains("dead").doesNotContain("slow");
+      assertThat(warning.join()).startsWith("dead hangs: it has not answered for 5 s.");
+    } finally {
+      answer.complete(null);
+    }
+    reader.join();
+    assertThat(ExternalFiles.hanging()).doesNotContain("dead");
+  }
+}
