@@ -1,6 +1,7 @@
 package synod.sim;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import synod.membership.BootstrapResult;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.Member;
@@ -45,6 +47,8 @@ final class Script {
   static final long A_WHILE = 5_000 * MILLI;
 
   static final long FOREVER = 3_600_000 * MILLI;
+
+  static final Duration BOOTSTRAP_TIMEOUT = Duration.ofSeconds(2);
 
   final Simulation sim;
 
@@ -217,6 +221,14 @@ final class Script {
       sim.operator().request(node, request, answer -> result[0] = answer);
       await("a change is answered", () -> result[0] != null);
     }
+  }
+
+  /** Sends {@code synod bootstrap} to a node, and waits for the answer. */
+  BootstrapResult bootstrap(SimNode node) {
+    List<BootstrapResult> results = new ArrayList<>();
+    node.membership().bootstrap(BOOTSTRAP_TIMEOUT, results::add);
+    await("a bootstrap is answered", () -> !results.isEmpty());
+    return results.get(0);
   }
 
   /** Adds a node, starts it, and waits for its vote. */

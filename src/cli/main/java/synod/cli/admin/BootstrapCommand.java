@@ -8,7 +8,7 @@ import synod.cli.remote.StoreCommand;
 @Command(
     name = "bootstrap",
     description = {
-      "Form a new cluster from the acceptors that are running, which must be a quorum.",
+      "Form a new cluster from the acceptors that are running, which must be a quorum. If several voters are listed, two of them must be running.",
       "Use it only if the cluster has never run: nodes that have lost their disks would form a second, empty cluster. The absent nodes join when they start."
     },
     exitCodeList = {
