@@ -1,7 +1,6 @@
 package synod.sim;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +22,7 @@ import synod.sim.node.SimNode;
  */
 final class BootstrapScenarios {
   private static final long SILENCE = 1_000 * Swarm.MILLI;
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Script.BOOTSTRAP_TIMEOUT;
 
   private final Script script;
   private final Simulation sim;
@@ -124,18 +123,92 @@ final class BootstrapScenarios {
   }
 
   void wrongStatement() {
+    String old = runFirstCluster();
+    connect((from, to) -> false);
+    script.pass(SILENCE);
+    bootstrapSecondCluster();
+    onlyTheOldMembersAreFenced(old);
+  }
+
+  /** The first reports of d and e after their pause still say that they hear a leader. */
+  void frozenMembersWake() {
+    String old = runFirstCluster();
+    List.of(d, e).forEach(node -> node.pause(Script.A_WHILE));
+    bootstrapSecondCluster();
+    connect((from, to) -> true);
+    script.during(Script.A_WHILE, "the new cluster goes on", () -> !a.is(MemberState.Kind.FENCED));
+    onlyTheOldMembersAreFenced(old);
+  }
+
+  void quorumReachesForeignPair() {
+    runForeignPair();
+    connect((from, to) -> true);
+    script.pass(SILENCE);
+    script.require("d and e are fenced", isPairFenced());
+  }
+
+  void oneMemberReachesForeignPair() {
+    runForeignPair();
+    connectPairOnlyTo(c);
+    script.await("d and e are fenced", this::isPairFenced);
+    connectOnly(d, e);
+    script.during(Script.A_WHILE, "the fence outlasts the reports", this::isPairFenced);
+  }
+
+  void foreignPairStartsBesideOneMember() {
+    runForeignPair();
+    for (SimNode node : List.of(d, e)) {
+      sim.operator().pin(node, c.member(), d.member(), e.member());
+      script.restart(node);
+    }
+    connectPairOnlyTo(c);
+    script.refuses(d, Script.get("trial"), Script.A_WHILE);
+    script.require("d and e are fenced", isPairFenced());
+  }
+
+  /**
+   * Cuts the members d and e off, and lets them form a cluster in which they confirm each other.
+   */
+  private void runForeignPair() {
+    runFirstCluster();
+    connect((from, to) -> isInPair(from) == isInPair(to));
+    for (SimNode node : List.of(d, e)) {
+      sim.operator().pin(node, d.member(), e.member());
+      script.restart(node, SimDisk::replace);
+    }
+    script.write(d, "trial");
+    script.read(e, "trial", true);
+  }
+
+  private void connectPairOnlyTo(SimNode member) {
+    connect((from, to) -> from == member || to == member || isInPair(from) == isInPair(to));
+  }
+
+  private boolean isInPair(SimNode node) {
+    return node == d || node == e;
+  }
+
+  private boolean isPairFenced() {
+    return d.is(MemberState.Kind.FENCED) && e.is(MemberState.Kind.FENCED);
+  }
+
+  /** Returns the cluster's ID. */
+  private String runFirstCluster() {
     script.awaitVotes(a, b, c, d, e);
     script.write(d, "paid");
     script.read(e, "paid", true);
-    String old = d.disk().membership().clusterId();
-    connect((from, to) -> false);
-    script.pass(SILENCE);
     sim.watch().allowForks();
+    return d.disk().membership().clusterId();
+  }
+
+  private void bootstrapSecondCluster() {
     List.of(a, b, c).forEach(node -> script.restart(node, SimDisk::replace));
     connectOnly(a, b, c);
     expect(a, Status.FORMED, "");
     script.write(a, "apart");
+  }
 
+  private void onlyTheOldMembersAreFenced(String old) {
     connect((from, to) -> true);
     BooleanSupplier areFenced =
         () ->
@@ -162,10 +235,7 @@ final class BootstrapScenarios {
   }
 
   private void expect(SimNode node, Status status, String detail) {
-    List<BootstrapResult> results = new ArrayList<>();
-    node.membership().bootstrap(TIMEOUT, results::add);
-    script.await("a bootstrap is answered", () -> !results.isEmpty());
-    BootstrapResult result = results.get(0);
+    BootstrapResult result = script.bootstrap(node);
     if (result.status() != status || !result.detail().contains(detail)) {
       throw new SimulationFailure("a bootstrap ends as " + status, "%s answers %s", node, result);
     }

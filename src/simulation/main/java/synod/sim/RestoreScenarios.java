@@ -1,13 +1,19 @@
 package synod.sim;
 
+import static synod.membership.MemberState.Kind.FENCED;
+
 import java.util.List;
 import java.util.stream.Stream;
 import synod.membership.NodeRecord;
+import synod.model.KeyChange;
+import synod.model.internal.AccessControl;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.sim.base.Swarm;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
+import synod.store.Replica;
+import synod.store.StateBuilder;
 import synod.store.backend.MemoryStore;
 
 /**
@@ -17,15 +23,20 @@ import synod.store.backend.MemoryStore;
  */
 final class RestoreScenarios extends MembershipScenarios {
   private final String replaced;
-  private final MemoryStore backup;
+  private final MemoryStore backup = new MemoryStore();
   private final long slot;
 
   RestoreScenarios(Script script) {
     super(script);
     script.write(a, "saved");
     replaced = a.disk().membership().clusterId();
-    backup = a.disk().image().state();
     slot = a.servesUpTo();
+    // Like a real backup, this state has the keys, but no record of the log that wrote them.
+    StateBuilder state = new StateBuilder(backup, 0, a.logTime());
+    state.add(new KeyChange(2, Replica.bytes("saved"), Replica.bytes("yes"), 2, 1, 0));
+    state.finish(slot, 2, AccessControl.NONE);
+    backup.write();
+    backup.flush();
     script.write(a, "unsaved");
     sim.watch().allowForks();
     sim.operator().useEtcdFlags();
@@ -58,6 +69,54 @@ final class RestoreScenarios extends MembershipScenarios {
     script.restart(a);
     script.read(a, "saved", true);
     script.read(a, "later", true);
+  }
+
+  /** The first report of c after its pause still says that it hears a leader. */
+  void frozenMemberWakes() {
+    c.pause(Script.A_WHILE);
+    script.isolate(c);
+    forceAndAdd(b);
+    script.reconnect(c);
+    script.during(2 * Script.A_WHILE, "the forced cluster goes on", () -> !b.is(FENCED));
+    script.write(b, "later");
+  }
+
+  /** No client has written to the restored cluster, and c has got the backup's keys from a. */
+  void wrongBootstrap() {
+    forceAndAdd(b, c);
+    script.read(c, "saved", true);
+    String restored = c.disk().membership().clusterId();
+    script.isolate(c);
+    for (SimNode node : List.of(a, b)) {
+      sim.operator().pin(node, a.member(), b.member(), c.member());
+      script.restart(node, SimDisk::replace);
+    }
+    script.pass(Script.A_WHILE);
+    script.bootstrap(a);
+    script.read(a, "saved", false);
+
+    script.reconnect(c);
+    script.await("c is fenced", () -> c.is(FENCED));
+    script.during(
+        Script.A_WHILE,
+        "c keeps the only copy of the keys",
+        () -> c.disk().membership().clusterId().equals(restored));
+  }
+
+  /** Forces a new cluster from a, and adds other members with empty disks. */
+  private void forceAndAdd(SimNode... added) {
+    for (SimNode node : added) {
+      script.isolate(node);
+      sim.operator().pin(node, a.member());
+      script.restart(node, SimDisk::replace);
+    }
+    sim.operator().pin(a);
+    restore(a);
+    script.read(a, "saved", true);
+    for (SimNode node : added) {
+      script.reconnect(node);
+      script.add(a, node);
+    }
   }
 
   /** Writes a disk as {@code Restore} does. */

@@ -78,11 +78,25 @@ public enum Scenario {
       Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::diskEmptiedAfterTheCommand),
   A_BOOTSTRAP_WAS_WRONG(
       Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::wrongStatement),
+  FROZEN_MEMBERS_WAKE_AFTER_A_WRONG_BOOTSTRAP(
+      Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::frozenMembersWake),
+  A_QUORUM_FENCES_TWO_FOREIGN_DISKS_AT_ONCE(
+      Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::quorumReachesForeignPair),
+  ONE_MEMBER_FENCES_TWO_FOREIGN_DISKS(
+      Start.UNFORMED, BootstrapScenarios::new, BootstrapScenarios::oneMemberReachesForeignPair),
+  ONE_MEMBER_KEEPS_TWO_FOREIGN_DISKS_FROM_STARTING(
+      Start.UNFORMED,
+      BootstrapScenarios::new,
+      BootstrapScenarios::foreignPairStartsBesideOneMember),
   A_BACKUP_IS_RESTORED(Start.FOUNDED, RestoreScenarios::new, RestoreScenarios::restoreAll),
   A_BACKUP_IS_RESTORED_WITH_A_WITNESS(
       Start.WITNESSED, RestoreScenarios::new, RestoreScenarios::restoreAll),
   A_SURVIVOR_FORCES_A_NEW_CLUSTER(
       Start.FOUNDED, RestoreScenarios::new, RestoreScenarios::forceNewCluster),
+  A_FROZEN_MEMBER_WAKES_BESIDE_A_FORCED_CLUSTER(
+      Start.FOUNDED, RestoreScenarios::new, RestoreScenarios::frozenMemberWakes),
+  RESTORED_DATA_SURVIVES_A_WRONG_BOOTSTRAP(
+      Start.FOUNDED, RestoreScenarios::new, RestoreScenarios::wrongBootstrap),
   A_LATER_VALUE_WINS(Start.FOUNDED, LogScenarios::new, LogScenarios::laterValueWins),
   A_CANDIDATE_NEEDS_TRIMMED_SLOTS(
       Start.FOUNDED, LogScenarios::new, LogScenarios::candidateNeedsTrimmedSlots),

@@ -153,7 +153,7 @@ public final class Membership {
   public List<MembershipEffect> received(
       Address from, PeerReport report, LocalState local, long now) {
     table.advance(now, settings);
-    table.heard(from, report, local.progress().chosen(), now);
+    table.heard(from, report, local.progress().chosen(), now, settings);
     return tick(local, now);
   }
 
@@ -328,7 +328,8 @@ public final class Membership {
             || (hasListened
                 && loaded != null
                 && saving == null
-                && unknownListed(known.with(wanted)).isEmpty());
+                && unknownListed(known.with(wanted)).isEmpty()
+                && !PeerEvidence.awaitsProofOfClaim(known.with(wanted)));
     return known.with(durable.isFormed() ? wanted : durable);
   }
 

@@ -55,7 +55,7 @@ public record NodeRecord(
   /**
    * The evidence that another cluster has recorded this node as an acceptor.
    *
-   * @param wasServing whether that cluster has been seen with a leader
+   * @param wasServing whether reports have proved that the claiming cluster serves
    */
   public record Claim(Members members, boolean wasServing) {}
 

@@ -28,6 +28,9 @@ final class Peer {
   /** Since when the peer has kept up with the chosen slots; null if it lags. */
   @Nullable Long keepsUpSince;
 
+  /** Since when the peer has reported a leader without falling silent; null if it reports none. */
+  private @Nullable Long hearsLeaderSince;
+
   /** The slot that the peer's next report must have reached. */
   private long dueSlot;
 
@@ -55,6 +58,21 @@ final class Peer {
       keepsUpSince = awake;
     }
     dueSlot = Math.max(dueSlot, chosen - PaxosSettings.CAUGHT_UP_SLOTS);
+    if (!latest.progress().hearsLeader()) {
+      hearsLeaderSince = null;
+    } else if (hearsLeaderSince == null) {
+      hearsLeaderSince = awake;
+    }
+  }
+
+  /** Notes that the peer has been silent, so that nothing is known about its leader meanwhile. */
+  void wasSilent() {
+    hearsLeaderSince = null;
+  }
+
+  /** The time in nanoseconds for which the peer's reports have shown a leader without a break. */
+  long timeWithLeader() {
+    return hearsLeaderSince == null ? 0 : heardAt - hearsLeaderSince;
   }
 
   RoleProgress progress() {

@@ -11,6 +11,13 @@ import org.jspecify.annotations.Nullable;
  * may be old or foreign, so evidence from outside always wins, and is durable.
  */
 final class PeerEvidence {
+  /**
+   * The number of silences for which a single member must report a leader to prove that its cluster
+   * serves. A leader that wakes from a pause needs an election timeout to notice that its quorum is
+   * gone, and counts as heard for two more. That makes one silence, and the second is a margin.
+   */
+  private static final int SILENCES_TO_PROVE_A_LEADER = 2;
+
   private PeerEvidence() {}
 
   /**
@@ -87,12 +94,8 @@ final class PeerEvidence {
    */
   static NodeRecord.@Nullable Claim claim(StepInputs known) {
     NodeRecord stored = known.stored();
-    List<PeerReport> reports =
-        known.fresh().stream()
-            .filter(peer -> !stored.isFormed() || !stored.latest().hasRemoved(peer.address))
-            .map(peer -> peer.report)
-            .toList();
-    SortedMap<String, Members> clusters = ClusterDiscovery.latest(reports);
+    List<Peer> peers = claimants(known);
+    SortedMap<String, Members> clusters = ClusterDiscovery.latest(reports(peers));
     clusters.remove(stored.clusterId());
     stored.ignored().forEach(clusters::remove);
     NodeRecord.Claim before = stored.claim();
@@ -107,15 +110,56 @@ final class PeerEvidence {
         .findFirst()
         .map(
             members ->
-                new NodeRecord.Claim(members, wasServing(members.cluster(), before, reports)))
+                new NodeRecord.Claim(
+                    members,
+                    wasServing(members, before) || isServing(members, peers, known.settings())))
         .orElse(null);
   }
 
-  private static boolean wasServing(
-      String cluster, NodeRecord.@Nullable Claim before, List<PeerReport> reports) {
-    return (before != null && before.wasServing() && before.members().cluster().equals(cluster))
-        || reports.stream()
-            .anyMatch(report -> report.isOf(cluster) && report.progress().hearsLeader());
+  private static boolean wasServing(Members members, NodeRecord.@Nullable Claim before) {
+    return before != null
+        && before.wasServing()
+        && before.members().cluster().equals(members.cluster());
+  }
+
+  /**
+   * Whether the peers prove that a cluster serves. One report of a leader is no proof, because a
+   * member that wakes from a pause still reports the leader that it heard before. Either a quorum
+   * must answer, or a member must report a leader for longer than such a memory lasts.
+   */
+  private static boolean isServing(Members members, List<Peer> peers, MembershipSettings settings) {
+    boolean hasQuorum = ClusterDiscovery.hasQuorum(members, reports(peers), report -> true);
+    long proof = SILENCES_TO_PROVE_A_LEADER * settings.silence();
+    return peers.stream()
+        .filter(peer -> reportsLeaderOf(members, peer))
+        .anyMatch(peer -> hasQuorum || peer.timeWithLeader() >= proof);
+  }
+
+  /**
+   * Whether a cluster that claims this node reports a leader, but has not yet proved that it
+   * serves. A node that is starting waits for the outcome, because its disk may be foreign.
+   */
+  static boolean awaitsProofOfClaim(StepInputs known) {
+    NodeRecord.Claim claim = claim(known);
+    return claim != null
+        && !claim.wasServing()
+        && claimants(known).stream().anyMatch(peer -> reportsLeaderOf(claim.members(), peer));
+  }
+
+  private static boolean reportsLeaderOf(Members members, Peer peer) {
+    return peer.report.isOf(members.cluster()) && peer.progress().hearsLeader();
+  }
+
+  /** The recently heard nodes whose claims count, which excludes this cluster's removed members. */
+  private static List<Peer> claimants(StepInputs known) {
+    NodeRecord stored = known.stored();
+    return known.fresh().stream()
+        .filter(peer -> !stored.isFormed() || !stored.latest().hasRemoved(peer.address))
+        .toList();
+  }
+
+  private static List<PeerReport> reports(List<Peer> peers) {
+    return peers.stream().map(peer -> peer.report).toList();
   }
 
   /**

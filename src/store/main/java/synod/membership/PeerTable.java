@@ -42,7 +42,8 @@ final class PeerTable {
     lastStep = now;
   }
 
-  void heard(Address address, PeerReport report, long chosen, long now) {
+  void heard(
+      Address address, PeerReport report, long chosen, long now, MembershipSettings settings) {
     if (report.process() == process) {
       return; // The address is another spelling of this node's own address.
     }
@@ -50,6 +51,8 @@ final class PeerTable {
     if (peer == null || peer.report.process() != report.process()) {
       peer = new Peer(address, report, chosen);
       peers.put(address, peer);
+    } else if (!isFresh(peer, settings)) {
+      peer.wasSilent();
     }
     peer.heard(report, chosen, awake, now);
   }

@@ -50,10 +50,14 @@ final class Recovery {
         .map(next -> new MembershipEffect.Discard(next, why));
   }
 
-  /** A vote that has not been applied may be a write that was acknowledged just before a crash. */
+  /**
+   * Every member of a restored cluster holds the backup's keys, even if it has joined with an empty
+   * disk. A vote that has not been applied may be a write that was acknowledged just before a
+   * crash.
+   */
   private static boolean isUnwritten(StepInputs known) {
     RoleProgress progress = known.progress();
-    return known.stored().origin().isEmpty()
+    return known.latest().origin().isEmpty()
         && progress.learns()
         && progress.lastWrite() == 0
         && progress.accepted() <= progress.applied();

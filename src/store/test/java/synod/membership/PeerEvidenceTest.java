@@ -42,6 +42,7 @@ class PeerEvidenceTest {
           0,
           () -> "new",
           () -> "next");
+  private long now;
 
   @Test
   void aDivergedPeerDoesNotEraseWhatAnotherPeerHasApplied() {
@@ -72,15 +73,53 @@ class PeerEvidenceTest {
     assertThat(core.view().state().problem()).contains("waits for n2, n3 without a deadline");
   }
 
+  /** The clock of a suspended machine may stop, so n3 reports its old leader for a silence. */
+  @Test
+  void onlyALeaderThatIsReportedWithoutABreakProvesThatAnotherClusterServes() {
+    long silence = settings().silence();
+    hearOtherCluster(silence, true);
+    hearOtherCluster(2 * silence, false);
+    hearOtherCluster(silence, true);
+    assertThat(core.view().stored().claim()).isNull();
+
+    hearOtherCluster(2 * silence, true);
+    assertThat(core.view().state().kind()).isEqualTo(MemberState.Kind.FENCED);
+  }
+
+  /**
+   * Lets time pass, while n2 confirms n1, and n3 reports a leader of a cluster that claims both.
+   */
+  private void hearOtherCluster(long nanos, boolean isN3Awake) {
+    Members other =
+        Members.founding("other", "", MEMBERS.nodes(), MEMBERS.quorums(), MEMBERS.votes());
+    RoleProgress withLeader =
+        new RoleProgress(0, 0, 0, 0, 1, Ballot.NONE, false, true, true, true, LeaderHistory.EMPTY);
+    for (long end = now + nanos; now < end; now += settings().reportInterval()) {
+      receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10));
+      if (isN3Awake) {
+        receive(other, N3, MemberState.Kind.VOTING, withLeader);
+      }
+    }
+  }
+
   private void receive(
       Member node, MemberState.Kind state, RoleProgress progress, String... silent) {
+    receive(MEMBERS, node, state, progress, silent);
+  }
+
+  private void receive(
+      Members cluster,
+      Member node,
+      MemberState.Kind state,
+      RoleProgress progress,
+      String... silent) {
     PeerReport report =
         new PeerReport(
             node,
             MEMBERS.votes().get(node.name()).process(),
             NodeRecord.Stage.FORMED,
             node.name(),
-            MEMBERS,
+            cluster,
             "",
             "",
             state,
@@ -92,11 +131,12 @@ class PeerEvidenceTest {
             List.of(new PeerReport.Echo(PROCESS, 0, true, null)),
             new byte[0],
             new PeerObservations(0, false, List.of(), List.of(silent), null));
-    List<MembershipEffect> effects = core.received(node.address(), report, local, 0);
+    List<MembershipEffect> effects = core.received(node.address(), report, local, now);
     while (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
-      effects = core.saved(local, 0);
+      effects = core.saved(local, now);
     }
-    core.tick(local, 0); // The node leaves the state "checking" one step after the last comparison.
+    // The node leaves the state "checking" one step after the last comparison.
+    core.tick(local, now);
   }
 
   /** The progress of a node whose whole log has one author. */
