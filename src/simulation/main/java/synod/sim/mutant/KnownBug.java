@@ -109,7 +109,7 @@ public record KnownBug(String rule, int budget, Scenario scenario, Supplier<Muta
           new KnownBug("entries are committed whole", 300, StateMutants.CommitsEachStep::new),
           new KnownBug(
               "reserved views keep previous values", 300, StateMutants.ViewsWithoutSnapshots::new),
-          new KnownBug("sessions apply once", 50, StateMutants.AppliesItsOwnLimit::new),
+          new KnownBug("replicas agree", 50, StateMutants.AppliesItsOwnLimit::new),
           new KnownBug(
               "paid exists",
               Scenario.A_READ_FOLLOWS_A_SLOW_READ,
