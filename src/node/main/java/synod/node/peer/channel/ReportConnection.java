@@ -4,6 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
@@ -27,6 +29,9 @@ final class ReportConnection {
    * Shorter than {@link Membership#LISTEN}, so that a starting node hears of its cluster in time.
    */
   private static final long RETRY_NANOS = Membership.LISTEN * 2 / 5;
+
+  /** A silence lasts six report intervals, so a probe is sent only when a report is overdue. */
+  private static final int PROBES_PER_SILENCE = 4;
 
   private final ReportChannels channels;
   private final Address address;
@@ -84,6 +89,8 @@ final class ReportConnection {
             resolved,
             maxBytes,
             new ReadTimeoutHandler(channels.silenceNanos, TimeUnit.NANOSECONDS),
+            new IdleStateHandler(
+                channels.silenceNanos / PROBES_PER_SILENCE, 0, 0, TimeUnit.NANOSECONDS),
             new FrameCodec(maxBytes),
             handler);
     dialed
@@ -152,6 +159,18 @@ final class ReportConnection {
         if (!reason.equals(channels.refusals.put(address, reason))) {
           LOG.warn("the node at {} refuses this node: {}", address, reason);
         }
+      }
+    }
+
+    /**
+     * Repeats the subscription if a report is overdue. A machine that has crashed and restarted
+     * resets the connection only when it receives something. It must be reached within {@link
+     * Membership#LISTEN} of its start, or a node that has lost its disk may form a new cluster.
+     */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (event instanceof IdleStateEvent && channel != null) {
+        context.writeAndFlush(subscription.toBytes());
       }
     }
 

@@ -1,9 +1,13 @@
 package synod.node.peer.channel;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.node.TestCluster.await;
 
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +61,23 @@ class ReportChannelsIT {
 
     b.loop.stop();
     await(a.reported::isEmpty, "the end is reported");
+  }
+
+  /** Only a write reveals that the other machine has restarted and forgotten the connection. */
+  @Test
+  void aContactWhoseReportIsOverdueIsProbedBeforeItCountsAsSilent() throws IOException {
+    TestPeer a = peer("a");
+    ReportChannels reports =
+        new ReportChannels(a.listener, a.address, "fingerprint", SECONDS.toNanos(4), a);
+    try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      reports.contact(List.of(new Address("127.0.0.1", mute.getLocalPort())));
+      try (Socket connection = mute.accept()) {
+        DataInputStream frames = new DataInputStream(connection.getInputStream());
+        byte[] subscription = frames.readNBytes(frames.readInt());
+
+        assertThat(frames.readNBytes(frames.readInt())).isEqualTo(subscription);
+      }
+    }
   }
 
   @Test
