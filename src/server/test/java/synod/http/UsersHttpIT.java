@@ -64,6 +64,23 @@ class UsersHttpIT {
     assertThat(server.get("/v1/snapshot").status()).isEqualTo(401);
   }
 
+  /** The learner publishes a view before it publishes the users in that view. */
+  @Test
+  void aSnapshotIsAuthorizedByTheUsersThatItContains() {
+    Operation enable = new Operation.Write(new Command.SetAccess(access()));
+    server
+        .binding
+        .resources()
+        .services()
+        .requests()
+        .submitAsNode(enable, null, Duration.ofSeconds(20))
+        .toCompletableFuture()
+        .join();
+
+    assertThat(server.state.access().control().isEnabled()).isFalse();
+    assertThat(server.get("/v1/snapshot?consistency=stale").status()).isEqualTo(401);
+  }
+
   private String[] tokenOf(String user) {
     String token =
         new UserTokens(

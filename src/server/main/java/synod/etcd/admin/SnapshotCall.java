@@ -13,8 +13,6 @@ import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.RpcResponder;
 import synod.log.Log;
 import synod.model.Reason;
-import synod.model.internal.AccessControl;
-import synod.model.internal.AccessControl.Verdict;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -67,7 +65,11 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
         .thenComposeAsync(
             outcome ->
                 backups.send(
-                    slot(outcome), false, access -> judge(access, caller), this::response, this),
+                    slot(outcome),
+                    false,
+                    access -> access.judgeUnrestricted(caller),
+                    this::response,
+                    this),
             resources.loop());
   }
 
@@ -86,11 +88,6 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
     }
     Outcomes.answer(read);
     return ((Outcome.Answered) read).appliedSlot();
-  }
-
-  private static Verdict judge(AccessControl access, Principal caller) {
-    Verdict verdict = access.judge(caller);
-    return verdict == Verdict.ALLOWED && !access.isUnrestricted(caller) ? Verdict.DENIED : verdict;
   }
 
   private SnapshotResponse response(Backups.Part part) {

@@ -175,7 +175,7 @@ public final class MembersHandler {
         wanted -> {
           ChangeRequest change = parse(epoch, wanted, timeout);
           return requests
-              .confirmUnrestricted(request.principal(), options.timeout(request, target))
+              .confirmUnrestricted(request.principal(), timeout)
               .thenCompose(
                   failed -> {
                     if (failed.isPresent()) {

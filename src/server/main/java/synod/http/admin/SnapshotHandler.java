@@ -9,7 +9,6 @@ import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.kv.SlicedResponse;
-import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -50,13 +49,14 @@ public final class SnapshotHandler {
               // Check again, because the replica may have just learned that authentication is
               // enabled.
               request.checkAccess();
+              Principal caller = request.principal();
               HttpResponse head = HttpResponse.create().addHeader("Cache-Control", "no-store");
               SlicedResponse response = new SlicedResponse(request, head, HttpResponse.BYTES);
               return response.of(
                   backups.send(
                       slot,
                       isSalvage,
-                      access -> AccessControl.Verdict.ALLOWED,
+                      access -> access.judgeUnrestricted(caller),
                       Backups.Part::bytes,
                       response));
             },
