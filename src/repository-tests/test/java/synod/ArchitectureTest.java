@@ -4,6 +4,9 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.accessTargetWhere;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -36,6 +39,11 @@ import java.util.stream.Stream;
 class ArchitectureTest {
   private static final String[] MODEL = {"synod.bytes..", "synod.model.."};
 
+  /** The shared types that "Paxos Made Simple" has too. */
+  private static final String PAPERS_TYPES =
+      "synod\\.paxos\\.(Ballot|Entry|Invariant|Quorums|DurableRecord(\\$(Promised|Accepted))?"
+          + "|Message(\\$(Prepare|Promise|VoteReport|Accept|Accepted|Rejected|Chosen))?)";
+
   @ArchTest
   static final ArchRule packagesFormNoCycle =
       slices().matching("synod.(**)").should().beFreeOfCycles();
@@ -45,6 +53,23 @@ class ArchitectureTest {
    * run them.
    */
   @ArchTest static final ArchRule paxosUsesOnlyTheJdk = usesOnly("synod.paxos..");
+
+  /** The paper's algorithm knows no epochs, provisional votes, trimming, sizes or time. */
+  @ArchTest
+  static final ArchRule thePapersAlgorithmUsesNoExtension =
+      classes()
+          .that()
+          .resideInAPackage("synod.paxos.simple")
+          .should()
+          .onlyDependOnClassesThat(
+              resideInAnyPackage(
+                      "synod.paxos.simple", "java.lang..", "java.util", "java.util.function")
+                  .or(nameMatching(PAPERS_TYPES)))
+          .andShould(
+              never(
+                  accessTargetWhere(
+                      DescribedPredicate.describe(
+                          "an extension's field is read", ArchitectureTest::readsExtension))));
 
   @ArchTest static final ArchRule theModelUsesOnlyTheJdk = usesOnly("synod.model..", MODEL);
 
@@ -244,6 +269,11 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule theServerUsesNoApi =
       doesNotUse("synod.server..", "synod.etcd..", "synod.http..", "synod.endpoint..");
+
+  private static boolean readsExtension(JavaAccess<?> access) {
+    return access.getTargetOwner().getPackageName().equals("synod.paxos")
+        && access.getName().matches("epoch|incarnation|trimmedBelow|next");
+  }
 
   private static boolean usesDefaultExecutor(JavaAccess<?> access) {
     return access.getTargetOwner().getName().matches("java.util.concurrent.Complet.*")

@@ -1,6 +1,6 @@
 /**
- * The acceptor role, which makes promises, accepts values, and decides whether the node may vote
- * with its current disk.
+ * The extensions of the paper's {@link synod.paxos.simple.Acceptor}: its log, trimming, epochs and
+ * flow control. {@link synod.paxos.acceptor.GatedAcceptor} combines them.
  *
  * <p>Internal API: may change in any release.
  */

@@ -1,6 +1,6 @@
 /**
- * The learner role, which delivers chosen values in slot order and catches up from logs or
- * snapshots.
+ * The extensions of the paper's {@link synod.paxos.simple.Learner}, which catch up from logs or
+ * snapshots. {@link synod.paxos.learner.FetchingLearner} combines them.
  *
  * <p>Internal API: may change in any release.
  */

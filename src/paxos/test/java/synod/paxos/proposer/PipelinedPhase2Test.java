@@ -19,12 +19,14 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
+import synod.paxos.ValueInspector;
+import synod.paxos.rollback.Voter;
 
-class Phase2Test {
+class PipelinedPhase2Test {
   private static final Ballot MINE = ballot(9, "a");
   private static final Quorums THREE = Quorums.majority(List.of("a", "b", "c"));
 
-  private Phase2 phase2 = leader(Effects.settings(2, 100, 1_000), 5);
+  private PipelinedPhase2 phase2 = leader(Effects.settings(2, 100, 1_000), 5);
   private long now;
 
   // Recovered entries
@@ -37,6 +39,26 @@ class Phase2Test {
     assertThat(proposals(phase2.propose(now)))
         .containsExactly("5=", "6=six", "7=", "8=eight", "9=new");
     assertThat(phase2.recoverUpTo()).isEqualTo(8);
+  }
+
+  /**
+   * An earlier leader may have slots 7 to 9 in flight, which no promise has reported. A new value
+   * in slot 7 could then be followed by that leader's older value in slot 8 or 9.
+   */
+  @Test
+  void inPrimaryOrderNoOpsPrecedeTheFirstNewValueUpToThePipelineDepth() {
+    ValueInspector values = ValueInspector.inPrimaryOrder(Effects.VALUES);
+    phase2 = leader(Effects.settings(3, 100, 1_000), values, 5, entry(6, 3, "six"));
+    assertThat(proposals(phase2.propose(now))).containsExactly("5=", "6=six");
+    choose(5);
+    choose(6);
+    assertThat(phase2.propose(now)).as("an idle leader needs no no-ops").isEmpty();
+
+    submit(1, "first");
+    assertThat(proposals(phase2.propose(now))).containsExactly("7=", "8=", "9=first");
+    choose(7);
+    submit(2, "second");
+    assertThat(proposals(phase2.propose(now))).containsExactly("10=second");
   }
 
   @Test
@@ -95,7 +117,7 @@ class Phase2Test {
     phase2 = leader(Effects.settings(2, 100, 1_000), 1, entry(100, 3, "last"));
     submit(1, "new");
 
-    assertThat(proposals(phase2.propose(now))).hasSize(Phase2.RECOVERY_WINDOW);
+    assertThat(proposals(phase2.propose(now))).hasSize(PipelinedPhase2.RECOVERY_WINDOW);
     long chosen = 0;
     while (!phase2.isRecovered()) {
       choose(++chosen);
@@ -110,7 +132,7 @@ class Phase2Test {
 
   @Test
   void largeRecoveredValuesAreBoundedByThePipelineDepth() {
-    String large = "x".repeat((int) Phase2.RECOVERY_BYTES);
+    String large = "x".repeat((int) PipelinedPhase2.RECOVERY_BYTES);
     phase2 =
         leader(
             Effects.settings(2, 100, 1_000),
@@ -168,7 +190,7 @@ class Phase2Test {
   @Test
   void submissionsBeyondTheQueuesBoundAreDroppedAndMayBeRetried() {
     byte[] large = new byte[1 << 20];
-    for (long id = 1; id <= Phase2.MAX_QUEUED_BYTES / large.length; id++) {
+    for (long id = 1; id <= Submissions.MAX_QUEUED_BYTES / large.length; id++) {
       phase2.submit("g", new Message.Submit(1, id, large));
     }
     phase2.submit("g", new Message.Submit(1, 1_000, value("dropped")));
@@ -199,11 +221,11 @@ class Phase2Test {
     submit(1, "v");
     phase2.propose(now);
 
-    assertThat(phase2.vote(Voter.full("a"), 5)).isNull();
-    Phase2.ChosenSlot chosen = phase2.vote(Voter.full("b"), 5);
+    assertThat(phase2.vote(Voter.full("a"), new Message.Accepted(MINE, 5))).isNull();
+    PipelinedPhase2.ChosenSlot chosen = phase2.vote(Voter.full("b"), new Message.Accepted(MINE, 5));
     assertThat(chosen.votes()).containsExactlyInAnyOrder("a", "b");
     assertThat(chosen.value()).isEqualTo(value("v"));
-    assertThat(phase2.vote(Voter.full("c"), 5)).isNull();
+    assertThat(phase2.vote(Voter.full("c"), new Message.Accepted(MINE, 5))).isNull();
   }
 
   @Test
@@ -211,9 +233,9 @@ class Phase2Test {
     submit(1, "v");
     phase2.propose(now);
 
-    phase2.vote(Voter.full("a"), 5);
-    assertThat(phase2.vote(Voter.full("a"), 5)).isNull();
-    assertThat(phase2.vote(Voter.full("x"), 5)).isNull();
+    phase2.vote(Voter.full("a"), new Message.Accepted(MINE, 5));
+    assertThat(phase2.vote(Voter.full("a"), new Message.Accepted(MINE, 5))).isNull();
+    assertThat(phase2.vote(Voter.full("x"), new Message.Accepted(MINE, 5))).isNull();
   }
 
   @Test
@@ -236,7 +258,7 @@ class Phase2Test {
   void unansweredAcceptsAreResentAtGrowingIntervals() {
     submit(1, "v");
     phase2.propose(now);
-    phase2.vote(Voter.full("b"), 5);
+    phase2.vote(Voter.full("b"), new Message.Accepted(MINE, 5));
 
     now = millis(10) - 1;
     assertThat(phase2.repeat(now)).isEmpty();
@@ -266,22 +288,27 @@ class Phase2Test {
   }
 
   private void choose(long slot) {
-    phase2.vote(Voter.full("a"), slot);
-    phase2.vote(Voter.full("c"), slot);
+    phase2.vote(Voter.full("a"), new Message.Accepted(MINE, slot));
+    phase2.vote(Voter.full("c"), new Message.Accepted(MINE, slot));
   }
 
-  private static Phase2 leader(PaxosSettings settings, long from, Entry... reported) {
-    Phase1 phase1 = new Phase1(MINE, from, THREE, Effects.VALUES);
+  private static PipelinedPhase2 leader(PaxosSettings settings, long from, Entry... reported) {
+    return leader(settings, Effects.VALUES, from, reported);
+  }
+
+  private static PipelinedPhase2 leader(
+      PaxosSettings settings, ValueInspector values, long from, Entry... reported) {
+    PiecewisePhase1 phase1 = new PiecewisePhase1(MINE, from, THREE, Effects.VALUES);
     phase1.promise(Voter.full("a"), new Message.Promise(MINE, from, List.of(reported), 0, 1));
     phase1.promise(Voter.full("b"), new Message.Promise(MINE, from, List.of(), 0, 1));
-    return new Phase2(
+    return new PipelinedPhase2(
         MINE,
         phase1.take(),
         THREE,
         settings,
         new ProposerTimeouts(settings, bound -> 0),
-        Phase2Test::join,
-        Effects.VALUES);
+        PipelinedPhase2Test::join,
+        values);
   }
 
   private static byte[] join(List<byte[]> submissions) {

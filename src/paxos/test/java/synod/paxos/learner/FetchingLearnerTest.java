@@ -31,7 +31,7 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
 
-class LearnerTest {
+class FetchingLearnerTest {
   private static final Configuration FIRST =
       Configuration.first(
           Quorums.majority(List.of("a", "b", "c")), List.of("a"), List.of("d", "a", "c", "b"));
@@ -46,7 +46,7 @@ class LearnerTest {
   private final FakeSnapshots snapshots = new FakeSnapshots();
   private boolean isBacklogged;
   private long now = millis(1_000);
-  private Learner learner = started(true);
+  private FetchingLearner learner = started(true);
 
   @Test
   void aWitnessThatSkippedFetchesNoSnapshotAndIgnoresChangesBeforeItsEpoch() {
@@ -54,8 +54,8 @@ class LearnerTest {
         new Configuration(
                 2, 8, FIRST.quorums(), FIRST.proposers(), FIRST.proposers(), new TreeSet<>())
             .withWitnesses(List.of("c"));
-    Learner witness =
-        Learner.ofWitness(
+    FetchingLearner witness =
+        FetchingLearner.ofWitness(
             "c",
             later,
             (value, epoch) -> true,
@@ -167,7 +167,7 @@ class LearnerTest {
     long next = 1;
     for (Effect.Apply part : parts) {
       assertThat(part.firstSlot()).isEqualTo(next);
-      assertThat(part.values()).hasSizeLessThanOrEqualTo(Learner.MAX_RUN);
+      assertThat(part.values()).hasSizeLessThanOrEqualTo(FetchingLearner.MAX_RUN);
       next += part.values().size();
     }
     assertThat(next).isEqualTo(701);
@@ -665,8 +665,8 @@ class LearnerTest {
 
   // Helpers
 
-  private Learner started(boolean acceptorBeside) {
-    return new Learner(
+  private FetchingLearner started(boolean acceptorBeside) {
+    return new FetchingLearner(
         "a",
         acceptorBeside,
         true,

@@ -15,19 +15,18 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
 import synod.paxos.ValueInspector;
+import synod.paxos.simple.Learner;
 
 /**
- * The learner ("Paxos Made Simple" §2.3). It finds out which values are chosen and passes each to
- * the state machine exactly once, in slot order (§3).
- *
- * <p>The leader announces which slots are chosen, but not their values. The learner takes a value
- * from an acceptor's entry only if the entry's ballot is at least the ballot at which the slot is
- * known to be chosen ({@code ValueBuffer}). It fetches missing values from acceptors and from other
- * learners, which send only chosen values ({@code CatchUp}).
+ * The paper's {@link Learner}, with the means to get what it has missed. The paper's learner waits
+ * until the value of the next slot arrives. This class fetches that value from acceptors or from
+ * other learners, or fetches a snapshot instead ({@link CatchUp}). It also answers such requests
+ * ({@link CatchUpSource}), reports its progress ({@link ProgressReports}), and pauses at the end of
+ * an epoch.
  *
  * <p>Not thread-safe. The caller supplies the time, in nanoseconds of any monotonic clock.
  */
-public final class Learner {
+public final class FetchingLearner {
   /** The maximum number of values in one {@link Effect.Apply}. */
   static final int MAX_RUN = 256;
 
@@ -35,13 +34,14 @@ public final class Learner {
   private static final long BACKLOG_PAUSE_NANOS = 2_000_000;
 
   private final String node;
-  private final boolean hasProposer;
-  private final PaxosSettings settings;
+  private final boolean isWitness;
   private final ChosenLog log;
-  private final Snapshots snapshots;
   private final ValueInspector values;
   private final ValueBuffer buffer;
+  private final Learner learner;
   private final CatchUp catchUp;
+  private final CatchUpSource source;
+  private final ProgressReports reports;
 
   /**
    * The configuration that decides slot {@code applied + 1}. Out of date while {@code isEpochOver}
@@ -50,27 +50,14 @@ public final class Learner {
   private Configuration configuration;
 
   /**
-   * The last applied slot. Invariant: this slot and all earlier slots were passed to the state
-   * machine exactly once, in order.
-   */
-  private long applied;
-
-  /**
    * Whether the value at {@code applied} ended the epoch and this node has not yet entered the next
    * epoch. Invariant: nothing is applied meanwhile, however long the state machine takes, so no
    * slot is attributed to the wrong epoch.
    */
   private boolean isEpochOver;
 
-  /**
-   * The last durably applied slot. The state up to this slot survives any failure except loss of
-   * the disk.
-   */
-  private long durable;
-
-  private boolean isWitness;
-
-  private Ballot leader = Ballot.NONE;
+  /** See {@link #recognize}. */
+  private BiPredicate<Long, byte[]> isRecognized = (slot, value) -> false;
 
   /**
    * The highest slot that a leader or another learner reported as chosen. The ballot at which it
@@ -88,9 +75,6 @@ public final class Learner {
    */
   private long resumeAt = Long.MAX_VALUE;
 
-  private long announceAt;
-  private long announcements;
-
   /**
    * @param hasAcceptor whether this node runs an acceptor
    * @param configuration the configuration that decides slot {@code applied + 1}
@@ -98,7 +82,7 @@ public final class Learner {
    * @param log the values that this node has recorded as chosen
    * @param snapshots this node's snapshots
    */
-  public Learner(
+  public FetchingLearner(
       String node,
       boolean hasAcceptor,
       boolean hasProposer,
@@ -109,18 +93,43 @@ public final class Learner {
       ChosenLog log,
       Snapshots snapshots,
       long now) {
+    this(
+        node,
+        hasAcceptor,
+        hasProposer,
+        false,
+        configuration,
+        values,
+        settings,
+        applied,
+        log,
+        snapshots,
+        now);
+  }
+
+  private FetchingLearner(
+      String node,
+      boolean hasAcceptor,
+      boolean hasProposer,
+      boolean isWitness,
+      Configuration configuration,
+      ValueInspector values,
+      PaxosSettings settings,
+      long applied,
+      ChosenLog log,
+      Snapshots snapshots,
+      long now) {
     this.node = node;
-    this.hasProposer = hasProposer;
+    this.isWitness = isWitness;
     this.configuration = configuration;
     this.values = values;
-    this.settings = settings;
-    this.applied = applied;
     this.log = log;
-    this.snapshots = snapshots;
-    this.durable = snapshots.newest().map(Snapshot::slot).orElse(0L);
-    this.announceAt = now;
     this.catchUp = new CatchUp(node, hasAcceptor, configuration, settings, snapshots);
     this.buffer = new ValueBuffer(settings.bufferBytes(), catchUp::dropped);
+    this.learner = new Learner(applied, buffer);
+    this.source = new CatchUpSource(log, snapshots, settings);
+    long durable = snapshots.newest().map(Snapshot::slot).orElse(0L);
+    this.reports = new ProgressReports(node, hasProposer, isWitness, settings, durable, now);
   }
 
   /**
@@ -130,7 +139,7 @@ public final class Learner {
    *
    * @param configuration the configuration that decides slot {@code applied + 1}, or a later one
    */
-  public static Learner ofWitness(
+  public static FetchingLearner ofWitness(
       String node,
       Configuration configuration,
       ValueInspector values,
@@ -138,20 +147,18 @@ public final class Learner {
       long applied,
       ChosenLog log,
       long now) {
-    Learner learner =
-        new Learner(
-            node,
-            true,
-            false,
-            configuration,
-            values,
-            settings,
-            applied,
-            log,
-            new NoSnapshots(),
-            now);
-    learner.isWitness = true;
-    return learner;
+    return new FetchingLearner(
+        node,
+        true,
+        false,
+        true,
+        configuration,
+        values,
+        settings,
+        applied,
+        log,
+        new NoSnapshots(),
+        now);
   }
 
   /**
@@ -161,17 +168,17 @@ public final class Learner {
    */
   public List<Effect> enter(Configuration next, long now) {
     Invariant.check(
-        isEpochOver && next.epoch() == configuration.epoch() + 1 && next.from() == applied + 1,
+        isEpochOver && next.epoch() == configuration.epoch() + 1 && next.from() == applied() + 1,
         "epoch %d from slot %d, after epoch %d and slot %d",
         next.epoch(),
         next.from(),
         configuration.epoch(),
-        applied);
+        applied());
     configuration = next;
     isEpochOver = false;
-    catchUp.enter(next, chosenUpTo() > applied);
+    catchUp.enter(next, chosenUpTo() > applied());
     List<Effect> effects = new ArrayList<>();
-    reportToProposer(effects);
+    reports.toProposer(position(), effects);
     advance(now, effects);
     return effects;
   }
@@ -188,7 +195,7 @@ public final class Learner {
    */
   public List<Effect> recognize(long upTo, BiPredicate<Long, byte[]> isChosen, long now) {
     reportedUpTo = Math.max(reportedUpTo, upTo);
-    buffer.recognize(isChosen);
+    isRecognized = isChosen;
     List<Effect> effects = new ArrayList<>();
     advance(now, effects);
     return effects;
@@ -207,12 +214,12 @@ public final class Learner {
   }
 
   public long applied() {
-    return applied;
+    return learner.applied();
   }
 
   /** The highest slot known to be chosen. */
   public long chosenUpTo() {
-    return Math.max(Math.max(applied, reportedUpTo), buffer.highestChosen());
+    return Math.max(Math.max(applied(), reportedUpTo), buffer.highestChosen());
   }
 
   /**
@@ -225,23 +232,23 @@ public final class Learner {
 
   /** The highest ballot of any known leader. */
   public Ballot leader() {
-    return leader;
+    return reports.leader();
   }
 
   /** The time at which {@link #tick} is next due, unless another event occurs first. */
   public long wakeUpAt() {
-    return Math.min(Math.min(announceAt, resumeAt), catchUp.wakeUpAt());
+    return Math.min(Math.min(reports.dueAt(), resumeAt), catchUp.wakeUpAt());
   }
 
   /** Handles a message from a role on the named node. */
   public List<Effect> receive(String from, Message message, long now) {
     List<Effect> effects = new ArrayList<>();
     if (message instanceof Message.AcceptedEntries entries) {
-      entries.entries().forEach(entry -> holdAccepted(entry, from));
+      entries.entries().forEach(entry -> accepted(entry, from));
       catchUp.entriesArrived(from, applyKnown(now, effects));
       fetchMissing(now, effects);
     } else if (message instanceof Message.ChosenHere here) {
-      holdChosen(new Entry(here.slot(), here.ballot(), here.value()));
+      learner.chosen(new Entry(here.slot(), here.ballot(), here.value()));
       advance(now, effects);
     } else if (message instanceof Message.Chosen notice) {
       notice(notice, effects);
@@ -249,21 +256,21 @@ public final class Learner {
     } else if (message instanceof Message.ChosenValues values) {
       long slot = values.from();
       for (byte[] value : values.values()) {
-        holdChosen(new Entry(slot++, Ballot.NONE, value));
+        learner.chosen(new Entry(slot++, Ballot.NONE, value));
       }
       catchUp.valuesArrived(from, values, applyKnown(now, effects), now);
       fetchMissing(now, effects);
     } else if (message instanceof Message.FetchChosen fetch) {
-      chosen(fetch.from()).forEach(part -> effects.add(toLearner(from, part)));
+      source.answer(fetch, applied()).forEach(part -> effects.add(toLearner(from, part)));
     } else if (message instanceof Message.SnapshotOffer offer) {
       if (isWitness) {
         catchUp.noValues(from, now);
         fetchMissing(now, effects);
-      } else if (offer.snapshot().slot() > applied) {
+      } else if (offer.snapshot().slot() > applied()) {
         catchUp.offered(from, offer.snapshot(), now, effects);
       }
     } else if (message instanceof Message.FetchSnapshot fetch) {
-      effects.add(toLearner(from, part(fetch)));
+      effects.add(toLearner(from, source.answer(fetch)));
     } else if (message instanceof Message.SnapshotPart part) {
       catchUp.part(from, part, now, effects);
     } else if (message instanceof Message.SnapshotGone gone) {
@@ -271,9 +278,9 @@ public final class Learner {
         fetchMissing(now, effects);
       }
     } else if (message instanceof Message.ProgressQuery && isOther(from)) {
-      effects.add(new Effect.Send(from, Role.PROPOSER, progress()));
+      effects.add(new Effect.Send(from, Role.PROPOSER, position().progress()));
     } else if (message instanceof Message.ProgressQuery) {
-      reportToProposer(effects);
+      reports.toProposer(position(), effects);
     } else if (message instanceof Message.Progress progress) {
       reported(from, progress, effects);
       advance(now, effects);
@@ -289,99 +296,38 @@ public final class Learner {
    */
   public List<Effect> tick(long now) {
     List<Effect> effects = new ArrayList<>();
-    if (now >= announceAt) {
-      announceAt = now + settings.retransmitInterval().toNanos();
-      announce(effects);
-    }
+    reports.repeatIfDue(position(), now, effects);
     catchUp.tick(now, effects);
     advance(now, effects);
     return effects;
   }
 
-  private void announce(List<Effect> effects) {
-    if (!leader.equals(Ballot.NONE)) {
-      reportLeader(effects);
-    }
-    reportToProposer(effects);
-    // Report the durable slot infrequently, because acceptors forget it only when they restart.
-    if (announcements++ % PaxosSettings.MAX_BACKOFF == 0) {
-      reportDurable(effects);
-      reportToPeers(effects);
-    }
-  }
-
-  private void reportLeader(List<Effect> effects) {
-    if (!isWitness) {
-      effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
-    }
-  }
-
-  private void reportToProposer(List<Effect> effects) {
-    if (hasProposer && !isEpochOver) {
-      Message progress = new Message.Progress(applied + 1, chosenUpTo(), configuration);
-      effects.add(new Effect.Send(node, Role.PROPOSER, progress));
-    }
-  }
-
-  /**
-   * Sends this learner's progress to its peers, which reply if they are further ahead. A learner
-   * that has missed the leader's notices thus discovers that it is behind, even if there is no
-   * leader or the leader does not know this node.
-   */
-  private void reportToPeers(List<Effect> effects) {
-    configuration.learnersAndWitnesses().stream()
-        .filter(this::isOther)
-        .forEach(learner -> effects.add(toLearner(learner, progress())));
-  }
-
-  private Message.Progress progress() {
-    return new Message.Progress(applied + 1, chosenUpTo());
-  }
-
-  private void reportDurable(List<Effect> effects) {
-    if (durable > 0 && !isEpochOver) {
-      Message report = new Message.Durable(durable, configuration.epoch());
-      for (String acceptor : configuration.quorums().acceptors()) {
-        effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, report));
-      }
-    }
+  private ProgressReports.Position position() {
+    return new ProgressReports.Position(applied(), chosenUpTo(), configuration, isEpochOver);
   }
 
   private void notice(Message.Chosen notice, List<Effect> effects) {
-    if (notice.ballot().isAbove(leader)) {
-      leader = notice.ballot();
-      reportLeader(effects);
-    }
+    reports.leaderHeard(notice.ballot(), effects);
     reportedUpTo = Math.max(reportedUpTo, notice.upTo());
     announcedUpTo = Math.max(announcedUpTo, notice.upTo());
-    if (notice.upTo() > applied && notice.upTo() >= notice.from()) {
-      buffer.addNotice(notice);
-    }
+    learner.announced(notice);
   }
 
   private void reported(String from, Message.Progress progress, List<Effect> effects) {
     reportedUpTo = Math.max(reportedUpTo, progress.highestChosen());
-    if (isOther(from) && progress.firstUnchosenSlot() > applied + 1) {
+    if (isOther(from) && progress.firstUnchosenSlot() > applied() + 1) {
       catchUp.peerIsAhead(from);
     }
     if (isOther(from) && progress.highestChosen() < chosenUpTo()) {
-      effects.add(toLearner(from, progress()));
+      effects.add(toLearner(from, position().progress()));
     }
   }
 
-  private void holdAccepted(Entry entry, String from) {
-    if (entry.slot() > applied) {
-      if (from.equals(node)) {
-        catchUp.localAcceptorPushed();
-      }
-      buffer.addAccepted(entry);
+  private void accepted(Entry vote, String from) {
+    if (vote.slot() > applied() && from.equals(node)) {
+      catchUp.localAcceptorPushed();
     }
-  }
-
-  private void holdChosen(Entry entry) {
-    if (entry.slot() > applied) {
-      buffer.addChosen(entry);
-    }
+    learner.accepted(vote);
   }
 
   private void advance(long now, List<Effect> effects) {
@@ -391,33 +337,45 @@ public final class Learner {
 
   /** Applies the next values that are known to be chosen, and returns whether there were any. */
   private boolean applyKnown(long now, List<Effect> effects) {
-    long before = applied;
-    boolean pauses = chosenUpTo() > applied && log.isBacklogged();
+    long before = applied();
+    boolean pauses = chosenUpTo() > applied() && log.isBacklogged();
     resumeAt = pauses ? now + BACKLOG_PAUSE_NANOS : Long.MAX_VALUE;
+    if (pauses) {
+      return false;
+    }
+    for (List<Entry> run = nextRun(); !run.isEmpty(); run = nextRun()) {
+      effects.add(new Effect.Apply(run));
+      effects.add(new Effect.Publish(new ProtocolEvent.SlotsApplied(run.get(0).slot(), applied())));
+      catchUp.applied(applied(), effects);
+    }
+    return applied() > before;
+  }
+
+  /** Takes the chosen values of the next slots, up to the end of the epoch. */
+  private List<Entry> nextRun() {
     List<Entry> run = new ArrayList<>();
-    Entry entry = pauses ? null : buffer.chosenAt(applied + 1);
-    while (entry != null && !isEpochOver) {
+    while (run.size() < MAX_RUN && !isEpochOver) {
+      Entry entry = learner.next().or(this::nextRecognized).orElse(null);
+      if (entry == null) {
+        break;
+      }
       run.add(entry);
       isEpochOver =
           entry.slot() >= configuration.from()
               && values.endsEpoch(entry.value(), configuration.epoch());
-      entry = buffer.chosenAt(entry.slot() + 1);
-      if (run.size() == MAX_RUN || entry == null || isEpochOver) {
-        apply(run, effects);
-        run = new ArrayList<>();
-      }
     }
-    return applied > before;
+    return run;
   }
 
-  private void apply(List<Entry> run, List<Effect> effects) {
-    long first = run.get(0).slot();
-    Invariant.check(first == applied + 1, "slot %d after %d", first, applied);
-    applied += run.size();
-    effects.add(new Effect.Apply(run));
-    effects.add(new Effect.Publish(new ProtocolEvent.SlotsApplied(first, applied)));
-    buffer.discardUpTo(applied);
-    catchUp.applied(applied, effects);
+  private Optional<Entry> nextRecognized() {
+    long slot = applied() + 1;
+    Learner.Heard heard = buffer.get(slot);
+    if (heard == null || !isRecognized.test(slot, heard.entry().value())) {
+      return Optional.empty();
+    }
+    // The value may have been chosen at a higher ballot than this entry's, so no ballot is known.
+    learner.chosen(new Entry(slot, Ballot.NONE, heard.entry().value()));
+    return learner.next();
   }
 
   // Snapshots
@@ -427,12 +385,11 @@ public final class Learner {
    * the snapshot's slot once enough learners have reported that slot as durable.
    */
   public List<Effect> checkpointed(Snapshot snapshot) {
-    Invariant.check(snapshot.slot() <= applied, "a %s, ahead of %d", snapshot, applied);
-    durable = Math.max(durable, snapshot.slot());
+    Invariant.check(snapshot.slot() <= applied(), "a %s, ahead of %d", snapshot, applied());
     List<Effect> effects = new ArrayList<>();
     effects.add(
         new Effect.Publish(new ProtocolEvent.SnapshotTaken(snapshot.slot(), snapshot.bytes())));
-    reportDurable(effects);
+    reports.madeDurable(snapshot.slot(), position(), effects);
     return effects;
   }
 
@@ -463,30 +420,13 @@ public final class Learner {
     return catchUp.snapshotFailed(snapshot, reason, now);
   }
 
-  private List<Message> chosen(long from) {
-    List<byte[]> values = log.values(from, ValueParts.answerBytes(settings));
-    Optional<Snapshot> newest =
-        values.isEmpty() && from <= applied ? snapshots.newest() : Optional.empty();
-    return newest
-        .filter(snapshot -> snapshot.slot() >= from)
-        .map(snapshot -> List.<Message>of(new Message.SnapshotOffer(snapshot)))
-        .orElseGet(() -> ValueParts.split(from, values, settings));
-  }
-
-  private Message part(Message.FetchSnapshot fetch) {
-    return snapshots
-        .read(fetch.snapshot(), fetch.offset(), Math.min(fetch.length(), settings.partBytes()))
-        .<Message>map(bytes -> new Message.SnapshotPart(fetch.snapshot(), fetch.offset(), bytes))
-        .orElseGet(() -> new Message.SnapshotGone(fetch.snapshot()));
-  }
-
   // Catching up
 
   private void fetchMissing(long now, List<Effect> effects) {
-    if (chosenUpTo() <= applied || isEpochOver || resumeAt != Long.MAX_VALUE) {
+    if (chosenUpTo() <= applied() || isEpochOver || resumeAt != Long.MAX_VALUE) {
       catchUp.nothingMissing();
     } else {
-      catchUp.fetch(applied + 1, chosenUpTo(), now, effects);
+      catchUp.fetch(applied() + 1, chosenUpTo(), now, effects);
     }
   }
 

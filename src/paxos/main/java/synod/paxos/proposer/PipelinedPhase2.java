@@ -1,9 +1,6 @@
 package synod.paxos.proposer;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -20,22 +17,16 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
+import synod.paxos.rollback.Tally;
+import synod.paxos.rollback.Voter;
+import synod.paxos.simple.Phase2;
 
 /**
- * Proposes a leader's values and counts the votes ("Paxos Made Simple" §2.2, phase 2, and §3). It
- * first proposes again the entries that the promises reported and fills gaps with no-ops, then
- * proposes batches of submissions. The number of slots in flight is bounded.
- *
- * <p>Invariant: at most one value is ever proposed for a slot at this ballot.
+ * Decides what the paper's {@link Phase2} proposes, and when: first the recovered entries, then
+ * batches of submissions. It bounds the slots in flight (α in "Paxos Made Simple" §3), repeats lost
+ * requests, and stops at the end of the epoch.
  */
-final class Phase2 {
-  /**
-   * The size in bytes at which the submission queue is full. Further submissions are dropped, and
-   * their gateways retry them. A queue that is not full accepts a submission of any size. Each
-   * gateway limits its bytes in flight, which normally keeps the queue much shorter.
-   */
-  static final long MAX_QUEUED_BYTES = 16L << 20;
-
+final class PipelinedPhase2 {
   /**
    * Maximum number of recovered slots that are re-proposed concurrently after an election; {@link
    * #RECOVERY_BYTES} also limits their total size. Recovered slots cannot be batched, and no client
@@ -46,46 +37,23 @@ final class Phase2 {
   static final long RECOVERY_BYTES = 1L << 20;
 
   private final Ballot ballot;
-  private final long from;
-
   private final Quorums quorums;
-
   private final PaxosSettings settings;
   private final ProposerTimeouts timeouts;
   private final Function<List<byte[]>, byte[]> assemble;
   private final ValueInspector values;
 
-  /**
-   * Recovered entries that have not been re-proposed yet. Holds at most one {@link Phase1.Piece}.
-   */
-  private final NavigableMap<Long, Entry> recovered;
+  private final Phase2 phase2;
+  private final Submissions submissions = new Submissions();
 
-  /** The last slot that phase 1 has recovered so far. */
-  private long recoverUpTo;
-
-  /** Whether the promises contain no entries above {@code recoverUpTo}. */
+  /** Whether the promises contain no entries above {@link #recoverUpTo}. */
   private boolean isAllReported;
 
-  private final Deque<Submission> queue = new ArrayDeque<>();
-  private long queuedBytes;
-
-  /**
-   * The submissions that are queued or in flight. They are tracked so that a retry is not proposed
-   * in a second slot.
-   */
-  private final Set<Key> present = new HashSet<>();
-
-  /** Invariant: every slot in [from, nextSlot) that is not in this map is chosen at this ballot. */
+  /** The proposals that are not chosen yet, by slot. */
   private final TreeMap<Long, InFlight> inFlight = new TreeMap<>();
 
   /** The total size of the values in flight. */
   private long bytesInFlight;
-
-  /**
-   * The next slot to propose. Invariant: no value has been proposed at this ballot for this slot or
-   * any later slot.
-   */
-  private long nextSlot;
 
   /**
    * The slot of the value that ends the epoch; 0 if none has been proposed. Invariant: nothing is
@@ -93,13 +61,9 @@ final class Phase2 {
    */
   private long lastOfEpoch;
 
-  private record Key(String gateway, long incarnation, long id) {}
-
-  private record Submission(Key key, byte[] commands) {}
-
   private static final class InFlight {
-    private final byte[] value;
-    private final List<Key> keys;
+    private final Phase2.Proposal proposal;
+    private final List<Submissions.Key> keys;
 
     /** Whether a promise reported the value. Otherwise no earlier ballot has chosen the slot. */
     private final boolean wasReported;
@@ -109,8 +73,13 @@ final class Phase2 {
     private long interval;
     private long repeatAt;
 
-    InFlight(byte[] value, List<Key> keys, boolean wasReported, long now, long interval) {
-      this.value = value;
+    InFlight(
+        Phase2.Proposal proposal,
+        List<Submissions.Key> keys,
+        boolean wasReported,
+        long now,
+        long interval) {
+      this.proposal = proposal;
       this.keys = keys;
       this.wasReported = wasReported;
       this.startedAt = now;
@@ -130,42 +99,42 @@ final class Phase2 {
   /**
    * @param first the first piece of the log recovered by phase 1
    */
-  Phase2(
+  PipelinedPhase2(
       Ballot ballot,
-      Phase1.Piece first,
+      PiecewisePhase1.Piece first,
       Quorums quorums,
       PaxosSettings settings,
       ProposerTimeouts timeouts,
       Function<List<byte[]>, byte[]> assemble,
       ValueInspector values) {
     this.ballot = ballot;
-    this.from = first.from();
     this.quorums = quorums;
     this.settings = settings;
     this.timeouts = timeouts;
     this.assemble = assemble;
     this.values = values;
-    this.recovered = first.entries();
-    this.recoverUpTo = first.upTo();
     this.isAllReported = first.isLast();
-    this.nextSlot = from;
+    this.phase2 = new Phase2(ballot, quorums, first.result());
   }
 
   /** Whether all entries recovered so far have been re-proposed and phase 1 has more to recover. */
   boolean wantsNextPiece() {
-    return !isAllReported && nextSlot > recoverUpTo;
+    return !isAllReported && !phase2.isRecovering();
   }
 
   /** Adds the next piece of the recovered log, which must directly follow the current piece. */
-  void recover(Phase1.Piece next) {
-    Invariant.check(next.from() == recoverUpTo + 1, "slot %d after %d", next.from(), recoverUpTo);
-    recovered.putAll(next.entries());
-    recoverUpTo = next.upTo();
+  void recover(PiecewisePhase1.Piece next) {
+    phase2.recover(next.result());
     isAllReported = next.isLast();
   }
 
+  /** See {@link Phase2#announcement}. */
+  Message.Chosen announcement() {
+    return phase2.announcement();
+  }
+
   long from() {
-    return from;
+    return announcement().from();
   }
 
   Quorums quorums() {
@@ -173,7 +142,7 @@ final class Phase2 {
   }
 
   long recoverUpTo() {
-    return recoverUpTo;
+    return phase2.unrecovered().upTo();
   }
 
   boolean isInFlight(long slot) {
@@ -182,7 +151,7 @@ final class Phase2 {
 
   /** Returns the highest slot up to which all slots are chosen. */
   long chosenUpTo() {
-    return (inFlight.isEmpty() ? nextSlot : inFlight.firstKey()) - 1;
+    return announcement().upTo();
   }
 
   /**
@@ -190,7 +159,7 @@ final class Phase2 {
    * is complete.
    */
   boolean isRecovered() {
-    return isAllReported && chosenUpTo() >= recoverUpTo;
+    return isAllReported && chosenUpTo() >= recoverUpTo();
   }
 
   /**
@@ -206,30 +175,31 @@ final class Phase2 {
    * are chosen. A higher ballot has then chosen the slot, or phase 1 relied on a lost vote.
    */
   boolean isUnawareOf(long chosenElsewhere) {
-    long lastToRecover = Math.min(chosenElsewhere, recoverUpTo);
-    return (isAllReported && Math.max(nextSlot, recoverUpTo + 1) <= chosenElsewhere && !endsEpoch())
-        || recovered.headMap(lastToRecover, true).size() <= lastToRecover - nextSlot
+    long nextSlot = phase2.nextSlot();
+    long lastToRecover = Math.min(chosenElsewhere, recoverUpTo());
+    return (isAllReported
+            && Math.max(nextSlot, recoverUpTo() + 1) <= chosenElsewhere
+            && !endsEpoch())
+        || phase2.unrecovered().highest().headMap(lastToRecover, true).size()
+            <= lastToRecover - nextSlot
         || inFlight.headMap(chosenElsewhere, true).values().stream()
-            .anyMatch(proposal -> !proposal.wasReported);
+            .anyMatch(open -> !open.wasReported);
   }
 
   /** Whether this leader has proposed the value that ends the epoch, or is about to recover it. */
   private boolean endsEpoch() {
+    NavigableMap<Long, Entry> recovered = phase2.unrecovered().highest();
     return lastOfEpoch > 0
         || (!recovered.isEmpty()
             && values.endsEpoch(recovered.lastEntry().getValue().value(), ballot.epoch()));
   }
 
   void submit(String gateway, Message.Submit submit) {
-    Key key = new Key(gateway, submit.incarnation(), submit.id());
-    if (queuedBytes < MAX_QUEUED_BYTES && present.add(key)) {
-      queue.add(new Submission(key, submit.commands()));
-      queuedBytes += submit.commands().length;
-    }
+    submissions.add(gateway, submit);
   }
 
   int submissionsQueued() {
-    return queue.size();
+    return submissions.queued();
   }
 
   int slotsInFlight() {
@@ -237,7 +207,7 @@ final class Phase2 {
   }
 
   boolean canPropose() {
-    return hasRoom() && (nextSlot <= recoverUpTo || (isAllReported && !queue.isEmpty()));
+    return hasRoom() && (phase2.isRecovering() || (isAllReported && submissions.queued() > 0));
   }
 
   private boolean hasRoom() {
@@ -245,7 +215,7 @@ final class Phase2 {
       return false;
     }
     boolean recovers =
-        nextSlot <= recoverUpTo
+        phase2.isRecovering()
             && inFlight.size() < RECOVERY_WINDOW
             && bytesInFlight < RECOVERY_BYTES;
     return recovers || inFlight.size() < settings.pipelineDepth();
@@ -258,16 +228,18 @@ final class Phase2 {
   List<Effect.Send> propose(long now) {
     List<Effect.Send> effects = new ArrayList<>();
     while (hasRoom()) {
-      if (nextSlot <= recoverUpTo) {
-        Entry entry = recovered.remove(nextSlot);
-        byte[] value = entry == null ? Entry.NO_OP : entry.value();
-        propose(value, List.of(), entry != null, now, effects);
-      } else if (!isAllReported || queue.isEmpty()) {
+      long slot = phase2.nextSlot();
+      if (phase2.isRecovering()) {
+        boolean wasReported = phase2.unrecovered().highest().containsKey(slot);
+        send(phase2.proposeReported(), List.of(), wasReported, now, effects);
+      } else if (!isAllReported || submissions.queued() == 0) {
         break;
-      } else if (values.needPrimaryOrder() && mayHaveEarlierValueAfter(nextSlot)) {
-        propose(Entry.NO_OP, List.of(), false, now, effects);
+      } else if (values.needPrimaryOrder() && mayHaveEarlierValueAfter(slot)) {
+        send(phase2.proposeNew(Entry.NO_OP), List.of(), false, now, effects);
       } else {
-        proposeBatch(now, effects);
+        Submissions.Batch batch = submissions.take(settings.maxBatchBytes());
+        send(
+            phase2.proposeNew(assemble.apply(batch.commands())), batch.keys(), false, now, effects);
       }
     }
     return effects;
@@ -280,60 +252,52 @@ final class Phase2 {
    * leader used a greater pipeline depth than this leader.
    */
   private boolean mayHaveEarlierValueAfter(long slot) {
-    return slot < recoverUpTo + settings.pipelineDepth();
+    return slot < recoverUpTo() + settings.pipelineDepth();
   }
 
-  private void proposeBatch(long now, List<Effect.Send> effects) {
-    List<byte[]> batch = new ArrayList<>();
-    List<Key> keys = new ArrayList<>();
-    long bytes = 0;
-    while (!queue.isEmpty()
-        && (batch.isEmpty()
-            || bytes + queue.peek().commands().length <= settings.maxBatchBytes())) {
-      Submission submission = queue.remove();
-      bytes += submission.commands().length;
-      batch.add(submission.commands());
-      keys.add(submission.key());
-    }
-    queuedBytes -= bytes;
-    propose(assemble.apply(batch), keys, false, now, effects);
-  }
-
-  private void propose(
-      byte[] value, List<Key> keys, boolean wasReported, long now, List<Effect.Send> effects) {
+  private void send(
+      Phase2.Proposal proposal,
+      List<Submissions.Key> keys,
+      boolean wasReported,
+      long now,
+      List<Effect.Send> effects) {
+    Message.Accept request = proposal.request();
+    long slot = request.slot();
+    byte[] value = request.value();
     Invariant.check(
-        lastOfEpoch == 0, "slot %d is after slot %d, which ends the epoch", nextSlot, lastOfEpoch);
-    long slot = nextSlot++;
+        lastOfEpoch == 0, "slot %d is after slot %d, which ends the epoch", slot, lastOfEpoch);
     if (values.endsEpoch(value, ballot.epoch())) {
       lastOfEpoch = slot;
     }
     bytesInFlight += value.length;
     long interval = timeouts.retransmitInterval() * TimeoutBackoff.factor(value);
-    inFlight.put(slot, new InFlight(value, keys, wasReported, now, interval));
+    inFlight.put(slot, new InFlight(proposal, keys, wasReported, now, interval));
     for (String acceptor : quorums.acceptors()) {
-      effects.add(accept(acceptor, slot, value));
+      effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, request));
     }
   }
 
   /**
-   * Counts a vote, and returns the slot if the vote completed its quorum; otherwise returns null.
+   * Counts a vote with this leader's ballot. Returns the slot if the vote has completed its quorum,
+   * and otherwise null.
    */
-  @Nullable ChosenSlot vote(Voter acceptor, long slot) {
-    InFlight proposal = inFlight.get(slot);
-    if (proposal == null) {
+  @Nullable ChosenSlot vote(Voter acceptor, Message.Accepted vote) {
+    InFlight open = inFlight.get(vote.slot());
+    if (open == null) {
       return null;
     }
-    proposal.votes.add(acceptor);
-    Set<String> votes = proposal.votes.counted();
-    if (!quorums.isPhase2(votes)) {
+    open.votes.add(acceptor);
+    Set<String> votes = open.votes.released(quorums::isPhase2);
+    if (votes.stream().noneMatch(name -> phase2.accepted(open.proposal, name, vote))) {
       return null;
     }
-    inFlight.remove(slot);
-    bytesInFlight -= proposal.value.length;
-    proposal.keys.forEach(present::remove);
+    byte[] value = open.proposal.request().value();
+    inFlight.remove(vote.slot());
+    bytesInFlight -= value.length;
+    submissions.chosen(open.keys);
     Set<String> gateways = new TreeSet<>();
-    proposal.keys.forEach(key -> gateways.add(key.gateway()));
-    return new ChosenSlot(slot, proposal.value, Set.copyOf(votes), gateways, proposal.startedAt);
+    open.keys.forEach(key -> gateways.add(key.gateway()));
+    return new ChosenSlot(vote.slot(), value, Set.copyOf(votes), gateways, open.startedAt);
   }
 
   /**
@@ -343,31 +307,24 @@ final class Phase2 {
   List<Effect> repeat(long now) {
     List<Effect> effects = new ArrayList<>();
     long longest = settings.retransmitInterval().toNanos() * PaxosSettings.MAX_BACKOFF;
-    inFlight.forEach(
-        (slot, proposal) -> {
-          if (now >= proposal.repeatAt) {
-            proposal.interval =
-                Math.min(2 * proposal.interval, longest * TimeoutBackoff.factor(proposal.value));
-            proposal.repeatAt = now + proposal.interval;
-            for (String acceptor : quorums.acceptors()) {
-              if (!proposal.votes.isFinal(acceptor)) {
-                effects.add(accept(acceptor, slot, proposal.value));
-              }
-            }
+    for (InFlight open : inFlight.values()) {
+      if (now >= open.repeatAt) {
+        Message.Accept request = open.proposal.request();
+        open.interval =
+            Math.min(2 * open.interval, longest * TimeoutBackoff.factor(request.value()));
+        open.repeatAt = now + open.interval;
+        for (String acceptor : quorums.acceptors()) {
+          if (!open.votes.isFinal(acceptor)) {
+            effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, request));
           }
-        });
+        }
+      }
+    }
     return effects;
   }
 
   /** When {@link #repeat} is due; {@link Long#MAX_VALUE} if nothing is in flight. */
   long repeatAt() {
-    return inFlight.values().stream()
-        .mapToLong(proposal -> proposal.repeatAt)
-        .min()
-        .orElse(Long.MAX_VALUE);
-  }
-
-  private Effect.Send accept(String acceptor, long slot, byte[] value) {
-    return new Effect.Send(acceptor, Role.ACCEPTOR, new Message.Accept(ballot, slot, value));
+    return inFlight.values().stream().mapToLong(open -> open.repeatAt).min().orElse(Long.MAX_VALUE);
   }
 }

@@ -19,12 +19,13 @@ import synod.paxos.Effects;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
+import synod.paxos.rollback.Voter;
 
-class Phase1Test {
+class PiecewisePhase1Test {
   private static final Ballot MINE = ballot(9, "a");
   private static final Quorums THREE = Quorums.majority(List.of("a", "b", "c"));
 
-  private final Phase1 phase1 = new Phase1(MINE, 5, THREE, Effects.VALUES);
+  private final PiecewisePhase1 phase1 = new PiecewisePhase1(MINE, 5, THREE, Effects.VALUES);
 
   @Test
   void everyAcceptorIsAskedFromTheFirstUnchosenSlotOn() {
@@ -82,7 +83,7 @@ class Phase1Test {
     whole("a");
     phase1.promise(Voter.full("b"), part(5, 7, entry(5, 1, "x")));
 
-    Phase1.Piece first = phase1.take();
+    PiecewisePhase1.Piece first = phase1.take();
     assertThat(first.from()).isEqualTo(5);
     assertThat(first.upTo()).isEqualTo(6);
     assertThat(first.isLast()).isFalse();
@@ -95,7 +96,7 @@ class Phase1Test {
 
     phase1.promise(Voter.full("b"), part(7, 0, entry(8, 1, "y")));
     phase1.promise(Voter.full("c"), part(7, 0));
-    Phase1.Piece second = phase1.take();
+    PiecewisePhase1.Piece second = phase1.take();
     assertThat(second.from()).isEqualTo(7);
     assertThat(second.upTo()).isEqualTo(8);
     assertThat(second.isLast()).isTrue();
@@ -107,7 +108,7 @@ class Phase1Test {
     phase1.promise(Voter.full("b"), part(5, 9, entry(5, 1, "x"), entry(8, 2, "y")));
     phase1.promise(Voter.full("c"), part(5, 8, entry(7, 1, "z")));
 
-    Phase1.Piece piece = phase1.take();
+    PiecewisePhase1.Piece piece = phase1.take();
     assertThat(piece.upTo()).isEqualTo(7);
     assertThat(piece.entries()).containsOnlyKeys(5L, 7L);
   }
@@ -128,7 +129,7 @@ class Phase1Test {
   /** The memory bound holds for any log length and any number of acceptors. */
   @Test
   void atMostOnePartOfEachPromiseIsHeldInMemory() {
-    Phase1 campaign = new Phase1(MINE, 1, THREE, Effects.VALUES);
+    PiecewisePhase1 campaign = new PiecewisePhase1(MINE, 1, THREE, Effects.VALUES);
     for (long slot = 1; slot <= 1_000; slot++) {
       for (String acceptor : THREE.acceptors()) {
         campaign.promise(
@@ -136,7 +137,7 @@ class Phase1Test {
             new Message.Promise(
                 MINE, slot, List.of(entry(slot, 1, "v")), slot == 1_000 ? 0 : slot + 1, 1));
       }
-      Phase1.Piece piece = campaign.take();
+      PiecewisePhase1.Piece piece = campaign.take();
       assertThat(piece.entries()).containsOnlyKeys(slot);
       assertThat(piece.isLast()).isEqualTo(slot == 1_000);
     }
@@ -147,7 +148,7 @@ class Phase1Test {
     List<Entry> ofA = List.of(entry(5, 3, "five"), entry(6, 1, "old"));
     List<Entry> ofC = List.of(entry(5, 2, "old"), entry(6, 4, "six"), entry(8, 1, "eight"));
     for (boolean aFirst : List.of(true, false)) {
-      Phase1 campaign = new Phase1(MINE, 5, THREE, Effects.VALUES);
+      PiecewisePhase1 campaign = new PiecewisePhase1(MINE, 5, THREE, Effects.VALUES);
       campaign.promise(Voter.full(aFirst ? "a" : "c"), promise(aFirst ? ofA : ofC));
       campaign.promise(Voter.full(aFirst ? "c" : "a"), promise(aFirst ? ofC : ofA));
 
@@ -163,7 +164,7 @@ class Phase1Test {
     phase1.promise(Voter.full("a"), part(5, 0, entry(7, 1, "lost"), entry(8, 1, "x")));
     phase1.promise(Voter.full("b"), new Message.Promise(MINE, 5, List.of(), 0, 8));
 
-    Phase1.Piece piece = phase1.take();
+    PiecewisePhase1.Piece piece = phase1.take();
     assertThat(piece.from()).isEqualTo(8);
     assertThat(piece.entries()).containsOnlyKeys(8L);
   }
@@ -173,7 +174,7 @@ class Phase1Test {
     phase1.promise(Voter.full("a"), part(5, 6, entry(5, 1, "x")));
     phase1.promise(Voter.full("b"), new Message.Promise(MINE, 5, List.of(), 0, 9));
 
-    Phase1.Piece piece = phase1.take();
+    PiecewisePhase1.Piece piece = phase1.take();
     assertThat(piece.from()).isEqualTo(9);
     assertThat(piece.upTo()).isEqualTo(8);
     assertThat(piece.isLast()).isFalse();
@@ -200,7 +201,8 @@ class Phase1Test {
       }
     }
 
-    Phase1 campaign = new Phase1(MINE, 1, new Quorums(names, q1, q2), Effects.VALUES);
+    PiecewisePhase1 campaign =
+        new PiecewisePhase1(MINE, 1, new Quorums(names, q1, q2), Effects.VALUES);
     Collections.shuffle(acceptors, random);
     for (String acceptor : acceptors) {
       if (!campaign.isComplete()) {

@@ -28,7 +28,7 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
 
-class AcceptorTest {
+class GatedAcceptorTest {
   private static final Ballot LOW = ballot(1, "a");
   private static final Ballot MIDDLE = ballot(2, "b");
   private static final Ballot HIGH = ballot(3, "a");
@@ -39,7 +39,7 @@ class AcceptorTest {
       Configuration.first(QUORUMS, QUORUMS.acceptors(), QUORUMS.acceptors());
 
   private final MemoryAcceptorLog disk = new MemoryAcceptorLog();
-  private Acceptor acceptor = restarted(Effects.SETTINGS);
+  private GatedAcceptor acceptor = restarted(Effects.SETTINGS);
   private long now;
 
   // Promises
@@ -545,10 +545,8 @@ class AcceptorTest {
     return acceptor.receive(learner, new Message.Durable(slot, 0), now);
   }
 
-  private Acceptor restarted(PaxosSettings settings) {
-    Acceptor begun = new Acceptor("self", settings, disk, now);
-    begun.enter(FIRST, VotingRight.FULL);
-    return begun;
+  private GatedAcceptor restarted(PaxosSettings settings) {
+    return new GatedAcceptor("self", FIRST, VotingRight.FULL, settings, disk, now);
   }
 
   private List<Effect> prepare(Ballot ballot, long from) {

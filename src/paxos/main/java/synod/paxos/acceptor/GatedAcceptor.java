@@ -1,0 +1,311 @@
+package synod.paxos.acceptor;
+
+import java.util.List;
+import java.util.Optional;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.DurableRecord;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.paxos.VotingRight;
+import synod.paxos.rollback.ReplyConditions;
+import synod.paxos.simple.Acceptor;
+
+/**
+ * The paper's {@link Acceptor} behind the gates that a running cluster needs. A gate withholds a
+ * request, as if it had been lost. Only the paper's acceptor promises and votes.
+ *
+ * <ul>
+ *   <li>{@link EpochGate} admits only the ballots of the current members.
+ *   <li>{@link PendingBytes} and a nearly full disk hold back what the disk cannot take.
+ *   <li>{@link ReplyConditions} protects against a disk that has gone back in time.
+ *   <li>{@link Trimming} does more: it deletes votes. Their slots are chosen, and each promise says
+ *       so, which keeps a proposer from regarding them as free.
+ * </ul>
+ *
+ * <p>This class also answers heartbeats and pre-campaigns ({@link LeaderContact}).
+ *
+ * <p>Not thread-safe. The caller supplies the time, in nanoseconds of any monotonic clock.
+ */
+public final class GatedAcceptor {
+  private final String node;
+  private final PaxosSettings settings;
+  private final AcceptorLog log;
+  private final LogOverlay votes;
+  private final Acceptor acceptor;
+
+  private final EpochGate epoch;
+  private final ReplyConditions conditions = new ReplyConditions();
+  private final Trimming trimming = new Trimming();
+  private final PendingBytes pendingBytes;
+  private final LeaderContact contact;
+
+  private boolean lowSpace;
+  private long lastWrite;
+
+  /**
+   * @param log the acceptor's stable storage; every write of earlier incarnations has completed
+   * @param configuration the epoch in which the acceptor begins: see {@link #enter}
+   * @param right its right in that epoch
+   */
+  public GatedAcceptor(
+      String node,
+      Configuration configuration,
+      VotingRight right,
+      PaxosSettings settings,
+      AcceptorLog log,
+      long now) {
+    this.node = node;
+    this.settings = settings;
+    this.log = log;
+    this.votes = new LogOverlay(log, settings.partBytes());
+    this.acceptor = new Acceptor(log.promised(), votes);
+    this.pendingBytes = new PendingBytes(settings.bufferBytes());
+    this.contact = new LeaderContact(settings, acceptor.promised(), now);
+    this.epoch = new EpochGate(configuration);
+    grant(right);
+  }
+
+  /** Phase 1b: see {@link Acceptor#prepare}. */
+  public List<Effect> prepare(String from, Message.Prepare prepare, long now) {
+    Ballot ballot = prepare.ballot();
+    if (epoch.isAhead(ballot.epoch())) {
+      epoch.defer(prepare);
+      // The sender's node has applied every slot below the requested one.
+      return List.of(new Effect.Send(node, Role.LEARNER, new Message.Progress(prepare.from(), 0)));
+    }
+    if (!answers(ballot)
+        || conditions.mustBeLearned(prepare.from())
+        || (mayWrite(ballot) && !pendingBytes.hasRoom(settings.partBytes()))) {
+      return List.of();
+    }
+    Acceptor.Response response = acceptor.prepare(prepare);
+    if (!(response.reply() instanceof Message.Promise promise)) {
+      return reject(from, ballot, response);
+    }
+    // A multi-part phase 1 may outlast the election timeouts of other proposers. Treat the
+    // candidate as alive, or candidates would keep preempting each other.
+    contact.heard(ballot, now);
+    int bytes = promise.entries().stream().mapToInt(entry -> entry.value().length).sum();
+    return persist(
+        response,
+        Math.max(bytes, settings.partBytes()),
+        new Effect.Publish(new ProtocolEvent.PromiseSent(ballot, promise.entries())),
+        countedReply(from, promise, prepare.from()));
+  }
+
+  /** Phase 2b: see {@link Acceptor#accept}. */
+  public List<Effect> accept(String from, Message.Accept accept) {
+    Ballot ballot = accept.ballot();
+    if (!answers(ballot) || conditions.mustBeLearned(accept.slot())) {
+      return List.of();
+    }
+    Entry vote = new Entry(accept.slot(), ballot, accept.value());
+    if (mayWrite(ballot) && vote.slot() < trimmedBelow()) {
+      return List.of(toProposer(from, new Message.Trimmed(ballot, vote.slot(), trimmedBelow())));
+    } else if (mayWrite(ballot) && !hasRoomFor(vote)) {
+      return List.of();
+    }
+    Acceptor.Response response = acceptor.accept(accept);
+    if (!(response.reply() instanceof Message.Accepted accepted)) {
+      return reject(from, ballot, response);
+    }
+    return persist(
+        response,
+        vote.value().length,
+        countedReply(from, accepted, vote.slot()),
+        new Effect.Send(node, Role.LEARNER, new Message.AcceptedEntries(List.of(vote))),
+        new Effect.Publish(new ProtocolEvent.EntryAccepted(vote)));
+  }
+
+  /** A rejection needs no disk, so neither trimming nor a lack of room holds it back. */
+  private boolean mayWrite(Ballot ballot) {
+    return !ballot.isBelow(promised());
+  }
+
+  private boolean hasRoomFor(Entry vote) {
+    return pendingBytes.hasRoom(vote.value().length) && !(lowSpace && isNew(vote));
+  }
+
+  /** Only a new vote takes space. The acceptor sees any other request, and checks it as usual. */
+  private boolean isNew(Entry vote) {
+    return votes.at(vote.slot()).map(held -> held.ballot().isBelow(vote.ballot())).orElse(true);
+  }
+
+  private List<Effect> reject(String from, Ballot ballot, Acceptor.Response response) {
+    return List.of(
+        toProposer(from, response.reply()),
+        new Effect.Publish(new ProtocolEvent.BallotRejected(ballot, promised())));
+  }
+
+  /** Attaches the replies to the write, so that they leave only when it is durable (§2.5). */
+  private List<Effect> persist(Acceptor.Response response, int bytes, Effect.Released... release) {
+    long id = ++lastWrite;
+    pendingBytes.add(id, bytes);
+    votes.writing(id, response.records());
+    return List.of(new Effect.Persist(id, response.records(), List.of(release)));
+  }
+
+  private Effect.Send countedReply(String proposer, Message reply, long from) {
+    return toProposer(
+        proposer, conditions.attachTo(reply, from, epoch.configuration().quorums().acceptors()));
+  }
+
+  private static Effect.Send toProposer(String node, Message message) {
+    return new Effect.Send(node, Role.PROPOSER, message);
+  }
+
+  /**
+   * Handles a message from a role on the named node. Call {@link #flush} when no more messages are
+   * waiting.
+   *
+   * @throws IllegalArgumentException if the message is meant for another role
+   */
+  public List<Effect> receive(String from, Message message, long now) {
+    if (message instanceof Message.Accept accept) {
+      return accept(from, accept);
+    } else if (message instanceof Message.Prepare prepare) {
+      return prepare(from, prepare, now);
+    } else if (message instanceof Message.Heartbeat heartbeat) {
+      return heartbeat(from, heartbeat, now);
+    } else if (message instanceof Message.Durable report) {
+      return trim(from, report);
+    } else if (message instanceof Message.FetchAccepted fetch) {
+      List<Entry> durable = log.entries(fetch.from(), settings.partBytes());
+      return List.of(new Effect.Send(from, Role.LEARNER, new Message.AcceptedEntries(durable)));
+    } else if (message instanceof Message.PreCampaign question) {
+      contact.asked(from, question);
+    } else if (message instanceof Message.ProposerDown) {
+      contact.proposerDown(from);
+    } else {
+      throw new IllegalArgumentException("not for an acceptor: " + message);
+    }
+    return List.of();
+  }
+
+  private List<Effect> heartbeat(String from, Message.Heartbeat heartbeat, long now) {
+    Ballot ballot = heartbeat.ballot();
+    if (!ballot.isBelow(promised()) && !epoch.isPast(ballot.epoch())) {
+      contact.heard(heartbeat, now);
+    }
+    if (!answers(ballot)) {
+      return List.of();
+    }
+    Message ack = new Message.HeartbeatAck(ballot, heartbeat.nonce(), promised());
+    Effect reply = countedReply(from, ack, lastSlot() + 1);
+    return from.equals(node) && pendingBytes.isStalled(settings.diskTimeout().toNanos(), now)
+        ? List.of(reply, toProposer(node, new Message.DiskStalled()))
+        : List.of(reply);
+  }
+
+  /**
+   * Trims the log as far as the learners' reports allow. Reports from a later epoch are not counted
+   * yet. Otherwise this acceptor could trim the value that ends its own epoch, and candidates would
+   * wrongly assume that the following slots still belong to that epoch.
+   */
+  private List<Effect> trim(String learner, Message.Durable report) {
+    if (epoch.isAhead(report.epoch())) {
+      return List.of();
+    }
+    long below = trimming.reported(learner, report.slot(), epoch.configuration());
+    if (below <= trimmedBelow()) {
+      return List.of();
+    }
+    votes.trim(below);
+    return List.of(
+        new Effect.Persist(
+            ++lastWrite,
+            List.of(new DurableRecord.Trimmed(below)),
+            List.of(new Effect.Publish(new ProtocolEvent.EntriesTrimmed(below)))));
+  }
+
+  // Inputs from the node
+
+  /**
+   * Enters an epoch, once this node has durably applied everything chosen before it. A call for the
+   * current epoch changes the right for the requests that arrive from then on.
+   *
+   * <p>A node that has lost its replica's state may be in an earlier epoch than the acceptor's
+   * promise. The acceptor then stays silent until the node has caught up.
+   *
+   * @return a prepare that arrived too early, which the caller passes to {@link #receive} as if it
+   *     had just arrived
+   */
+  public Optional<Message.Prepare> enter(Configuration next, VotingRight granted) {
+    Optional<Message.Prepare> early = epoch.enter(next);
+    grant(granted);
+    return early;
+  }
+
+  private void grant(VotingRight right) {
+    conditions.grant(epoch.isAhead(promised().epoch()) ? VotingRight.NONE : right);
+  }
+
+  private boolean answers(Ballot ballot) {
+    return conditions.mayVote() && epoch.admits(ballot);
+  }
+
+  /** See {@link ReplyConditions#guard}. */
+  public void guard(long upTo) {
+    conditions.guard(upTo);
+  }
+
+  /** While disk space is low, the acceptor ignores requests to accept new entries. */
+  public void setLowSpace(boolean low) {
+    lowSpace = low;
+  }
+
+  /** Reports that all writes up to the given {@link Effect.Persist#id()} are durable. */
+  public void persisted(long id) {
+    pendingBytes.persisted(id);
+    votes.persisted(id);
+  }
+
+  /**
+   * Answers pending pre-campaign requests. Replies are deferred until all queued messages have been
+   * read, because after a pause the queue may contain heartbeats from the leader.
+   */
+  public List<Effect> flush(long now) {
+    return contact.answer(promised(), now);
+  }
+
+  // Status
+
+  /** Whether {@link #flush} has pending work. */
+  public boolean wantsFlush() {
+    return contact.hasQuestions();
+  }
+
+  /**
+   * Whether {@link #receive} may read the log, and thus block on disk I/O, for the given message.
+   * The common case, an accept request for a new slot, needs no read.
+   */
+  public boolean readsLog(Message message) {
+    return message instanceof Message.Prepare
+        || message instanceof Message.FetchAccepted
+        || message instanceof Message.Accept accept && votes.mustReadLog(accept.slot());
+  }
+
+  public Ballot promised() {
+    return acceptor.promised();
+  }
+
+  /** The trim point. Every lower slot is chosen, and its entry has been or will be deleted. */
+  public long trimmedBelow() {
+    return votes.trimmedBelow();
+  }
+
+  /** The highest accepted slot, including entries that are not yet durable; 0 if there is none. */
+  public long lastSlot() {
+    return votes.lastSlot();
+  }
+
+  /** The size of what waits for the disk: see {@link PaxosSettings#bufferBytes}. */
+  public long pendingBytes() {
+    return pendingBytes.bytes();
+  }
+}

@@ -1,0 +1,126 @@
+package synod.paxos.learner;
+
+import java.util.List;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Role;
+
+/**
+ * Reports what a learner knows to the other roles: the leader to its gateway, its progress to its
+ * proposer and its peers, and its durable slot to the acceptors. Any report may be lost, so all of
+ * them are repeated.
+ */
+final class ProgressReports {
+  /** How far the learner has come. {@link FetchingLearner} describes the components. */
+  record Position(long applied, long chosenUpTo, Configuration configuration, boolean isEpochOver) {
+    /** The report for another node. */
+    Message.Progress progress() {
+      return new Message.Progress(applied + 1, chosenUpTo);
+    }
+  }
+
+  private final String node;
+  private final boolean hasProposer;
+  private final boolean isWitness;
+  private final long interval;
+
+  private Ballot leader = Ballot.NONE;
+
+  /**
+   * The last durably applied slot. The state up to this slot survives any failure except loss of
+   * the disk.
+   */
+  private long durable;
+
+  private long dueAt;
+  private long rounds;
+
+  ProgressReports(
+      String node,
+      boolean hasProposer,
+      boolean isWitness,
+      PaxosSettings settings,
+      long durable,
+      long now) {
+    this.node = node;
+    this.hasProposer = hasProposer;
+    this.isWitness = isWitness;
+    this.interval = settings.retransmitInterval().toNanos();
+    this.durable = durable;
+    this.dueAt = now;
+  }
+
+  Ballot leader() {
+    return leader;
+  }
+
+  long dueAt() {
+    return dueAt;
+  }
+
+  void leaderHeard(Ballot ballot, List<Effect> effects) {
+    if (ballot.isAbove(leader)) {
+      leader = ballot;
+      toGateway(effects);
+    }
+  }
+
+  void madeDurable(long slot, Position position, List<Effect> effects) {
+    durable = Math.max(durable, slot);
+    toAcceptors(position, effects);
+  }
+
+  void repeatIfDue(Position position, long now, List<Effect> effects) {
+    if (now < dueAt) {
+      return;
+    }
+    dueAt = now + interval;
+    if (!leader.equals(Ballot.NONE)) {
+      toGateway(effects);
+    }
+    toProposer(position, effects);
+    // Report the durable slot infrequently, because acceptors forget it only when they restart.
+    if (rounds++ % PaxosSettings.MAX_BACKOFF == 0) {
+      toAcceptors(position, effects);
+      toPeers(position, effects);
+    }
+  }
+
+  void toProposer(Position position, List<Effect> effects) {
+    if (hasProposer && !position.isEpochOver) {
+      Message progress =
+          new Message.Progress(position.applied + 1, position.chosenUpTo, position.configuration);
+      effects.add(new Effect.Send(node, Role.PROPOSER, progress));
+    }
+  }
+
+  private void toGateway(List<Effect> effects) {
+    if (!isWitness) {
+      effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
+    }
+  }
+
+  private void toAcceptors(Position position, List<Effect> effects) {
+    if (durable > 0 && !position.isEpochOver) {
+      Message report = new Message.Durable(durable, position.configuration.epoch());
+      for (String acceptor : position.configuration.quorums().acceptors()) {
+        effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, report));
+      }
+    }
+  }
+
+  /**
+   * The peers reply if they are further ahead. A learner that has missed the leader's notices thus
+   * discovers that it is behind, even if there is no leader or the leader does not know this node.
+   */
+  private void toPeers(Position position, List<Effect> effects) {
+    for (String peer : position.configuration.learnersAndWitnesses()) {
+      if (!peer.equals(node)) {
+        effects.add(new Effect.Send(peer, Role.LEARNER, position.progress()));
+      }
+    }
+  }
+}
