@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.paxos.PaxosSettings;
 import synod.testsupport.Repository;
 
 /** Not among the quick tests, which must pass after a user has edited the files. */
@@ -19,5 +20,23 @@ class DefaultSettingsTest {
 
     assertThat(shown.resolve())
         .isEqualTo(ConfigFactory.parseResources("synod/application.conf").resolve());
+  }
+
+  @Test
+  void thePaxosModuleHasTheSameDefaults() {
+    Config built = ConfigFactory.parseResources("synod/application.conf").resolve();
+    Config timing = built.getConfig("synod.timing");
+    Config limits = built.getConfig("synod.limits");
+
+    assertThat(PaxosSettings.DEFAULT)
+        .isEqualTo(
+            new PaxosSettings(
+                timing.getDuration("heartbeat-interval"),
+                timing.getDuration("election-timeout-min"),
+                timing.getDuration("election-timeout-max"),
+                timing.getDuration("retransmit-interval"),
+                limits.getInt("pipeline-depth"),
+                limits.getBytes("max-batch-bytes").intValue(),
+                limits.getBytes("part-bytes").intValue()));
   }
 }

@@ -48,6 +48,7 @@ class EmbeddingIT {
         <packaging>pom</packaging>
         <modules>
           <module>client</module>
+          <module>counter</module>
           <module>embedded</module>
           <module>kotlin</module>
           <module>service</module>
@@ -66,7 +67,7 @@ class EmbeddingIT {
   static void build() throws Exception {
     DownstreamBuild build = DownstreamBuild.in(DIRECTORY);
     for (String example :
-        List.of("client", "embedded", "kotlin", "service", "simulation", "worker")) {
+        List.of("client", "counter", "embedded", "kotlin", "service", "simulation", "worker")) {
       build.copy(Repository.path("examples", example));
     }
     Files.writeString(DIRECTORY.resolve("pom.xml"), ALL);
@@ -87,6 +88,20 @@ class EmbeddingIT {
           .content()
           .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
     }
+  }
+
+  @Test
+  void aCounterOnPaxosAloneSurvivesTheCrashOfItsLeader() throws Exception {
+    String classPath = "target/classes:" + DownstreamBuild.jar(Repository.path("src/paxos"));
+
+    assertThat(
+            DownstreamBuild.run(
+                DIRECTORY.resolve("counter"),
+                java(),
+                "-cp",
+                classPath,
+                "example.ReplicatedCounter"))
+        .matches("the leader . crashes at 1275\\Ra counts 5050\\Rb counts 5050\\Rc counts 5050\\R");
   }
 
   @Test

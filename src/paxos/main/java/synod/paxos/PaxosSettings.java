@@ -34,6 +34,17 @@ public record PaxosSettings(
   /** The value of {@link #bufferBytes} for a node that has enough memory. */
   public static final int FULL_BUFFER_BYTES = 16 << 20;
 
+  /** The settings of a node whose {@code application.conf} is unchanged. They suit a LAN. */
+  public static final PaxosSettings DEFAULT =
+      new PaxosSettings(
+          Duration.ofMillis(100),
+          Duration.ofMillis(600),
+          Duration.ofMillis(800),
+          Duration.ofMillis(100),
+          2,
+          512 << 10,
+          128 << 10);
+
   /**
    * Maximum number of chosen but unapplied slots for a replica to count as caught up. A new leader
    * can recover this many slots as quickly as a single slot.

@@ -187,7 +187,7 @@ public final class LearnerLog implements ChosenLog {
   /**
    * Records values as chosen. Slots that are already recorded are ignored.
    *
-   * @param entries as in {@link synod.paxos.Effect.Apply}. They may follow a gap only if the
+   * @param entries as in {@link synod.paxos.Effect.RecordChosen}. They may follow a gap only if the
    *     learner's state durably holds all earlier slots.
    */
   public synchronized void append(List<Entry> entries) {

@@ -3,7 +3,7 @@ package synod.paxos.learner;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Read access to the values that a node's log records as chosen. */
+/** Read access to the values that {@link synod.paxos.Effect.RecordChosen} has added to the log. */
 public interface ChosenLog {
   /** Bytes added to the size of each value, so that no-ops also count towards size limits. */
   int VALUE_OVERHEAD = 16;

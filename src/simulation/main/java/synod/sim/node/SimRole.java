@@ -57,6 +57,10 @@ public abstract class SimRole {
     throw new IllegalStateException("this role writes nothing");
   }
 
+  void record(Effect.RecordChosen chosen) {
+    throw new IllegalStateException("this role learns nothing");
+  }
+
   void apply(Effect.Apply values) {
     throw new IllegalStateException("this role applies nothing");
   }
@@ -102,6 +106,8 @@ public abstract class SimRole {
         release(now);
       } else if (effect instanceof Effect.Persist write) {
         persist(write);
+      } else if (effect instanceof Effect.RecordChosen chosen) {
+        record(chosen);
       } else if (effect instanceof Effect.Apply values) {
         apply(values);
       } else if (effect instanceof Effect.KeepSnapshotPart part) {
