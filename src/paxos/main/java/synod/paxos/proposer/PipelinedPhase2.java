@@ -114,7 +114,7 @@ final class PipelinedPhase2 {
     this.assemble = assemble;
     this.values = values;
     this.isAllReported = first.isLast();
-    this.phase2 = new Phase2(ballot, quorums, first.result());
+    this.phase2 = new Phase2(first.result(ballot), quorums);
   }
 
   /** Whether all entries recovered so far have been re-proposed and phase 1 has more to recover. */
@@ -124,7 +124,7 @@ final class PipelinedPhase2 {
 
   /** Adds the next piece of the recovered log, which must directly follow the current piece. */
   void recover(PiecewisePhase1.Piece next) {
-    phase2.recover(next.result());
+    phase2.recover(next.result(ballot));
     isAllReported = next.isLast();
   }
 

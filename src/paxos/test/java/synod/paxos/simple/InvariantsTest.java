@@ -49,16 +49,34 @@ class InvariantsTest {
 
   @Test
   void aNewValueNeverTakesASlotThatMayBeChosen() {
-    Phase2 phase2 = new Phase2(HIGH, THREE, new Phase1.Result(1, 1, new TreeMap<>()));
+    Phase2 phase2 = new Phase2(slots(HIGH, 1, 1), THREE);
 
     refuses("may have been chosen", () -> phase2.proposeNew(value("new")));
   }
 
   @Test
   void theResultsOfPhase1LeaveNoSlotOut() {
-    Phase2 phase2 = new Phase2(HIGH, THREE, new Phase1.Result(1, 1, new TreeMap<>()));
+    Phase2 phase2 = new Phase2(slots(HIGH, 1, 1), THREE);
 
-    refuses("slot 3 after 1", () -> phase2.recover(new Phase1.Result(3, 3, new TreeMap<>())));
+    refuses("slot 3 after 1", () -> phase2.recover(slots(HIGH, 3, 3)));
+  }
+
+  @Test
+  void aSlotIsEitherRecoveredOrNew() {
+    Phase2 phase2 = new Phase2(slots(HIGH, 1, 0), THREE);
+    refuses("has reported nothing", phase2::proposeReported);
+
+    phase2.proposeNew(value("new"));
+    refuses("slot 1 after 0", () -> phase2.recover(slots(HIGH, 1, 1)));
+  }
+
+  @Test
+  void aLeaderUsesNothingOfAnotherBallot() {
+    Phase2.Proposal old = new Phase2(slots(LOW, 1, 0), THREE).proposeNew(value("old"));
+    Phase2 phase2 = new Phase2(slots(HIGH, 1, 0), THREE);
+
+    refuses("not for", () -> phase2.recover(slots(LOW, 1, 1)));
+    refuses("another leader", () -> phase2.accepted(old, "a", new Message.Accepted(HIGH, 1)));
   }
 
   @Test
@@ -67,6 +85,10 @@ class InvariantsTest {
     learner.chosen(new Entry(2, LOW, value("x")));
 
     refuses("two values chosen", () -> learner.chosen(new Entry(2, HIGH, value("y"))));
+  }
+
+  private static Phase1.Result slots(Ballot ballot, long from, long upTo) {
+    return new Phase1.Result(ballot, from, upTo, new TreeMap<>());
   }
 
   private static void refuses(String reason, Runnable step) {

@@ -150,7 +150,7 @@ class LossyNetworkTest {
 
     private void promised(Node from, Message.Promise promise) {
       if (phase2 == null && phase1.promised(from.name, promise) && phase1.hasQuorum()) {
-        phase2 = new Phase2(ballot, QUORUMS, phase1.result());
+        phase2 = new Phase2(phase1.result(), QUORUMS);
         while (phase2.isRecovering()) {
           send(phase2.proposeReported());
         }
