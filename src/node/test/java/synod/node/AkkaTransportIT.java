@@ -22,7 +22,9 @@ import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
 import synod.node.health.AkkaStatus;
 import synod.node.health.NodeStatus;
+import synod.node.message.MalformedMessage;
 import synod.node.message.RoleMessage;
+import synod.node.peer.channel.OlderRelease;
 import synod.node.peer.channel.PeerTraffic;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -103,6 +105,41 @@ class AkkaTransportIT {
           () -> status(cluster, "n2").reachability().unreachable().equals(Set.of("n1")),
           "n2 misses n1");
       assertServes(cluster, List.of("n2", "n3"));
+    }
+  }
+
+  @Test
+  void malformedBytesAreDroppedAndLaterMessagesArrive() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA)) {
+      cluster.configure("n1", MalformedMessage.SENDER_SETTINGS);
+      awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
+      ActorRef<Object> acceptor =
+          ActorRefResolver.get(cluster.node("n1").services().system())
+              .resolveActorRef(route(cluster, "n1", "n2").acceptor());
+      long ticket = status(cluster, "n1").load().peers().get("n2").ticket();
+      long epoch = cluster.members("n2").epoch();
+
+      MalformedMessage.all().forEach(acceptor::tell);
+      acceptor.tell(new RoleMessage.FromAkka(ticket, prepare(epoch, 1_000_000)));
+
+      await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
+      assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();
+      assertServes(cluster, List.of("n1", "n2"));
+    }
+  }
+
+  @Test
+  void noRouteIsConfirmedToOrFromAnOlderRelease() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
+      awaitRoutes(cluster, List.of("n1", "n2"));
+
+      // Like release 1.1.0, n2 keeps asking for routes and would answer n1's questions.
+      OlderRelease.pretend(status(cluster, "n1").load().peers().get("n2"));
+
+      await(() -> !route(cluster, "n1", "n2").usesAkka(), "n1 falls back to the channel");
+      await(() -> !route(cluster, "n2", "n1").usesAkka(), "n2 falls back to the channel");
+      assertThat(route(cluster, "n1", "n2").reason()).isEqualTo("n2 runs an older release");
+      assertServes(cluster, List.of("n1", "n2"));
     }
   }
 

@@ -16,8 +16,9 @@ import synod.node.runtime.NodeContext;
  * @param address the host that the cluster has recorded, with the Akka port that the peer reports
  * @param hasJoined whether the peer is in an Akka cluster, or is founding one
  * @param ticket the ticket that the peer has issued to this node
+ * @param usesJackson whether the peer {@linkplain PeerTraffic#usesJackson can have a route}
  */
-record AkkaPeer(String name, Address address, boolean hasJoined, long ticket) {
+record AkkaPeer(String name, Address address, boolean hasJoined, long ticket, boolean usesJackson) {
   /** Returns the peers that answer and to which the channel is up, sorted by name. */
   static List<AkkaPeer> all(NodeContext node) {
     MembershipView view = node.membership().view();
@@ -34,7 +35,9 @@ record AkkaPeer(String name, Address address, boolean hasJoined, long ticket) {
           && channel.process() == report.process()) {
         String host = Hosts.bracketed(route.address().host());
         Address address = new Address("akka", node.config().clusterName(), host, akka.port());
-        peers.add(new AkkaPeer(report.name(), address, akka.hasJoined(), channel.ticket()));
+        peers.add(
+            new AkkaPeer(
+                report.name(), address, akka.hasJoined(), channel.ticket(), channel.usesJackson()));
       }
     }
     return peers;

@@ -7,16 +7,35 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
+import akka.serialization.jackson.JacksonSerializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.io.NotSerializableException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import synod.node.config.ConfigFiles;
+import synod.node.message.RoleMessage.FromAkka;
+import synod.node.peer.channel.MessageCodec;
+import synod.node.peer.channel.Messages;
+import synod.node.peer.channel.PinnedMessage;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.Quorums;
 
-/** Tests which messages Akka can deserialize. */
+/** Sends messages through Akka's serialization, as a node configures it. */
 class MessageSerializationTest {
   private static final Config CONFIG =
       ConfigFactory.parseString("akka.actor.provider = local")
@@ -24,6 +43,7 @@ class MessageSerializationTest {
   private static final ActorTestKit KIT = ActorTestKit.create("serialization", CONFIG);
   private static final Serialization SERIALIZATION =
       SerializationExtension.get(Adapter.toClassic(KIT.system()));
+  private static final ObjectMapper CBOR = new CBORMapper();
 
   @AfterAll
   static void end() {
@@ -41,9 +61,102 @@ class MessageSerializationTest {
   void aFieldThatALaterReleaseHasAddedIsIgnored() throws Exception {
     Class<?> type = Class.forName("synod.node.peer.RoleDirectory$Roles");
     byte[] message =
-        new CBORMapper()
-            .writeValueAsBytes(Map.of("ticket", 7, "askedAt", 1, "roles", Map.of(), "later", 1));
+        CBOR.writeValueAsBytes(Map.of("ticket", 7, "askedAt", 1, "roles", Map.of(), "later", 1));
 
     assertThat(SERIALIZATION.deserialize(message, type).get().toString()).contains("ticket=7");
+  }
+
+  static Stream<Message> messages() {
+    return Messages.ofEveryKind(1_000);
+  }
+
+  @ParameterizedTest
+  @MethodSource("messages")
+  void aPaxosMessageArrivesAsItWasSent(Message message) {
+    FromAkka sent = new FromAkka(Long.MAX_VALUE, message);
+
+    assertThat(SERIALIZATION.findSerializerFor(sent)).isInstanceOf(JacksonSerializer.class);
+    assertThat(read(written(sent))).usingRecursiveComparison().isEqualTo(sent);
+  }
+
+  @Test
+  void everyPaxosMessageKeepsItsNames() throws IOException {
+    for (PinnedMessage pinned : PinnedMessage.all()) {
+      assertThat(
+              CBOR.readTree(written(new FromAkka(7, pinned.message())))
+                  .toString()
+                  .replace('"', '\''))
+          .isEqualTo("{'ticket':7,'message':" + pinned.json() + "}");
+    }
+  }
+
+  /** Akka carries messages of up to 64 KiB, by an estimate that knows nothing of field names. */
+  @Test
+  void aMessageWithTheMostFieldNamesFitsIntoAkkasFrame() {
+    Ballot ballot = new Ballot(Long.MAX_VALUE, Long.MAX_VALUE, "n".repeat(64), Long.MIN_VALUE);
+    Entry noOp = new Entry(Long.MAX_VALUE, ballot, Entry.NO_OP);
+    Message promise = new Message.Promise(ballot, 1, Collections.nCopies(512, noOp), 0, 1);
+
+    assertThat(MessageCodec.sizeOf(promise)).isGreaterThan(64 << 10);
+    assertThat((long) written(new FromAkka(7, promise)).length)
+        .isLessThan(CONFIG.getBytes("akka.remote.artery.advanced.maximum-frame-size") * 3 / 4);
+  }
+
+  @Test
+  void aLearnersConfigurationStaysOnItsNode() {
+    List<String> nodes = List.of("n1");
+    Configuration configuration = Configuration.first(Quorums.majority(nodes), nodes, nodes);
+
+    assertThat(read(written(new FromAkka(7, new Message.Progress(2, 1, configuration)))))
+        .isEqualTo(new FromAkka(7, new Message.Progress(2, 1)));
+  }
+
+  @Test
+  void aMissingOrNullFieldIsAnError() throws IOException {
+    for (PinnedMessage pinned : PinnedMessage.all()) {
+      JsonNode whole = CBOR.readTree(written(new FromAkka(7, pinned.message())));
+      assertEveryFieldIsRequired(whole, whole);
+    }
+  }
+
+  private static void assertEveryFieldIsRequired(JsonNode whole, JsonNode part) throws IOException {
+    if (part instanceof ObjectNode object) {
+      for (Map.Entry<String, JsonNode> field : object.deepCopy().properties()) {
+        JsonNode value = object.remove(field.getKey());
+        assertRefused(whole.toString(), CBOR.writeValueAsBytes(whole));
+        object.putNull(field.getKey());
+        assertRefused(whole.toString(), CBOR.writeValueAsBytes(whole));
+        object.set(field.getKey(), value);
+      }
+    }
+    for (JsonNode child : part) {
+      assertEveryFieldIsRequired(whole, child);
+    }
+  }
+
+  @Test
+  void malformedBytesAreRefusedByEveryJacksonSerializer() {
+    for (MalformedMessage malformed : MalformedMessage.all()) {
+      assertRefused(malformed.fault(), malformed.bytes());
+    }
+  }
+
+  /** Akka logs and drops a message after an exception, but ends the process after an error. */
+  private static void assertRefused(String description, byte[] bytes) {
+    Config identifiers = CONFIG.getConfig("akka.actor.serialization-identifiers");
+    for (String name : List.of("jackson-cbor", "jackson-cbor-264", "jackson-json")) {
+      int serializer = identifiers.getInt(name);
+      assertThat(SERIALIZATION.deserialize(bytes, serializer, FromAkka.class.getName()).isFailure())
+          .as("%s refuses %s", name, description)
+          .isTrue();
+    }
+  }
+
+  private static byte[] written(FromAkka message) {
+    return SERIALIZATION.serialize(message).get();
+  }
+
+  private static FromAkka read(byte[] bytes) {
+    return SERIALIZATION.deserialize(bytes, FromAkka.class).get();
   }
 }

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import synod.node.config.ConfigFiles;
+import synod.node.message.RoleMessage;
 import synod.testsupport.FuzzTarget;
 
 /** The fuzz target for the CBOR messages between nodes. */
 public final class AkkaFuzzTargets implements AutoCloseable {
   /** The message types. The first byte of an input selects one of them. */
-  private static final List<String> MESSAGES = List.of("Roles", "GetRoles");
+  private static final List<Class<?>> MESSAGES =
+      List.of(directoryMessage("Roles"), directoryMessage("GetRoles"), RoleMessage.FromAkka.class);
 
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;
@@ -46,14 +48,14 @@ public final class AkkaFuzzTargets implements AutoCloseable {
     if (input.length == 0) {
       return;
     }
-    Class<?> type = type(MESSAGES.get((input[0] & 0xff) % MESSAGES.size()));
+    Class<?> type = MESSAGES.get((input[0] & 0xff) % MESSAGES.size());
     byte[] cbor = Arrays.copyOfRange(input, 1, input.length);
     if (SerializationExtension.get(system()).deserialize(cbor, type).isFailure()) {
       throw new IOException("dropped");
     }
   }
 
-  private static Class<?> type(String name) {
+  private static Class<?> directoryMessage(String name) {
     try {
       return Class.forName("synod.node.peer.RoleDirectory$" + name);
     } catch (ClassNotFoundException e) {

@@ -44,6 +44,14 @@ record Build(String label, Path root) {
     return output;
   }
 
+  /**
+   * Whether this build has the encoding that release 1.1.0 uses for Paxos messages on Akka. The
+   * version number does not show this, because it changes only with a release.
+   */
+  boolean predatesJackson() {
+    return Files.exists(root.resolve("src/node/main/java/synod/node/peer/PaxosSerializer.java"));
+  }
+
   /** The class path of an application that embeds a replica of this build. */
   String embeddedClassPath() throws IOException {
     List<String> jars = new ArrayList<>();

@@ -181,19 +181,43 @@ final class UpgradeRun {
       }
       JsonNode status = NodeStatuses.status(node, http);
       for (JsonNode finding : status.at("/health/findings")) {
-        if (!finding.path("check").asText().equals("version")) {
+        if (!isDueToUpgrade(finding)) {
           return finding.path("problem").asText();
         }
       }
-      // The fallback to the peer channel would hide an incompatible change of Akka's messages.
       JsonNode routes = status.at("/transport/routes");
       if (status.at("/health/voting").asInt() < nodes.size()) {
         return "not all members vote, according to " + node.name();
-      } else if (launcher == NodeStart.NODE && routes.findValuesAsText("via").contains("channel")) {
-        return node.name() + " does not reach its peers through Akka: " + routes;
+      } else if (launcher == NodeStart.NODE && !areExpected(node, routes)) {
+        return node.name() + " has unexpected routes: " + routes;
       }
     }
     return "";
+  }
+
+  /** Release 1.1.0 reports that it has no route to a later release. */
+  private boolean isDueToUpgrade(JsonNode finding) {
+    String check = finding.path("check").asText();
+    List<String> earlier = cluster.predatingJackson();
+    return check.equals("version")
+        || (check.equals("route")
+            && earlier.contains(finding.path("member").asText())
+            && earlier.size() < cluster.nodes().size());
+  }
+
+  /**
+   * Two nodes must use Akka, because the fallback to the peer channel would hide an incompatible
+   * change of Akka's messages. Only release 1.1.0 and a later release must use the channel.
+   */
+  private boolean areExpected(Node node, JsonNode routes) {
+    List<String> earlier = cluster.predatingJackson();
+    for (Map.Entry<String, JsonNode> route : routes.properties()) {
+      boolean isMixed = earlier.contains(node.name()) != earlier.contains(route.getKey());
+      if (!route.getValue().path("via").asText().equals(isMixed ? "channel" : "akka")) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private String countSnapshot(Node node) throws IOException {

@@ -154,8 +154,9 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     }
     from = hello.from();
     process = hello.incarnation();
-    long ticket = channels.known(hello, context.channel());
     traffic = channels.traffic(from);
+    traffic.protocolVersion = version.getAsInt();
+    long ticket = channels.known(hello, context.channel());
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
     ByteWriter welcome = new ByteWriter().oneByte(Frame.WELCOME).oneByte(version.getAsInt());
     welcome.varint(channels.incarnation());

@@ -18,8 +18,8 @@ import synod.paxos.Role;
 import synod.paxos.Snapshot;
 
 /**
- * The binary encoding of a Paxos message and its destination role. Decoding is strict: malformed
- * input always causes a {@link synod.bytes.CodecException}, never another exception.
+ * The peer channel's encoding of a Paxos message and its destination role. Decoding is strict:
+ * malformed input always causes a {@link synod.bytes.CodecException}, never another exception.
  */
 public final class MessageCodec {
   /** Upper bound on the size of a message or entry without its values, given typical node names. */
@@ -248,8 +248,7 @@ public final class MessageCodec {
     writeMessage(to.oneByte(ROLES.indexOf(role)), message);
   }
 
-  /** Appends a message to the writer. */
-  public static void writeMessage(ByteWriter to, Message message) {
+  private static void writeMessage(ByteWriter to, Message message) {
     Kind kind = requireNonNull(BY_TYPE.get(message.getClass()));
     kind.write().accept(to.oneByte(kind.number()), message);
   }
@@ -260,14 +259,9 @@ public final class MessageCodec {
     if (role >= ROLES.size()) {
       throw from.malformed("no role with number " + role + " is known");
     }
-    return new Addressed(ROLES.get(role), readMessage(from));
-  }
-
-  /** Reads a message, which must consume all remaining bytes. */
-  public static Message readMessage(ByteReader from) {
     Message message = readKind(from).read().apply(from);
     from.end();
-    return message;
+    return new Addressed(ROLES.get(role), message);
   }
 
   private static Kind readKind(ByteReader from) {

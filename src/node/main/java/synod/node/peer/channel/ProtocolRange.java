@@ -14,7 +14,13 @@ import synod.bytes.ByteWriter;
  */
 record ProtocolRange(int lowest, int highest) {
   /** The range of this release. It must overlap with the range of the previous release. */
-  static final ProtocolRange SUPPORTED = new ProtocolRange(8, 8);
+  static final ProtocolRange SUPPORTED = new ProtocolRange(8, 9);
+
+  /**
+   * The first version in which Jackson encodes the Paxos messages that travel through Akka. It does
+   * not differ from version 8, which release 1.1.0 speaks, in anything else.
+   */
+  static final int FIRST_WITH_JACKSON = 9;
 
   /** Returns the highest version in both ranges; empty if they are disjoint. */
   OptionalInt agree(ProtocolRange other) {

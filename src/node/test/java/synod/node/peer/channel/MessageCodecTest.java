@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -52,6 +53,25 @@ class MessageCodecTest {
     } catch (CodecException refused) {
       assertThat(refused).hasMessageContaining("malformed");
     }
+  }
+
+  @Test
+  void everyMessageKeepsItsBytes() {
+    assertThat(PinnedMessage.all())
+        .extracting(pinned -> (Object) pinned.message().getClass())
+        .containsExactlyInAnyOrder((Object[]) Message.class.getPermittedSubclasses());
+    for (PinnedMessage pinned : PinnedMessage.all()) {
+      assertThat(HexFormat.of().formatHex(written(Role.ACCEPTOR, pinned.message())))
+          .as(pinned.json())
+          .isEqualTo("00" + pinned.channelHex());
+    }
+  }
+
+  @Test
+  void everyRoleKeepsItsNumber() {
+    assertThat(Stream.of(Role.ACCEPTOR, Role.PROPOSER, Role.LEARNER, Role.GATEWAY))
+        .extracting(role -> (int) written(role, new Message.ProposerDown())[0])
+        .containsExactly(0, 1, 2, 3);
   }
 
   @Test

@@ -1,0 +1,72 @@
+package synod.node.message;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import akka.actor.ExtendedActorSystem;
+import akka.serialization.jackson.JacksonSerializer;
+import java.util.List;
+import synod.node.peer.BoundedJacksonSerializer;
+
+/** Bytes that claim to be a {@link RoleMessage.FromAkka} in CBOR, and that a node must drop. */
+public record MalformedMessage(String fault, byte[] bytes) {
+  /** Lets a node send these bytes. Its Jackson serializer is replaced by a {@link Forger}. */
+  public static final String SENDER_SETTINGS =
+      """
+      akka.actor.serializers.jackson-cbor = "%s"
+      akka.actor.serialization-bindings."%s" = jackson-cbor
+      """
+          .formatted(Forger.class.getName(), MalformedMessage.class.getName());
+
+  // In CBOR, \277 opens an object, \377 closes it, \201 and \202 begin arrays of one and two
+  // elements, and \366 is null. A letter before a name is its length: "a" is 1, and "f" is 6.
+  private static final String START = "\277fticket\1gmessage";
+  private static final String FETCH = START + "\202kFetchChosen\277dfrom";
+  private static final String VALUES = START + "\202lChosenValues\277dfrom\1dupTo\1fvalues";
+  private static final String PROVISIONAL =
+      "\202kProvisional\277jcompanions\200ochosenElsewhere\0ereply";
+  private static final String END = "\377\377";
+  private static final String TWO_GIB = "\177\377\377\377";
+
+  public static List<MalformedMessage> all() {
+    return List.of(
+        of("no bytes", ""),
+        of("null", "\366"),
+        of("a truncated message", FETCH),
+        of("bytes after the message", FETCH + "\1" + END + "\1"),
+        of("an unknown kind", START + "\202aX\277" + END),
+        of("a string for a number", FETCH + "a1" + END),
+        of("a fraction for a number", FETCH + "\371\076\0" + END),
+        of("null in a list", VALUES + "\201\366" + END),
+        of("a huge list", VALUES + "\232" + TWO_GIB),
+        of("a huge value", VALUES + "\201\132" + TWO_GIB),
+        of("a huge string", START + "\202\172" + TWO_GIB),
+        of("a huge length in an LZ4 header", "\207\331\155\366" + TWO_GIB + "\0"),
+        of("deeply nested messages", START + PROVISIONAL.repeat(2_000)),
+        of("a deeply nested unknown field", FETCH + "\1ax" + "\201".repeat(100) + "\1" + END));
+  }
+
+  private static MalformedMessage of(String fault, String bytes) {
+    return new MalformedMessage(fault, bytes.getBytes(ISO_8859_1));
+  }
+
+  /** Sends a malformed message as it is, and encodes other messages as usual. */
+  public static final class Forger extends JacksonSerializer {
+    public Forger(ExtendedActorSystem system, String bindingName) {
+      super(system, bindingName, new BoundedJacksonSerializer(system, bindingName).objectMapper());
+    }
+
+    @Override
+    public String manifest(Object message) {
+      return message instanceof MalformedMessage
+          ? RoleMessage.FromAkka.class.getName()
+          : super.manifest(message);
+    }
+
+    @Override
+    public byte[] toBinary(Object message) {
+      return message instanceof MalformedMessage malformed
+          ? malformed.bytes
+          : super.toBinary(message);
+    }
+  }
+}
