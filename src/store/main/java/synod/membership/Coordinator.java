@@ -105,7 +105,7 @@ final class Coordinator {
     try {
       return Optional.of(builder.build(0, 0)).filter(next -> builder.objection(next).isEmpty());
     } catch (IllegalArgumentException invalid) {
-      return Optional.empty(); // For example, a witness must wait for its second voter.
+      return Optional.empty(); // For example, a second witness must wait for a second voter.
     }
   }
 

@@ -165,7 +165,9 @@ public sealed interface MemberState {
 
     @Override
     public String problem() {
-      return "this node is no longer a member and can be shut down; send requests to another node";
+      return isReleased
+          ? "this node is no longer a member and can be shut down; send requests to another node"
+          : "this node is no longer a member, but must keep running until the remaining members have a leader; send requests to another node";
     }
   }
 }

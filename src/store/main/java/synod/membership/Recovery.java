@@ -1,5 +1,6 @@
 package synod.membership;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -46,7 +47,10 @@ final class Recovery {
     }
     String cluster = claim != null ? claim.members().cluster() : stored.clusterId();
     String why = reason;
-    return ClusterDiscovery.repair(known.settings().self(), cluster, known.reports(), newDisk.get())
+    // The last report of an acceptor that has just crashed is still recent, but proves no quorum.
+    List<PeerReport> answering =
+        known.fresh().stream().filter(known::isAnswering).map(peer -> peer.report).toList();
+    return ClusterDiscovery.repair(known.settings().self(), cluster, answering, newDisk.get())
         .map(next -> new MembershipEffect.Discard(next, why));
   }
 
