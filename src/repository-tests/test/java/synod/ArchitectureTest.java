@@ -182,7 +182,6 @@ class ArchitectureTest {
           "synod.model..",
           "synod.membership..",
           "synod.concurrent..",
-          "synod.node.config..",
           "org.rocksdb..",
           "com.google.protobuf..",
           "synod.etcd.messages..",

@@ -14,7 +14,6 @@ import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.Member;
 import synod.membership.NodeRecord;
-import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.file.DiskSpace;
@@ -65,30 +64,31 @@ public final class DiskStorage implements NodeStorage {
    * @throws synod.storage.file.StorageRefusedException if the directory belongs to another node or
    *     cluster, is in use, or cannot be read
    */
-  public DiskStorage(NodeConfig config) {
+  public DiskStorage(StorageSettings settings) {
     directory =
-        DataDirectory.open(config.dataDirectory(), config.clusterName(), config.self().name());
+        DataDirectory.open(
+            settings.dataDirectory(), settings.clusterName(), settings.self().name());
     AcceptorStorage opened = null;
     try {
-      requireSameKind(config);
-      config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
+      requireSameKind(settings);
+      settings.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
       opened = directory.openAcceptor();
       acceptor = opened;
       state = directory.openState();
       snapshots =
           new DiskSnapshots(
-              config.self().name(),
+              settings.self().name(),
               new LearnerState(),
               directory.openCheckpoints(HOLD),
               directory.openIncoming(),
-              config.limits().snapshotAfterBytes(),
-              new RateLimiter(config.limits().snapshotFetchRate()),
+              settings.snapshotAfterBytes(),
+              new RateLimiter(settings.snapshotFetchRate()),
               directory.damage()::report);
       writer =
           new AcceptorLogWriter(
-              "acceptor-log-" + config.self().name(),
+              "acceptor-log-" + settings.self().name(),
               acceptor,
-              config.paxos().bufferBytes(),
+              settings.bufferBytes(),
               this::writeFailed,
               new AcceptorLogWriter.Listener() {
                 @Override
@@ -105,11 +105,11 @@ public final class DiskStorage implements NodeStorage {
           new LearnerLog(
               acceptor.chosen(),
               acceptor.trimmedBelow(),
-              config.paxos().bufferBytes(),
+              settings.bufferBytes(),
               acceptor,
               writer::write);
       queueLogWritesBefore(state);
-      space = DiskSpace.of(config.dataDirectory(), config.limits().lowSpaceBytes());
+      space = DiskSpace.of(settings.dataDirectory(), settings.lowSpaceBytes());
     } catch (RuntimeException e) {
       StartupCleanup.close(e, state, opened, directory);
       throw e;
@@ -121,12 +121,12 @@ public final class DiskStorage implements NodeStorage {
    * to open it. If the thread is interrupted while waiting, the error from the last attempt is
    * thrown.
    */
-  public static DiskStorage openWhenThereIsRoom(NodeConfig config) {
+  public static DiskStorage openWhenThereIsRoom(StorageSettings settings) {
     for (long attempt = 0; ; attempt++) {
       try {
-        return new DiskStorage(config);
+        return new DiskStorage(settings);
       } catch (StorageRefusedException | StorageFailure | TransientStorageFailure e) {
-        if (!DiskSpace.isCauseOf(e, config.dataDirectory())
+        if (!DiskSpace.isCauseOf(e, settings.dataDirectory())
             || Thread.currentThread().isInterrupted()) {
           throw e;
         }
@@ -140,8 +140,8 @@ public final class DiskStorage implements NodeStorage {
   }
 
   /** The state of a witness is not a replica, and neither can be turned into the other. */
-  private void requireSameKind(NodeConfig config) {
-    Member self = config.self();
+  private void requireSameKind(StorageSettings settings) {
+    Member self = settings.self();
     NodeRecord stored = directory.identity().membership();
     Optional<Member> recorded =
         Optional.ofNullable(stored.members()).flatMap(members -> members.node(self.name()));

@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.concurrent.Causes;
 import synod.membership.NodeRecord;
-import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DirectoryLock;
@@ -94,15 +93,19 @@ public final class Restore {
    * @throws SnapshotException if the backup has changed since it was verified
    * @throws StorageRefusedException if the directory contains data, is in use, or can't be written
    */
-  public static void into(NodeConfig config, BackupFile backup, Revisions revisions) {
-    config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
-    Path data = config.dataDirectory();
+  public static void into(StorageSettings settings, BackupFile backup, Revisions revisions) {
+    settings.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
+    Path data = settings.dataDirectory();
     List<String> replaced = backup.cluster().stream().toList();
-    if (config.self().isWitness()) {
-      prepareWitness(config, replaced);
+    if (settings.self().isWitness()) {
+      prepareWitness(settings, replaced);
     } else {
       restore(
-          data, backup, revisions, origin -> identify(data, config, origin, replaced), step -> {});
+          data,
+          backup,
+          revisions,
+          origin -> identify(data, settings, origin, replaced),
+          step -> {});
     }
   }
 
@@ -133,19 +136,19 @@ public final class Restore {
    * @throws StorageRefusedException if the restore is incomplete or has another format, or if the
    *     directory can't be written
    */
-  public static void assign(Path restored, NodeConfig config) {
+  public static void assign(Path restored, StorageSettings settings) {
     requireNoneUnfinished(restored);
-    Path data = config.dataDirectory();
+    Path data = settings.dataDirectory();
     try {
       List<String> lines = origin(restored);
       List<String> replaced = lines.subList(1, lines.size());
-      if (config.self().isWitness()) {
+      if (settings.self().isWitness()) {
         // Each of these steps can be repeated after a crash, because ORIGIN is deleted last.
         DurableFiles.deleteTree(restored.resolve(StateStorage.DIRECTORY));
         DurableFiles.deleteTree(restored.resolve(DataDirectory.ACCEPTOR));
         DataDirectory.createLogAndState(restored);
       }
-      identify(restored, config, config.self().isWitness() ? "" : lines.get(0), replaced);
+      identify(restored, settings, settings.self().isWitness() ? "" : lines.get(0), replaced);
       Files.move(restored, data);
       DurableFiles.syncDirectory(DurableFiles.parent(data));
       Files.delete(data.resolve(ORIGIN));
@@ -169,22 +172,23 @@ public final class Restore {
     return text.substring(format.length()).lines().toList();
   }
 
-  private static void identify(Path data, NodeConfig config, String origin, List<String> replaced) {
+  private static void identify(
+      Path data, StorageSettings settings, String origin, List<String> replaced) {
     Identity.create(
         data.resolve(Identity.FILE),
-        config.clusterName(),
-        config.self().name(),
+        settings.clusterName(),
+        settings.self().name(),
         NodeRecord.restored(Identity.newDisk(new SecureRandom()), origin, replaced));
   }
 
-  private static void prepareWitness(NodeConfig config, List<String> replaced) {
-    Path data = config.dataDirectory();
+  private static void prepareWitness(StorageSettings settings, List<String> replaced) {
+    Path data = settings.dataDirectory();
     fill(
         data,
         step -> {},
         () -> {
           DataDirectory.createLogAndState(data);
-          identify(data, config, "", replaced);
+          identify(data, settings, "", replaced);
         });
   }
 

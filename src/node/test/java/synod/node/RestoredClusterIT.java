@@ -51,7 +51,7 @@ class RestoredClusterIT {
         new TestCluster(Files.createDirectory(directory.resolve("new")), 3, "")) {
       for (String name : NAMES) {
         NodeConfig node = restored.config(name);
-        Restore.into(node, BackupFile.verify(file), Revisions.RAISE);
+        Restore.into(node.storage(), BackupFile.verify(file), Revisions.RAISE);
       }
       restored.startAll();
       assertThat(restored.members("n1").epoch()).as("the old members are not restored").isZero();

@@ -228,7 +228,8 @@ class DiskStorageTest {
     DiskStorage storage =
         new DiskStorage(
             ConfigReader.read(
-                ConfigFactory.parseString(text).withFallback(ConfigFiles.DEFAULT.load()), "n1"));
+                    ConfigFactory.parseString(text).withFallback(ConfigFiles.DEFAULT.load()), "n1")
+                .storage());
     storage.save(TestMembers.formed(storage.membership(), "cluster"));
     return storage;
   }

@@ -202,7 +202,7 @@ public final class LocalCluster {
   public void restore(BackupFile backup, Revisions revisions, Consumer<String> say) {
     Config config = files.load();
     for (LocalNode node : nodes) {
-      Restore.into(ConfigReader.read(config, node.name()), backup, revisions);
+      Restore.into(ConfigReader.read(config, node.name()).storage(), backup, revisions);
       say.accept(
           node.config().isWitness()
               ? node.name() + " is a witness, and starts without data"

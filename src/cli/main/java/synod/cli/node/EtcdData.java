@@ -308,7 +308,7 @@ record EtcdData(Path directory) {
     create();
     lockOutEtcd();
     if (Files.exists(restored()) && !Files.exists(node.dataDirectory())) {
-      Restore.assign(restored(), node);
+      Restore.assign(restored(), node.storage());
     }
   }
 

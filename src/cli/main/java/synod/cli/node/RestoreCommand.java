@@ -73,7 +73,7 @@ public final class RestoreCommand implements Runnable {
       new EtcdData(requireNonNull(etcdData)).restore(backup, revisions);
     } else {
       DataDirectory.makeParent(config.dataDirectory());
-      Restore.into(config, backup, revisions);
+      Restore.into(config.storage(), backup, revisions);
     }
     boolean isWitness = config != null && config.self().isWitness();
     spec.commandLine()

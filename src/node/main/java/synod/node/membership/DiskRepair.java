@@ -69,7 +69,7 @@ public final class DiskRepair {
   private static <T> T load(NodeConfig config, Function<DiskStorage, T> load) {
     DiskStorage storage = null;
     try {
-      storage = DiskStorage.openWhenThereIsRoom(config);
+      storage = DiskStorage.openWhenThereIsRoom(config.storage());
       return load.apply(storage);
     } catch (RuntimeException | Error e) {
       if (storage != null) {

@@ -160,7 +160,7 @@ class ScheduledBackupsTest {
     runAt(0, 60);
     Files.createFile(own().resolve("20260130T000000Z-other.db"));
     BackupFile backup = BackupFile.verify(own().resolve("20260131T010000Z-a.db"));
-    Restore.into(config, backup, Revisions.RAISE);
+    Restore.into(config.storage(), backup, Revisions.RAISE);
     start("b", Identity.read(config.dataDirectory()).membership().origin());
 
     runAt(61);

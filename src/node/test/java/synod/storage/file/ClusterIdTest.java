@@ -1,4 +1,4 @@
-package synod.node.config;
+package synod.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package synod.node.config;
+package synod.storage.file;
 
 import java.util.UUID;
 import java.util.random.RandomGenerator;
