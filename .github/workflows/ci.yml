@@ -48,7 +48,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository
-          key: maven-${{ hashFiles('pom.xml', 'src/*/pom.xml') }}
+          key: maven-${{ hashFiles('pom.xml', 'src/*/*/pom.xml') }}
           restore-keys: maven-
       - name: Install micromamba, with which the nightly checks install Kubernetes
         if: matrix.part == '--nightly'
@@ -69,7 +69,7 @@ jobs:
             target/simulation
             target/fuzz/*/log
             target/fuzz/*/crash-*
-            src/*/target/*-reports
+            src/*/*/target/*-reports
           retention-days: 14
 
   laptop:

@@ -4,7 +4,7 @@ name: Vulnerabilities
 
 on:
   pull_request:
-    paths: [pom.xml, "src/*/pom.xml", .github/workflows/vulnerabilities.yml]
+    paths: [pom.xml, "src/*/*/pom.xml", .github/workflows/vulnerabilities.yml]
   schedule:
     - cron: "43 4 * * *"
   workflow_dispatch:

@@ -31,7 +31,7 @@ find_build_tools() {
 is_built() {
   local stamp="${1:-$SYNOD_STAMP}"
   [[ -f "$SYNOD_JAR" && -e "$stamp" ]] || return 1
-  [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,LICENSE,NOTICE,scripts/*.jvmopts,src/*/{pom.xml,main}} \
+  [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,LICENSE,NOTICE,scripts/*.jvmopts,src/*/*/{pom.xml,main}} \
     -newer "$stamp" | head -n 1)" ]]
 }
 
@@ -89,7 +89,7 @@ build_with_progress() {
     say "building $what; a first build takes about a minute on two cores, plus the time to download the libraries"
   fi
   mkdir -p "$SYNOD_ROOT/target"
-  if ! (set -o pipefail && maven_build -Dstyle.color=never package -Dmaven.test.skip=true -pl src/dist -am "$@" 2>&1 | tee "$log" | show_modules); then
+  if ! (set -o pipefail && maven_build -Dstyle.color=never package -Dmaven.test.skip=true -pl :synod-dist -am "$@" 2>&1 | tee "$log" | show_modules); then
     grep -v '^\[INFO\]' "$log" >&2 || true
     die "the build failed; see the messages above, and $log for all of Maven's output"
   fi
@@ -117,7 +117,7 @@ ensure_built() {
 
 build_tool_if_needed() {
   if is_built "$SYNOD_STAMP-$1"; then return 0; fi
-  build_with_progress "Synod and src/$1" -Dassembly.skipAssembly=true -pl "src/$1"
+  build_with_progress "Synod and its module $1" -Dassembly.skipAssembly=true -pl ":synod-$1"
   cp -p "$SYNOD_STAMP" "$SYNOD_STAMP-$1"
   say "built"
 }
@@ -193,22 +193,23 @@ run_simulation() {
   # Scripts read the reports, so numbers must look the same in every locale.
   choose_flags "${SYNOD_JAVA_OPTS:-}" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData
   exec "${JAVA_COMMAND[@]}" "${JVM_FLAGS[@]}" ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} \
-    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{simulation,test-support}/target/classes)$SYNOD_JAR" "$@"
+    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/verification/{simulation,test-support}/target/classes)$SYNOD_JAR" "$@"
 }
 
 # build_tests_if_needed FILE MODULE MAVEN_ARGUMENTS...: also writes the libraries of the module's tests to the file.
 build_tests_if_needed() {
-  [[ ! -f "$1" || -n "$(find "$SYNOD_ROOT"/{pom.xml,src/*/{pom.xml,main,test}} -newer "$1" | head -n 1)" ]] || return 0
-  say "building the tests of src/$2"
+  [[ ! -f "$1" || -n "$(find "$SYNOD_ROOT"/{pom.xml,src/*/*/{pom.xml,main,test}} -newer "$1" | head -n 1)" ]] || return 0
+  say "building the tests of the module $2"
   # Every module writes the file, and the requested module is the last one.
-  run_maven -q -Dstyle.color=never "${@:3}" -pl "src/$2" -am test-compile dependency:build-classpath -Dmdep.outputFile="$1.new" >&2 ||
+  run_maven -q -Dstyle.color=never "${@:3}" -pl ":synod-$2" -am test-compile dependency:build-classpath -Dmdep.outputFile="$1.new" >&2 ||
     die "the build failed; see the messages above"
   mv -f "$1.new" "$1"
 }
 
 # Needs find_java and find_build_tools.
 test_class_path() {
-  local built="$SYNOD_ROOT/src/$1/target"
+  local module=("$SYNOD_ROOT"/src/*/"$1")
+  local built="${module[0]}/target"
   [[ "${SYNOD_BUILD:-}" == never ]] || with_build_lock build_tests_if_needed "$built/test-libraries" "$@" || exit 1
   echo "$built/test-classes:$built/classes:$(<"$built/test-libraries")"
 }

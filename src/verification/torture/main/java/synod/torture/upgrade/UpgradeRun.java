@@ -1,0 +1,262 @@
+package synod.torture.upgrade;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
+import synod.cli.io.Poll;
+import synod.cli.workload.NodeStatuses;
+import synod.cli.workload.RunReport;
+import synod.cli.workload.WorkloadOptions;
+import synod.client.exception.SynodException;
+import synod.concurrent.Causes;
+import synod.torture.upgrade.MixedCluster.Node;
+
+/** The life of one cluster, from its first member on the old build to the finalized upgrade. */
+final class UpgradeRun {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int MEMBERS = 3;
+  private static final Pattern SNAPSHOT_INSTALLED =
+      Pattern.compile("(?m)^synod_snapshots_installed_total\\S* [1-9]");
+
+  /** The number of operations in the background that each mix of builds must complete. */
+  private static final int OPERATIONS_PER_STEP = 30;
+
+  /** Something to wait for. */
+  private interface Condition {
+    /** Returns why the condition does not hold yet; empty if it holds. */
+    String obstacle() throws IOException;
+  }
+
+  private final NodeStart launcher;
+  private final Build old;
+  private final Build current;
+  private final Path directory;
+  private final Consumer<String> progress;
+  private final MixedCluster cluster;
+  private final Http http = new Http(Duration.ofSeconds(10));
+  private String step = "preparing";
+  private int snapshots;
+
+  UpgradeRun(
+      NodeStart launcher, Build old, Build current, Path directory, Consumer<String> progress) {
+    this.launcher = launcher;
+    this.old = old;
+    this.current = current;
+    this.directory = directory;
+    this.progress = progress;
+    cluster = new MixedCluster(launcher, directory);
+  }
+
+  /** Adds the results and any failure to the report. No process is left running. */
+  void play(WorkloadOptions options, RunReport report) throws IOException, InterruptedException {
+    Thread killer = new Thread(cluster::kill);
+    Runtime.getRuntime().addShutdownHook(killer);
+    UpgradeLoad load = new UpgradeLoad(cluster, options, directory);
+    try (load) {
+      grow(load);
+      load.start();
+      roll(current, load);
+      useOldCommands();
+      roll(old, load);
+      roll(current, load);
+      finish(load);
+    } catch (CommandFailedException | SynodException e) {
+      String fault =
+          cluster
+              .fault()
+              .filter(found -> !found.equals(e.getMessage()))
+              .map(found -> "\n" + found)
+              .orElse("");
+      report.problem(
+          launcher.label()
+              + ", while "
+              + step
+              + ": "
+              + e.getMessage()
+              + fault
+              + "\n"
+              + cluster.describe());
+      return;
+    } finally {
+      cluster.kill();
+    }
+    report.line("%s: a node installed a snapshot in %d restarts", launcher.label(), snapshots);
+    load.check(report);
+  }
+
+  private void begin(String what) {
+    step = what;
+    progress.accept(launcher.label() + ": " + what);
+  }
+
+  private void grow(UpgradeLoad load) throws IOException {
+    if (launcher == NodeStart.EMBEDDED) {
+      cluster.compileApplication(
+          current.root().resolve("src/verification/torture/test/upgrade/EmbeddedNode.java"), old);
+    }
+    for (int size = 1; size <= MEMBERS; size++) {
+      Node node = cluster.add();
+      begin("starting " + node.name() + " on the old build");
+      if (launcher == NodeStart.ETCD && size > 1) {
+        Map<String, Object> member = Map.of("peerURLs", List.of(node.peerUrl()));
+        await(() -> post("/v3/cluster/member/add", member));
+      }
+      cluster.start(node, old);
+      await(this::unhealthy);
+      load.write(node, size == 1 ? 300 : 10, size == 1 ? 4 : 0);
+    }
+  }
+
+  /** Restarts one node at a time. In each mix, the restarted node first follows and then leads. */
+  private void roll(Build build, UpgradeLoad load) throws IOException, InterruptedException {
+    List<Node> nodes = cluster.nodes();
+    for (Node node : nodes) {
+      begin("restarting " + node.name() + " on the " + build.label() + " build");
+      cluster.stop(node);
+      load.write(nodes.get((nodes.indexOf(node) + 1) % MEMBERS), 10, 3);
+      cluster.start(node, build);
+      await(this::unhealthy);
+      await(() -> countSnapshot(node));
+      await(() -> post("/v1/leader?node=" + node.name(), Map.of()));
+      load.write(node, 10, 1);
+      long goal = load.succeeded() + OPERATIONS_PER_STEP;
+      await(() -> load.succeeded() >= goal ? unhealthy() : "the clients make no progress");
+    }
+  }
+
+  /**
+   * Until the upgrade is finalized, the old tools must work with the new nodes and their backups.
+   */
+  private void useOldCommands() throws IOException, InterruptedException {
+    begin("using the old client, and verifying a new backup with the old build");
+    String nodes = "--http=" + cluster.nodes().get(0).address();
+    String backup = directory.resolve("new.backup").toString();
+    old.synod("put", "old-client", "works", nodes);
+    old.synod("backup", backup, nodes);
+    old.synod("verify", backup);
+  }
+
+  private void finish(UpgradeLoad load) throws IOException, InterruptedException {
+    begin("finalizing");
+    List<Node> nodes = cluster.nodes();
+    progress.accept(current.synod("finalize", "--http=" + nodes.get(0).address()));
+    for (Node node : nodes) {
+      await(
+          () -> {
+            JsonNode version = NodeStatuses.status(node, http).path("version");
+            return version.path("cluster").equals(version.path("program"))
+                ? ""
+                : node.name() + " has " + version;
+          });
+      load.write(node, 10, 0);
+    }
+    begin("stopping");
+    load.finish();
+    await(this::unhealthy);
+    NodeStatuses.await(nodes, http, statuses -> statuses.atRest(MEMBERS));
+    for (Node node : nodes) {
+      cluster.stop(node);
+    }
+    requireNoFault();
+  }
+
+  /** Returns the first problem that any node sees, other than the mix of versions. */
+  private String unhealthy() throws IOException {
+    List<Node> nodes = cluster.nodes();
+    for (Node node : nodes) {
+      HttpAnswer ready = http.get(node.url() + "/health/ready");
+      if (!ready.isOk()) {
+        return node.name() + " is not ready: " + ready.text();
+      }
+      JsonNode status = NodeStatuses.status(node, http);
+      for (JsonNode finding : status.at("/health/findings")) {
+        if (!isDueToUpgrade(finding)) {
+          return finding.path("problem").asText();
+        }
+      }
+      JsonNode routes = status.at("/transport/routes");
+      if (status.at("/health/voting").asInt() < nodes.size()) {
+        return "not all members vote, according to " + node.name();
+      } else if (launcher == NodeStart.NODE && !areExpected(node, routes)) {
+        return node.name() + " has unexpected routes: " + routes;
+      }
+    }
+    return "";
+  }
+
+  /** Release 1.1.0 reports that it has no route to a later release. */
+  private boolean isDueToUpgrade(JsonNode finding) {
+    String check = finding.path("check").asText();
+    List<String> earlier = cluster.predatingJackson();
+    return check.equals("version")
+        || (check.equals("route")
+            && earlier.contains(finding.path("member").asText())
+            && earlier.size() < cluster.nodes().size());
+  }
+
+  /**
+   * Two nodes must use Akka, because the fallback to the peer channel would hide an incompatible
+   * change of Akka's messages. Only release 1.1.0 and a later release must use the channel.
+   */
+  private boolean areExpected(Node node, JsonNode routes) {
+    List<String> earlier = cluster.predatingJackson();
+    for (Map.Entry<String, JsonNode> route : routes.properties()) {
+      boolean isMixed = earlier.contains(node.name()) != earlier.contains(route.getKey());
+      if (!route.getValue().path("via").asText().equals(isMixed ? "channel" : "akka")) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private String countSnapshot(Node node) throws IOException {
+    String metrics = http.get(node.url() + "/metrics").requireOk().text();
+    snapshots += SNAPSHOT_INSTALLED.matcher(metrics).find() ? 1 : 0;
+    return "";
+  }
+
+  private String post(String path, Map<String, Object> body) throws IOException {
+    HttpRequest.Builder request =
+        Http.request("POST", cluster.nodes().get(0).url() + path, body.isEmpty() ? null : body);
+    HttpAnswer answer = http.ask(request);
+    return answer.isOk() ? "" : "POST " + path + " failed: " + answer.text();
+  }
+
+  /** Waits for a condition, but fails as soon as a node shows a fault. */
+  private void await(Condition condition) {
+    AtomicReference<String> obstacle = new AtomicReference<>("");
+    boolean holds =
+        Poll.until(
+            TIMEOUT,
+            () -> {
+              requireNoFault();
+              try {
+                obstacle.set(condition.obstacle());
+              } catch (IOException e) {
+                obstacle.set("a node does not answer: " + Causes.message(e));
+              }
+              return "".equals(obstacle.get());
+            });
+    if (!holds) {
+      throw new CommandFailedException("after " + TIMEOUT.toSeconds() + " s, " + obstacle.get());
+    }
+  }
+
+  private void requireNoFault() {
+    Optional<String> fault = cluster.fault();
+    if (fault.isPresent()) {
+      throw new CommandFailedException(fault.get());
+    }
+  }
+}
