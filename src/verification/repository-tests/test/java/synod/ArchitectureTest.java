@@ -10,10 +10,17 @@ import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -27,7 +34,10 @@ import java.text.Format;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Formatter;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.UUID;
@@ -203,9 +213,9 @@ class ArchitectureTest {
           "synod.log..");
 
   /**
-   * Safety and admission must not depend on what is displayed. The roles may write to the displayed
-   * status and publish events, but may not call anything there that returns a value. The exception
-   * only asks whether anybody listens to an expensive event.
+   * Safety and admission must not depend on what is displayed. The roles may publish events, but
+   * may not call anything in the monitor's package that returns a value. The exception only asks
+   * whether anybody listens to an expensive event.
    */
   @ArchTest
   static final ArchRule theRolesNeverReadTheDisplayedStatus =
@@ -216,12 +226,83 @@ class ArchitectureTest {
               "synod.node.request..",
               "synod.node.state..",
               "synod.node.runtime..")
-          .and()
-          .doNotHaveSimpleName("NodeContext")
           .should()
           .accessTargetWhere(
               DescribedPredicate.describe(
                   "a displayed value is read", ArchitectureTest::readsDisplay));
+
+  /** Only code that assembles a node may see all of its facts. */
+  @ArchTest
+  static final ArchRule onlyTheAssemblyOfANodeSeesTheWiring =
+      noClasses()
+          .that()
+          .haveNameNotMatching(
+              ".*\\.(Node|NodeGuardian|NodeWiring|WiredMonitor|VirtualNode|TestNode|PaxosTestKit)(\\$.*)?")
+          .should()
+          .dependOnClassesThat()
+          .haveSimpleName("NodeWiring");
+
+  /** The classes that may hold a fact's publisher, by the fact's type. */
+  private static final Map<String, String> OWNERS =
+      Map.ofEntries(
+          entry("AcceptorStatus", "AcceptorActor"),
+          entry("ProposerStatus|ProposerLoad", "ProposerActor"),
+          entry("GatewayLoad", "GatewayActor"),
+          entry(
+              "LearnerStatus|LogPosition|ReplicaView|ReplicaSize|LogTime|AccessControl",
+              "LearnerPublishers"),
+          entry(
+              "LearnerPublishers",
+              "LearnerActor|LearnerReplica|LearnerFacts|WitnessActor|WitnessReplica"),
+          entry("RoleStatus", "LocalRoles|RoleLifecycle"),
+          entry("MembershipView", "MembershipPublishers"),
+          entry("AdmissionLimits", "MembershipPublishers|PeerConditions"),
+          entry("UsersElsewhere", "MembershipPublishers|ReportedUsers"),
+          entry("Finding", "MembershipPublishers|MembershipLog"),
+          entry("MembershipPublishers", "MembershipActor"),
+          entry("AkkaStatus", "AkkaClusterActor|RouteMonitor"),
+          entry("BackupStatus", "ScheduledBackups"),
+          // Whether a read has confirmed the replica, and whether the quota is exceeded.
+          entry("Boolean", "Requests|HousekeepingActor|SpaceMaintenance"));
+
+  /** A fact has one owner, so no other class may keep or receive the means to publish it. */
+  @ArchTest
+  static void everyFactHasOneOwner(JavaClasses classes) {
+    List<String> violations = new ArrayList<>();
+    for (JavaClass holder : classes) {
+      if (holder.getSimpleName().matches("NodeWiring|Publisher")) {
+        continue;
+      }
+      Stream.concat(
+              holder.getFields().stream().map(JavaField::getType),
+              holder.getCodeUnits().stream()
+                  .filter(code -> !code.getModifiers().contains(JavaModifier.SYNTHETIC))
+                  .flatMap(code -> code.getParameterTypes().stream()))
+          .filter(type -> type.toErasure().getName().matches("synod\\.node\\..*Publishers?"))
+          .filter(type -> !owns(holder, type))
+          .forEach(type -> violations.add(holder.getName() + " has " + type.getName()));
+    }
+    assertThat(violations).isEmpty();
+  }
+
+  private static boolean owns(JavaClass holder, JavaType publisher) {
+    return OWNERS.entrySet().stream()
+        .anyMatch(
+            owner ->
+                publisher.getName().matches(".*[.$](" + owner.getKey() + ")>*")
+                    && holder.getSimpleName().matches(owner.getValue()));
+  }
+
+  /** The server reaches its node only through {@code NodeApi}. */
+  @ArchTest
+  static final ArchRule theServerUsesNoActor =
+      noClasses()
+          .that()
+          .resideInAnyPackage("synod.endpoint..", "synod.etcd..", "synod.http..", "synod.server..")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "(akka|scala|synod\\.node\\.(message|role|membership))\\..*|.*\\.ActorAdmin");
 
   /** A request that bypassed the entrance would skip its admission checks. */
   @ArchTest

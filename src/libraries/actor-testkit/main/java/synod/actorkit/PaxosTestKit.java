@@ -307,7 +307,7 @@ public final class PaxosTestKit implements AutoCloseable {
 
   /** Returns whether a node's proposer believes that it leads. Several may believe so at once. */
   public boolean isLeader(String node) {
-    return node(node).context.facts().view().leading();
+    return node(node).wiring.monitor().summary().leading();
   }
 
   /**

@@ -44,7 +44,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.node.health.AkkaStatus;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -112,15 +112,14 @@ final class CdsTrainingCommand implements Runnable {
       }
       putOverGrpc(etcdPort);
       // The classes of the routes through Akka are loaded only after the nodes have joined.
-      NodeStatus status = running.get(0).services().status();
+      NodeMonitor monitor = running.get(0).api().monitor();
       running
           .get(0)
-          .services()
-          .state()
-          .facts()
+          .api()
+          .monitor()
           .waiters()
           .until(
-              () -> status.routes().values().stream().allMatch(AkkaStatus.Route::usesAkka),
+              () -> monitor.routes().values().stream().allMatch(AkkaStatus.Route::usesAkka),
               START_TIMEOUT)
           .join();
     } finally {

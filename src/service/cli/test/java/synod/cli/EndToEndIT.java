@@ -22,7 +22,7 @@ import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.TestCluster;
 import synod.node.health.AkkaStatus;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 
 /**
@@ -46,11 +46,11 @@ class EndToEndIT {
       List<Synod> nodes =
           NAMES.stream().map(name -> cluster.startSynod(name, new ClientEndpoint())).toList();
       assertThat(nodes).allMatch(Synod::awaitReady);
-      NodeStatus first = nodes.get(0).services().status();
+      NodeMonitor first = nodes.get(0).api().monitor();
       await(() -> first.routes().values().stream().allMatch(AkkaStatus.Route::usesAkka));
 
       send("n3", "POST", "/v1/chaos/kill", "{\"role\": \"acceptor\", \"downtime\": \"10m\"}");
-      await(() -> !nodes.get(2).services().status().view().isUp(Role.ACCEPTOR));
+      await(() -> !nodes.get(2).api().monitor().summary().isUp(Role.ACCEPTOR));
 
       ClientSettings client =
           ClientSettings.builder()
@@ -66,7 +66,7 @@ class EndToEndIT {
             .contains("\"value\":\"Mg==\"");
         assertThat(actor.get("a").block().text()).isEmpty();
       }
-      assertThat(first.load().peers().values()).anyMatch(peer -> peer.akkaMessages() > 0);
+      assertThat(first.peers().values()).anyMatch(peer -> peer.akkaMessages() > 0);
     }
   }
 

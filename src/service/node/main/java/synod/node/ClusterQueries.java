@@ -17,9 +17,9 @@ import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Outcome;
 import synod.node.health.ClusterHealth;
+import synod.node.health.NodeMonitor;
 import synod.node.message.MembersMessage;
 import synod.node.request.Requests;
-import synod.node.runtime.NodeContext;
 
 /**
  * Answers the Java client's queries about the cluster itself, which need no quorum. Thread-safe.
@@ -31,15 +31,15 @@ final class ClusterQueries implements Requests.ClusterAnswers {
   private static final Outcome TIMED_OUT =
       new Outcome.Refused(Reason.UNAVAILABLE, "polling the members timed out");
 
-  private final NodeContext node;
+  private final NodeMonitor monitor;
   private final ActorRef<MembersMessage> membership;
   private final Scheduler scheduler;
 
   /** The latest poll. Guarded by this. */
   private CompletableFuture<Outcome> latest = CompletableFuture.completedFuture(TIMED_OUT);
 
-  ClusterQueries(NodeContext node, ActorRef<MembersMessage> membership, Scheduler scheduler) {
-    this.node = node;
+  ClusterQueries(NodeMonitor monitor, ActorRef<MembersMessage> membership, Scheduler scheduler) {
+    this.monitor = monitor;
     this.membership = membership;
     this.scheduler = scheduler;
   }
@@ -47,7 +47,7 @@ final class ClusterQueries implements Requests.ClusterAnswers {
   @Override
   public CompletionStage<Outcome> answer(Query.OfCluster query, Duration timeout) {
     if (query instanceof Query.ListMembers) {
-      Members members = node.membership().members();
+      Members members = monitor.members();
       List<ClusterMember> listed =
           members.nodes().stream()
               .map(
@@ -79,7 +79,7 @@ final class ClusterQueries implements Requests.ClusterAnswers {
   }
 
   private Outcome health(PollResult seen) {
-    ClusterHealth health = node.status().health(node.membership().members(), seen.reports());
+    ClusterHealth health = monitor.health(monitor.members(), seen.reports());
     HealthReport report =
         new HealthReport(
             HealthReport.Verdict.valueOf(health.verdict().name()),
@@ -96,6 +96,6 @@ final class ClusterQueries implements Requests.ClusterAnswers {
   }
 
   private long revision() {
-    return node.facts().view().revision();
+    return monitor.summary().revision();
   }
 }

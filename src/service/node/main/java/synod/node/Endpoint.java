@@ -16,5 +16,5 @@ public interface Endpoint {
    *
    * @return a stage that fails with a message for the operator if the port can't be opened
    */
-  CompletionStage<?> open(NodeServices services);
+  CompletionStage<?> open(NodeApi nodeApi);
 }

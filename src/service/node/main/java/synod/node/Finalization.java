@@ -1,6 +1,5 @@
 package synod.node;
 
-import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,7 +10,6 @@ import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.FormatSupport;
-import synod.node.message.MembersMessage;
 
 /**
  * The outcome of an operator's request to finalize an upgrade, which is the only way to raise the
@@ -25,9 +23,6 @@ import synod.node.message.MembersMessage;
  * @param problem why the request has failed, and what to do; empty if it has not
  */
 public record Finalization(Status status, int format, String problem) {
-  /** Longer than the one second for which a node waits for the other members' reports. */
-  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
-
   /** What has happened to the format version. */
   public enum Status {
     RAISED,
@@ -47,20 +42,20 @@ public record Finalization(Status status, int format, String problem) {
    *
    * @param timeout the timeout of the write, which follows the poll
    */
-  public static CompletionStage<Finalization> run(NodeServices node, Duration timeout) {
+  public static CompletionStage<Finalization> run(NodeApi node, Duration timeout) {
     String notServing = node.requests().whyNotServing();
     if (notServing != null) {
       return CompletableFuture.completedFuture(failed(Status.UNAVAILABLE, notServing));
     }
-    return AskPattern.<MembersMessage, PollResult>ask(
-            node.membership(), MembersMessage.Poll::new, POLL_TIMEOUT, node.system().scheduler())
+    return node.admin()
+        .poll()
         .thenCompose(seen -> raise(node, seen, timeout))
         .exceptionally(
             failure -> failed(Status.UNAVAILABLE, "polling the members failed: " + failure));
   }
 
   private static CompletionStage<Finalization> raise(
-      NodeServices node, PollResult seen, Duration timeout) {
+      NodeApi node, PollResult seen, Duration timeout) {
     Members members = seen.members();
     if (members == null) {
       return CompletableFuture.completedFuture(

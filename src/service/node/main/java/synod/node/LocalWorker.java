@@ -46,7 +46,7 @@ public final class LocalWorker implements Worker {
       execute(operation, timeout, whenDone);
       return;
     }
-    String node = replica.services().config().self().name();
+    String node = replica.api().config().self().name();
     String request = Descriptions.of(operation);
     String client = "its application";
     long start = System.nanoTime();
@@ -63,23 +63,23 @@ public final class LocalWorker implements Worker {
 
   private void execute(
       Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
-    NodeServices services = replica.services();
-    Requests requests = services.requests();
+    NodeApi nodeApi = replica.api();
+    Requests requests = nodeApi.requests();
     Optional<Outcome> tooShort = requests.refusalOfTtl(operation);
     if (tooShort.isPresent()) {
       whenDone.accept(tooShort.get());
       return;
     }
-    Duration limit = timeout == null ? services.config().timing().requestTimeout() : timeout;
+    Duration limit = timeout == null ? nodeApi.config().timing().requestTimeout() : timeout;
     CompletionStage<Outcome> outcome;
     if (operation instanceof Operation.Write write
         && write.command() instanceof Command.Transact transact
         && TransactionAnalysis.mayRead(transact.transaction())) {
-      ReadViews.Reservation reservation = services.views().reserve();
+      ReadViews.Reservation reservation = nodeApi.views().reserve();
       outcome =
           requests
               .submitAsNode(operation, null, limit)
-              .thenCompose(done -> withReads(services, done, transact.transaction(), reservation))
+              .thenCompose(done -> withReads(nodeApi, done, transact.transaction(), reservation))
               .whenComplete((done, failure) -> reservation.close());
     } else {
       outcome = requests.submitAsNode(operation, null, limit);
@@ -93,7 +93,7 @@ public final class LocalWorker implements Worker {
   }
 
   private static CompletionStage<Outcome> withReads(
-      NodeServices services,
+      NodeApi nodeApi,
       Outcome outcome,
       Transaction transaction,
       ReadViews.Reservation reservation) {
@@ -102,7 +102,7 @@ public final class LocalWorker implements Worker {
       return CompletableFuture.completedFuture(outcome);
     }
     List<Query.Range> queries = TransactionAnalysis.reads(transaction, done);
-    ReaderThreads readers = ReaderThreads.of(services.system());
+    ReaderThreads readers = nodeApi.threads().readers();
     boolean isShort = queries.stream().allMatch(ReaderThreads::isShort);
     return CompletableFuture.supplyAsync(
         () -> written.with(read(queries, reservation, written.slot())),

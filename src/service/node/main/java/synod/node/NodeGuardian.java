@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
@@ -16,8 +17,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import synod.membership.Membership;
+import synod.node.admin.NodeAdmin;
 import synod.node.health.NodeEvent;
 import synod.node.maintenance.HousekeepingActor;
 import synod.node.membership.LeaderTransferActor;
@@ -32,20 +33,15 @@ import synod.node.peer.RelayActor;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.peer.guard.AkkaSockets;
 import synod.node.request.Requests;
-import synod.node.role.AcceptorActor;
 import synod.node.role.ChaosActor;
-import synod.node.role.GatewayActor;
-import synod.node.role.LearnerActor;
-import synod.node.role.ProposerActor;
 import synod.node.role.RoleEnvironment;
-import synod.node.role.WitnessActor;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
-import synod.node.state.LogTime;
+import synod.node.state.DiskStatus;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
@@ -64,8 +60,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   record StorageFailed(RuntimeException cause) implements Command {}
 
   /** Spawns the actors that need the real network. */
-  record StartServices(NodeLoops loops, CompletableFuture<NodeServices> services)
-      implements Command {}
+  record StartServices(NodeLoops loops, CompletableFuture<NodeApi> api) implements Command {}
 
   private record SpaceChecked(DiskUse use) implements Command {}
 
@@ -80,6 +75,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       ActorRef<ChaosMessage> chaos,
       CompletionStage<Done> rolesEnded) {}
 
+  private final NodeWiring wiring;
   private final NodeContext node;
   private final LocalRoles roles;
   private final Peers peers;
@@ -95,36 +91,36 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private NodeGuardian(
       ActorContext<Command> context,
+      NodeWiring wiring,
       NodeContext node,
       LocalRoles roles,
       Membership core,
       Peers peers) {
     super(context);
+    this.wiring = wiring;
     this.node = node;
     this.roles = roles;
     this.peers = peers;
     RoleEnvironment env = new RoleEnvironment(node, roles, peers);
     membership =
         context.spawn(
-            Supervision.resuming(MembershipActor.create(env, core)),
+            Supervision.resuming(wiring.membershipActor(env, core)),
             MembershipActor.NAME,
             NodeDispatchers.LOOP);
     requests =
-        new Requests(
-            node.config(),
-            node.state(),
-            node.events(),
+        wiring.requests(
             node.nanoClock(),
             ReaderThreads.of(context.getSystem()).shortReads(),
-            new ClusterQueries(node, membership, context.getSystem().scheduler()));
+            new ClusterQueries(wiring.monitor(), membership, context.getSystem().scheduler()));
     spawnRolesAndHelpers(env);
-    chaos = spawnResuming(ChaosActor.create(node, roles), "chaos");
+    chaos = spawnResuming(ChaosActor.create(node, roles, wiring::summary), "chaos");
   }
 
   /**
    * @param started completes when the actors have been spawned
    */
   static Behavior<Command> create(
+      NodeWiring wiring,
       NodeContext node,
       LocalRoles roles,
       Membership core,
@@ -134,7 +130,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  NodeGuardian guardian = new NodeGuardian(context, node, roles, core, peers);
+                  NodeGuardian guardian =
+                      new NodeGuardian(context, wiring, node, roles, core, peers);
                   started.complete(
                       new Started(
                           guardian.requests,
@@ -147,57 +144,53 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private void spawnRolesAndHelpers(RoleEnvironment env) {
-    boolean isWitness = node.config().self().isWitness();
-    // The learner advances the log time, which the proposer and the housekeeping actor read.
-    AtomicReference<LogTime> logTime = env.node().state().replica().logTime();
-    spawn(
-        Role.LEARNER,
-        isWitness ? WitnessActor.create(env) : LearnerActor.create(env, logTime::set),
-        roles.learner());
-    spawn(Role.ACCEPTOR, AcceptorActor.create(env), roles.acceptor());
-    spawn(Role.PROPOSER, ProposerActor.create(env, logTime::get), roles.proposer());
-    spawn(Role.GATEWAY, GatewayActor.create(env), roles.gateway());
-    if (!isWitness) {
+    spawn(Role.LEARNER, wiring.learnerActor(env), roles.learner());
+    spawn(Role.ACCEPTOR, wiring.acceptorActor(env), roles.acceptor());
+    spawn(Role.PROPOSER, wiring.proposerActor(env), roles.proposer());
+    spawn(Role.GATEWAY, wiring.gatewayActor(env), roles.gateway());
+    if (!node.config().self().isWitness()) {
       getContext()
           .spawn(
-              Supervision.restarting(HousekeepingActor.create(env, requests, logTime::get)),
+              Supervision.restarting(wiring.housekeepingActor(env, requests)),
               HousekeepingActor.NAME);
     }
   }
 
   private Behavior<Command> onStartServices(StartServices start) {
     try {
-      start.services().complete(startServices(start));
+      start.api().complete(startServices(start));
     } catch (RuntimeException e) {
-      start.services().completeExceptionally(e);
+      start.api().completeExceptionally(e);
     }
     return this;
   }
 
-  private NodeServices startServices(StartServices start) {
+  private NodeApi startServices(StartServices start) {
     AkkaRoutes routes = peers.akka();
     if (routes != null) {
-      spawnResuming(AkkaClusterActor.create(node, roles, routes), AkkaClusterActor.NAME);
+      spawnResuming(wiring.akkaClusterActor(node, roles, routes), AkkaClusterActor.NAME);
     }
-    return new NodeServices(
-        getContext().getSystem(),
-        start.loops(),
+    ActorSystem<?> system = getContext().getSystem();
+    NodeAdmin admin =
+        new ActorAdmin(
+            system,
+            membership,
+            spawnResuming(
+                LeaderTransferActor.create(node, peers, wiring.monitor()),
+                LeaderTransferActor.NAME),
+            node.config().self().isWitness() ? null : roles.learner().actor(),
+            chaos,
+            spawnResuming(
+                RelayActor.create(
+                    node.config(), node::members, relay -> peers.connect(RelayActor.NAME, relay)),
+                RelayActor.NAME));
+    return new NodeApi(
         node.config(),
-        node.membership()::members,
-        node.state(),
-        node.status(),
-        node.events(),
         requests,
-        chaos,
-        node.config().self().isWitness() ? null : roles.learner().actor(),
-        membership,
-        spawnResuming(LeaderTransferActor.create(node, peers), LeaderTransferActor.NAME),
-        spawnResuming(
-            RelayActor.create(
-                node.config(),
-                node.membership()::members,
-                relay -> peers.connect(RelayActor.NAME, relay)),
-            RelayActor.NAME));
+        node.views(),
+        wiring.monitor(),
+        admin,
+        new NodeThreads(system, start.loops()));
   }
 
   private <M> ActorRef<M> spawnResuming(Behavior<M> behavior, String name) {
@@ -240,7 +233,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (role == Role.LEARNER && roles.proposer().actor() != null) {
       // A leader needs the local learner to supply chosen values to the other nodes.
       getContext().stop(roles.proposer().actor());
-      String why = node.facts().view().role(Role.LEARNER).detail();
+      String why = wiring.summary().role(Role.LEARNER).detail();
       roles
           .lifecycle(Role.PROPOSER)
           .ended("it can't lead without this node's learner, which failed: " + why);
@@ -269,7 +262,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         .lookup(NodeDispatchers.STORAGE)
         .execute(
             () -> {
-              node.state().space().whyNoRepair(node.storage().whyNoRepair());
+              String whyNoRepair = node.storage().whyNoRepair();
+              wiring.disk.update(
+                  last -> new DiskStatus(last.use(), last.refusesAccepts(), whyNoRepair));
               self.tell(new SpaceChecked(node.storage().diskUse()));
             });
     return this;
@@ -277,9 +272,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private Behavior<Command> onSpaceChecked(SpaceChecked checked) {
     boolean low = checked.use().low();
-    node.state().space().diskUse(checked.use());
-    if (low != node.facts().view().lowSpace()) {
-      node.facts().update(view -> view.withLowSpace(low));
+    boolean wasLow = wiring.disk.get().refusesAccepts();
+    wiring.disk.update(last -> new DiskStatus(checked.use(), low, last.whyNoRepair()));
+    if (low != wasLow) {
       node.events().publish(new NodeEvent.SpaceChanged(node.name(), low));
       roles.acceptor().send(new AcceptorMessage.SpaceChanged(low));
     }

@@ -19,8 +19,8 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.StartException;
+import synod.node.health.NodeMonitor;
 import synod.node.peer.NetworkFaults;
-import synod.node.state.NodeState;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 import synod.storage.file.NetworkFileSystems;
@@ -57,7 +57,7 @@ public final class Synod implements AutoCloseable {
   }
 
   private void follow(Node started) {
-    started.services().state().stopReasons().whenReleased().thenAccept(released::complete);
+    started.whenReleased().thenAccept(released::complete);
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     Executor ownThread =
         task -> {
@@ -89,7 +89,7 @@ public final class Synod implements AutoCloseable {
     if (!restarts) {
       ended.complete(null);
     }
-    stopped.services().state().facts().waiters().wake();
+    stopped.api().monitor().waiters().wake();
   }
 
   private void restart() {
@@ -144,7 +144,7 @@ public final class Synod implements AutoCloseable {
             });
     try {
       for (Endpoint endpoint : endpoints) {
-        endpoint.open(node.services()).toCompletableFuture().join();
+        endpoint.open(node.api()).toCompletableFuture().join();
       }
     } catch (CompletionException e) {
       StartException failure = new StartException(Causes.message(Causes.unwrap(e)), e);
@@ -154,12 +154,9 @@ public final class Synod implements AutoCloseable {
     return node;
   }
 
-  /**
-   * The services of the node that was started last. They end when the replica restarts for a
-   * repair.
-   */
-  public NodeServices services() {
-    return node.services();
+  /** The API of the node that was started last. It ends when the replica restarts for a repair. */
+  public NodeApi api() {
+    return node.api();
   }
 
   /**
@@ -186,9 +183,8 @@ public final class Synod implements AutoCloseable {
       awaited = present;
       hasChanged =
           present
-              .services()
-              .state()
-              .facts()
+              .api()
+              .monitor()
               .waiters()
               .await(
                   () -> hasEnded() || node != present || isReady(),
@@ -199,10 +195,10 @@ public final class Synod implements AutoCloseable {
 
   /** Returns whether the replica has its vote, if it should have one, and serves requests. */
   public boolean isReady() {
-    NodeState state = services().state();
+    NodeMonitor monitor = api().monitor();
     return !hasEnded()
-        && state.facts().view().ready()
-        && (!config.has(Role.GATEWAY) || state.access().isKnown());
+        && monitor.summary().ready()
+        && (!config.has(Role.GATEWAY) || monitor.access().isKnown());
   }
 
   /** Completes when the replica has been removed from its cluster, and is no longer needed. */

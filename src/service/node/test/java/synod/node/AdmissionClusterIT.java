@@ -17,7 +17,7 @@ import synod.model.internal.Command;
 import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.state.MemberHeaps;
+import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 
 class AdmissionClusterIT {
@@ -110,8 +110,9 @@ class AdmissionClusterIT {
       assertThat(cluster.ask("n1", many)).isInstanceOf(Outcome.Written.class);
       TestCluster.await(() -> cluster.status("n2").revision() == 2, "n2 has applied the put");
 
-      MemberHeaps heaps = cluster.node("n1").services().state().heaps();
-      TestCluster.await(() -> heaps.smallest().member().equals("n2"), "n1 knows the heap of n2");
+      NodeMonitor n1 = cluster.node("n1").api().monitor();
+      TestCluster.await(
+          () -> n1.admission().heaps().smallest().member().equals("n2"), "n1 knows the heap of n2");
       assertThat(cluster.put("n1", "k", large + large)).isInstanceOf(Outcome.Refused.class);
     }
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
-import synod.node.state.NodeState;
+import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 import synod.storage.rocksdb.StateStorage;
@@ -54,9 +54,8 @@ class AgreementClusterIT {
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
           .contains("found before the last start");
 
-      NodeState n3 = damaged.services().state();
-      TestCluster.await(
-          () -> n3.membership().view().reports().containsKey("n1"), "n3 has heard of n1");
+      NodeMonitor n3 = damaged.api().monitor();
+      TestCluster.await(() -> n3.membership().reports().containsKey("n1"), "n3 has heard of n1");
       assertThat(damaged.wantsRestart()).isFalse();
 
       cluster.start("n2");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
 import synod.node.health.AkkaStatus;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.node.message.MalformedMessage;
 import synod.node.message.RoleMessage;
 import synod.node.peer.channel.OlderRelease;
@@ -70,9 +70,9 @@ class AkkaTransportIT {
     try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
       awaitRoutes(cluster, List.of("n1", "n2"));
       ActorRef<RoleMessage> acceptor =
-          ActorRefResolver.get(cluster.node("n1").services().system())
+          ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
               .resolveActorRef(route(cluster, "n1", "n2").acceptor());
-      long ticket = status(cluster, "n1").load().peers().get("n2").ticket();
+      long ticket = status(cluster, "n1").peers().get("n2").ticket();
       long epoch = cluster.members("n2").epoch();
 
       acceptor.<Object>unsafeUpcast().tell("a message of another type");
@@ -93,7 +93,8 @@ class AkkaTransportIT {
       awaitRoutes(cluster, List.of("n2", "n3"));
 
       assertServes(cluster, NODES);
-      assertThat(cluster.node("n1").services().system().address().hasLocalScope()).isTrue();
+      assertThat(TestFacts.actors(cluster.node("n1").api()).system().address().hasLocalScope())
+          .isTrue();
       assertThat(route(cluster, "n1", "n2").reason()).isEqualTo("n1 has the transport direct");
       assertThat(route(cluster, "n2", "n1").reason()).isEqualTo("n1 offers no route through Akka");
       assertThat(status(cluster, "n1").reachability().up()).containsExactlyElementsOf(NODES);
@@ -114,9 +115,9 @@ class AkkaTransportIT {
       cluster.configure("n1", MalformedMessage.SENDER_SETTINGS);
       awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
       ActorRef<Object> acceptor =
-          ActorRefResolver.get(cluster.node("n1").services().system())
+          ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
               .resolveActorRef(route(cluster, "n1", "n2").acceptor());
-      long ticket = status(cluster, "n1").load().peers().get("n2").ticket();
+      long ticket = status(cluster, "n1").peers().get("n2").ticket();
       long epoch = cluster.members("n2").epoch();
 
       MalformedMessage.all().forEach(acceptor::tell);
@@ -134,7 +135,7 @@ class AkkaTransportIT {
       awaitRoutes(cluster, List.of("n1", "n2"));
 
       // Like release 1.1.0, n2 keeps asking for routes and would answer n1's questions.
-      OlderRelease.pretend(status(cluster, "n1").load().peers().get("n2"));
+      OlderRelease.pretend(status(cluster, "n1").peers().get("n2"));
 
       await(() -> !route(cluster, "n1", "n2").usesAkka(), "n1 falls back to the channel");
       await(() -> !route(cluster, "n2", "n1").usesAkka(), "n2 falls back to the channel");
@@ -158,7 +159,7 @@ class AkkaTransportIT {
     int port = FreePorts.find(1).get(0);
     try (TestCluster cluster = new TestCluster(directory, 2, 1, TestCluster.AKKA)) {
       cluster.fixAkkaPort("n2", port);
-      ActorSystem<?> first = cluster.start("n1").services().system();
+      ActorSystem<?> first = TestFacts.actors(cluster.start("n1").api()).system();
       String second = address(cluster, "n1").replaceFirst("[0-9]+$", "" + port);
       try (ServerSocket early = new ServerSocket(port, 9, InetAddress.getLoopbackAddress())) {
         ActorRefResolver.get(first).resolveActorRef(second + "/user/acceptor").tell("early");
@@ -181,7 +182,8 @@ class AkkaTransportIT {
   void aPeerConnectsAfterStrangersHaveExceededTheLimitOfConnections() throws Exception {
     String settings = TestCluster.AKKA + "akka.io.tcp.max-channels = 8";
     try (TestCluster cluster = new TestCluster(directory, 2, 1, settings)) {
-      int port = cluster.start("n1").services().system().address().getPort().orElseThrow();
+      int port =
+          TestFacts.actors(cluster.start("n1").api()).system().address().getPort().orElseThrow();
       List<Socket> strangers = new ArrayList<>();
       for (int i = 0; i < 8; i++) {
         strangers.add(new Socket(InetAddress.getLoopbackAddress(), port));
@@ -227,7 +229,7 @@ class AkkaTransportIT {
       int port = FreePorts.find(1).get(0);
       cluster.fixAkkaPort("n2", port);
       awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
-      ActorSystem<?> system = cluster.node("n2").services().system();
+      ActorSystem<?> system = TestFacts.actors(cluster.node("n2").api()).system();
 
       // This forces the outcome of a race in Akka's shutdown: the streams complete without failing.
       ((ArteryTransport) cluster.remoting("n2").transport()).killSwitch().shutdown();
@@ -283,7 +285,7 @@ class AkkaTransportIT {
 
   private static long sent(TestCluster cluster, ToLongFunction<PeerTraffic> count) {
     return NODES.stream()
-        .flatMap(node -> status(cluster, node).load().peers().values().stream())
+        .flatMap(node -> status(cluster, node).peers().values().stream())
         .mapToLong(count)
         .sum();
   }
@@ -293,10 +295,10 @@ class AkkaTransportIT {
   }
 
   private static String address(TestCluster cluster, String node) {
-    return cluster.node(node).services().system().address().toString();
+    return TestFacts.actors(cluster.node(node).api()).system().address().toString();
   }
 
-  private static NodeStatus status(TestCluster cluster, String node) {
-    return cluster.node(node).services().status();
+  private static NodeMonitor status(TestCluster cluster, String node) {
+    return cluster.node(node).api().monitor();
   }
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
+import synod.node.admin.LeaderTransfer;
 import synod.node.message.LeaderMessage;
 
 /** Tests leadership transfers in clusters of real nodes. */
@@ -20,14 +21,14 @@ class LeaderClusterIT {
 
   @TempDir Path directory;
 
-  private static LeaderMessage.Moved move(
+  private static LeaderTransfer move(
       TestCluster cluster, String asked, String to, Duration timeout) {
-    NodeServices services = cluster.node(asked).services();
-    return AskPattern.<LeaderMessage, LeaderMessage.Moved>ask(
-            services.leadership(),
+    NodeApi nodeApi = cluster.node(asked).api();
+    return AskPattern.<LeaderMessage, LeaderTransfer>ask(
+            TestFacts.actors(nodeApi).leadership(),
             replyTo -> new LeaderMessage.Move(to, timeout, replyTo),
             TestCluster.TIMEOUT,
-            services.system().scheduler())
+            TestFacts.actors(nodeApi).system().scheduler())
         .toCompletableFuture()
         .join();
   }
@@ -53,10 +54,10 @@ class LeaderClusterIT {
           long before = cluster.status(asked).leader().round();
           boolean leads = cluster.status(asked).leader().proposer().equals(to);
 
-          LeaderMessage.Moved moved = move(cluster, asked, to, TestCluster.TIMEOUT);
+          LeaderTransfer moved = move(cluster, asked, to, TestCluster.TIMEOUT);
 
           assertThat(moved.result())
-              .isEqualTo(leads ? LeaderMessage.Result.LED_ALREADY : LeaderMessage.Result.MOVED);
+              .isEqualTo(leads ? LeaderTransfer.Result.LED_ALREADY : LeaderTransfer.Result.MOVED);
           assertThat(moved.leader().proposer()).isEqualTo(to);
           assertThat(moved.leader().round()).isEqualTo(leads ? before : before + 1);
           assertThat(cluster.leader()).isEqualTo(to);
@@ -78,16 +79,16 @@ class LeaderClusterIT {
       cluster.stop("n3");
       long round = cluster.status("n1").leader().round();
 
-      LeaderMessage.Moved moved = move(cluster, "n2", "n3", Duration.ofMillis(500));
+      LeaderTransfer moved = move(cluster, "n2", "n3", Duration.ofMillis(500));
 
-      assertThat(moved.result()).isEqualTo(LeaderMessage.Result.NOT_IN_TIME);
+      assertThat(moved.result()).isEqualTo(LeaderTransfer.Result.NOT_IN_TIME);
       assertThat(cluster.leader()).isEqualTo("n1");
       assertThat(cluster.status("n1").leader().round()).isEqualTo(round);
 
       cluster.stop("n2");
       TestCluster.await(() -> !cluster.status("n1").leadership().isHeard(), "n1 hears no quorum");
       assertThat(move(cluster, "n1", "n1", TestCluster.TIMEOUT).result())
-          .isEqualTo(LeaderMessage.Result.NO_LEADER);
+          .isEqualTo(LeaderTransfer.Result.NO_LEADER);
     }
   }
 }

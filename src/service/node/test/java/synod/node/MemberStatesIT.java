@@ -53,7 +53,7 @@ class MemberStatesIT {
         Files.writeString(
             cluster.dataDirectory("n1").resolve("state/CORRUPT"), "a bit has flipped");
       }
-      NodeServices node = cluster.start("n1").services();
+      NodeApi node = cluster.start("n1").api();
       TestCluster.await(() -> cluster.state("n1") == kind, "n1 is " + kind);
 
       List<CompletionStage<?>> answers = new ArrayList<>();
@@ -72,9 +72,12 @@ class MemberStatesIT {
   }
 
   private static <T> CompletionStage<T> ask(
-      NodeServices node, Function<ActorRef<T>, MembersMessage> request) {
+      NodeApi node, Function<ActorRef<T>, MembersMessage> request) {
     return AskPattern.ask(
-        node.membership(), request::apply, TestCluster.TIMEOUT, node.system().scheduler());
+        TestFacts.actors(node).membership(),
+        request::apply,
+        TestCluster.TIMEOUT,
+        TestFacts.actors(node).system().scheduler());
   }
 
   private static List<Operation> operations() {

@@ -84,7 +84,7 @@ class MembersClusterIT {
       // The removed node can no longer serve reads, but must still report its status to the
       // operator.
       TestCluster.await(
-          () -> cluster.node("n3").services().state().access().isKnown(), "n3 knows of no users");
+          () -> cluster.node("n3").api().monitor().access().isKnown(), "n3 knows of no users");
 
       // The node that receives the request may be the node that is removed.
       assertDone(cluster.change("n2", List.of(n4)));
@@ -127,7 +127,7 @@ class MembersClusterIT {
 
       Members members = cluster.members("n1");
       Map<String, String> disks =
-          Map.of("n3", poll(cluster.node("n1").services()).join().reports().get("n3").disk());
+          Map.of("n3", poll(cluster.node("n1").api()).join().reports().get("n3").disk());
       assertDone(
           cluster.change(
               "n1",
@@ -154,9 +154,10 @@ class MembersClusterIT {
   @Test
   void aNewNodeFindsASnapshotOfTheSlotThatAddedIt() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
-      NodeServices services = cluster.node("n1").services();
+      NodeApi nodeApi = cluster.node("n1").api();
       Queue<Long> taken = new ConcurrentLinkedQueue<>();
-      services
+      nodeApi
+          .monitor()
           .events()
           .listen(
               event -> {
@@ -171,7 +172,7 @@ class MembersClusterIT {
       nodes.add(asLearner(TestCluster.newNode("n2")));
       assertDone(cluster.change("n1", nodes));
       put(cluster, "n1", "before");
-      services.learner().tell(new LearnerMessage.ReclaimSpace(false));
+      TestFacts.actors(nodeApi).learner().tell(new LearnerMessage.ReclaimSpace(false));
       TestCluster.await(() -> !taken.isEmpty(), "the log is trimmed");
       assertDone(cluster.change("n1", nodes));
 
@@ -187,16 +188,16 @@ class MembersClusterIT {
   void concurrentRequestsForTheMembersShareOnePoll() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, 1, "").startAll()) {
       // n2 stays connected but does not answer, so that all requests arrive during one poll.
-      Adapter.toClassic(cluster.node("n2").services().membership())
+      Adapter.toClassic(TestFacts.actors(cluster.node("n2").api()).membership())
           .tell(PoisonPill.getInstance(), null);
-      NodeServices services = cluster.node("n1").services();
+      NodeApi nodeApi = cluster.node("n1").api();
       List<CompletableFuture<PollResult>> answers =
-          Stream.generate(() -> poll(services)).limit(10).toList();
+          Stream.generate(() -> poll(nodeApi)).limit(10).toList();
 
       assertThat(answers.stream().map(CompletableFuture::join))
           .allMatch(seen -> seen.reports().get("n1").poll() == 1)
           .allMatch(seen -> seen.reports().keySet().equals(Set.of("n1")));
-      assertThat(poll(services).join().reports().get("n1").poll()).isEqualTo(2);
+      assertThat(poll(nodeApi).join().reports().get("n1").poll()).isEqualTo(2);
     }
   }
 
@@ -209,12 +210,12 @@ class MembersClusterIT {
     }
   }
 
-  private static CompletableFuture<PollResult> poll(NodeServices services) {
+  private static CompletableFuture<PollResult> poll(NodeApi nodeApi) {
     return AskPattern.<MembersMessage, PollResult>ask(
-            services.membership(),
+            TestFacts.actors(nodeApi).membership(),
             MembersMessage.Poll::new,
             Duration.ofSeconds(20),
-            services.system().scheduler())
+            TestFacts.actors(nodeApi).system().scheduler())
         .toCompletableFuture();
   }
 

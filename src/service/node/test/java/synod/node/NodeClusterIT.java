@@ -30,7 +30,7 @@ import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.message.LearnerMessage;
+import synod.node.admin.ReplicaDigest;
 import synod.node.message.RoleMessage;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -106,7 +106,7 @@ class NodeClusterIT {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       assertApplied(cluster.put("n1", "a", "before"));
       ActorSelection leader =
-          Adapter.toClassic(cluster.node(cluster.leader()).services().system())
+          Adapter.toClassic(TestFacts.actors(cluster.node(cluster.leader()).api()).system())
               .actorSelection("/user/" + Role.PROPOSER.label());
       for (byte[] commands :
           List.of(
@@ -131,7 +131,7 @@ class NodeClusterIT {
     CountDownLatch released = new CountDownLatch(1);
     try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
       assertApplied(cluster.put("n1", "a", "1"));
-      ActorSystem<?> system = cluster.node("n1").services().system();
+      ActorSystem<?> system = TestFacts.actors(cluster.node("n1").api()).system();
       system.systemActorOf(
           Behaviors.receive(Object.class)
               .onSignal(
@@ -307,15 +307,15 @@ class NodeClusterIT {
   }
 
   private static void assertReplicasAgree(TestCluster cluster, String... names) {
-    List<LearnerMessage.StateDigest> digests = new ArrayList<>();
+    List<ReplicaDigest> digests = new ArrayList<>();
     TestCluster.await(
         () -> {
           digests.clear();
           Stream.of(names).map(cluster::digest).forEach(digests::add);
-          return digests.stream().map(LearnerMessage.StateDigest::slot).distinct().count() == 1;
+          return digests.stream().map(ReplicaDigest::slot).distinct().count() == 1;
         },
         "all replicas have applied the same slots");
-    for (LearnerMessage.StateDigest digest : digests) {
+    for (ReplicaDigest digest : digests) {
       assertThat(digest.sha256()).isEqualTo(digests.get(0).sha256());
     }
   }

@@ -56,9 +56,9 @@ class RemoteControlIT {
             "intruder",
             ConfigFactory.parseString(INTRUDER).withFallback(ConfigFactory.defaultReference()));
     try (TestCluster cluster = new TestCluster(directory, 1, TestCluster.AKKA + UNCHECKED)) {
-      ActorSystem node = Adapter.toClassic(cluster.start("n1").services().system());
+      ActorSystem node = Adapter.toClassic(TestFacts.actors(cluster.start("n1").api()).system());
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
-      String address = cluster.node("n1").services().system().address().toString();
+      String address = TestFacts.actors(cluster.node("n1").api()).system().address().toString();
 
       Deploy onNode = new Deploy(new RemoteScope(AddressFromURIString.parse(address)));
       ActorRef payload =

@@ -15,8 +15,8 @@ import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.node.admin.ReplicaDigest;
 import synod.node.config.NodeConfig;
-import synod.node.message.LearnerMessage;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;
@@ -42,7 +42,7 @@ class RestoredClusterIT {
       old.startAll();
       old.put("n1", "lock", "nobody");
       assertThat(old.change("n1", old.members("n1").nodes()).members().epoch()).isOne();
-      Files.write(file, backup(old.node("n1").services()));
+      Files.write(file, backup(old.node("n1").api()));
       lateSession = new Request.Stamp(open(old, "n1"), 1, 0);
       lateRevision = applied(old.put("n1", "lock", "old"));
     }
@@ -81,8 +81,8 @@ class RestoredClusterIT {
 
   /** The replicas may briefly be at different slots. */
   private static boolean isLike(TestCluster cluster, String one, String other) {
-    LearnerMessage.StateDigest first = cluster.digest(one);
-    LearnerMessage.StateDigest second = cluster.digest(other);
+    ReplicaDigest first = cluster.digest(one);
+    ReplicaDigest second = cluster.digest(other);
     if (first.slot() == second.slot()) {
       assertThat(second.sha256()).isEqualTo(first.sha256());
     }
@@ -103,7 +103,7 @@ class RestoredClusterIT {
     return ((Result.Applied) ((Outcome.Written) outcome).result()).revision();
   }
 
-  private static byte[] backup(NodeServices node) {
+  private static byte[] backup(NodeApi node) {
     try (ReadView view = node.views().pin()) {
       return TestBackups.of(view);
     }

@@ -16,7 +16,7 @@ import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.state.NodeState;
+import synod.node.health.NodeMonitor;
 
 /** Tests that the quota bounds the results that sessions store, without stopping any client. */
 class ResultLimitClusterIT {
@@ -30,13 +30,13 @@ class ResultLimitClusterIT {
       new Command.Delete(TestCluster.bytes("k"), Command.Condition.NONE, false);
 
   private TestCluster cluster;
-  private NodeState state;
+  private NodeMonitor monitor;
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
     cluster = new TestCluster(directory, 1, "synod.storage.quota = " + QUOTA).startAll();
-    state = cluster.node("n1").services().state();
-    TestCluster.await(() -> state.space().resultLimit() == QUOTA, "the node knows the limit");
+    monitor = cluster.node("n1").api().monitor();
+    TestCluster.await(() -> monitor.admission().resultLimit() == QUOTA, "the node knows the limit");
     result(cluster.send("n1", new Command.GrantLease(1, KvLimits.MAX_LEASE_TTL_MILLIS)).join());
   }
 
@@ -51,9 +51,9 @@ class ResultLimitClusterIT {
     int refusedAt = 1;
     while (send(keeper, refusedAt, 0, LARGE) instanceof Outcome.Written) {
       refusedAt++;
-      assertThat(state.replica().view().resultBytes()).isLessThan(QUOTA + 32_000);
+      assertThat(monitor.replica().resultBytes()).isLessThan(QUOTA + 32_000);
     }
-    assertThat(state.replica().view().resultBytes()).isGreaterThan(QUOTA);
+    assertThat(monitor.replica().resultBytes()).isGreaterThan(QUOTA);
     assertMustAcknowledge(send(keeper, refusedAt, 0, LARGE), refusedAt - 1);
 
     SessionId other = open();
@@ -64,11 +64,11 @@ class ResultLimitClusterIT {
     assertMustAcknowledge(send(other, 65, 0, SMALL), 1);
     assertMustAcknowledge(send(other, 66, 64, LARGE), 65);
     assertThat(result(send(other, 66, 65, LARGE))).isInstanceOf(Result.LeasesRenewed.class);
-    assertThat(state.space().exceedsQuota()).isFalse();
+    assertThat(monitor.exceedsQuota()).isFalse();
 
     result(send(keeper, refusedAt, 0, new Command.CloseSession()));
     TestCluster.await(
-        () -> state.replica().view().resultBytes() < 32_000, "the idle node deletes the results");
+        () -> monitor.replica().resultBytes() < 32_000, "the idle node deletes the results");
     assertThat(result(send(other, 65 + KvLimits.SESSION_WINDOW, 65, LARGE)))
         .isInstanceOf(Result.LeasesRenewed.class);
   }

@@ -81,7 +81,7 @@ class RollingUpgradeIT {
   }
 
   private static Finalization finish(TestCluster cluster) {
-    return Finalization.run(cluster.node("n1").services(), Duration.ofSeconds(30))
+    return Finalization.run(cluster.node("n1").api(), Duration.ofSeconds(30))
         .toCompletableFuture()
         .join();
   }

@@ -17,7 +17,7 @@ import synod.membership.MemberState;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.state.MembershipFacts;
+import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
@@ -236,9 +236,10 @@ class SelfRepairClusterIT {
       cluster.start("n4");
 
       cluster.listOnly(leader, 4);
-      MembershipFacts facts = cluster.node(leader).services().state().membership();
+      NodeMonitor monitor = cluster.node(leader).api().monitor();
       TestCluster.await(
-          () -> !facts.view().reports().get(leader).endorsed().isEmpty(), "the leader endorses n4");
+          () -> !monitor.membership().reports().get(leader).endorsed().isEmpty(),
+          "the leader endorses n4");
       // A change that the leader had submitted would be applied before this write.
       put(cluster, leader, "a");
       assertThat(cluster.members(leader).node("n4")).isEmpty();
@@ -265,18 +266,18 @@ class SelfRepairClusterIT {
       Path data = cluster.dataDirectory("n3");
       try (Synod n3 = cluster.startSynod("n3")) {
         assertThat(n3.awaitReady(TestCluster.TIMEOUT)).isTrue();
-        NodeServices damaged = n3.services();
+        NodeApi damaged = n3.api();
         assertThat(Directories.flip(data.resolve("state"), ".*(sst|blob)", mark)).isPositive();
 
         assertThat(damaged.requests().submitAsNode(read, null, TestCluster.TIMEOUT))
             .succeedsWithin(TestCluster.TIMEOUT)
             .isInstanceOf(Outcome.Refused.class);
 
-        TestCluster.await(() -> n3.services() != damaged && n3.isReady(), "n3 has repaired itself");
+        TestCluster.await(() -> n3.api() != damaged && n3.isReady(), "n3 has repaired itself");
         assertThat(data.resolve("damaged-1/state")).isNotEmptyDirectory();
         cluster.stop("n1");
         Outcome outcome =
-            n3.services()
+            n3.api()
                 .requests()
                 .submitAsNode(read, null, TestCluster.TIMEOUT)
                 .toCompletableFuture()

@@ -126,7 +126,7 @@ class SnapshotClusterIT {
 
   private static Queue<ProtocolEvent> events(Node node) {
     Queue<ProtocolEvent> events = new ConcurrentLinkedQueue<>();
-    node.services().events().listen(addingTo(events));
+    node.api().monitor().events().listen(addingTo(events));
     return events;
   }
 

@@ -23,10 +23,11 @@ class StopOrderIT {
     CompletableFuture<Void> finished = new CompletableFuture<>();
     try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
       Node node = cluster.node("n1");
-      Path data = node.services().config().dataDirectory();
+      Path data = node.api().config().dataDirectory();
       cluster.put("n1", "a", "");
-      node.services().events().wantEntries(true);
-      node.services()
+      node.api().monitor().events().wantEntries(true);
+      node.api()
+          .monitor()
           .events()
           .listen(
               event -> {
@@ -40,7 +41,7 @@ class StopOrderIT {
         cluster.send("n1", new Command.Tick());
         applying.get(20, TimeUnit.SECONDS);
         stopped = node.stop().toCompletableFuture();
-        node.services().system().getWhenTerminated().toCompletableFuture().join();
+        TestFacts.actors(node.api()).system().getWhenTerminated().toCompletableFuture().join();
 
         assertThatThrownBy(() -> stopped.get(1, TimeUnit.SECONDS))
             .isInstanceOf(TimeoutException.class);

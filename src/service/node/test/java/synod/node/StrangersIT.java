@@ -72,7 +72,8 @@ class StrangersIT {
 
     private static void meetStrangers(String[] arguments) throws Exception {
       cluster = new TestCluster(Path.of(arguments[0]), 2, 1, TestCluster.AKKA);
-      int akkaPort = cluster.start("n1").services().system().address().getPort().orElseThrow();
+      int akkaPort =
+          TestFacts.actors(cluster.start("n1").api()).system().address().getPort().orElseThrow();
       int peerPort = cluster.config("n1").self().peerPort();
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
       sendGarbage(akkaPort);

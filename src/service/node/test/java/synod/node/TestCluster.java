@@ -40,6 +40,8 @@ import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.node.admin.ChaosResult;
+import synod.node.admin.ReplicaDigest;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
@@ -49,7 +51,7 @@ import synod.node.health.NodeEvent;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaView;
 import synod.paxos.Role;
 import synod.storage.file.DurableFiles;
@@ -279,11 +281,11 @@ public final class TestCluster implements AutoCloseable {
   }
 
   ReplicaView replica(String name) {
-    return node(name).services().status().replica();
+    return node(name).api().monitor().replica();
   }
 
-  public NodeFacts.View status(String name) {
-    return node(name).services().status().view();
+  public NodeSummary status(String name) {
+    return node(name).api().monitor().summary();
   }
 
   String leader() {
@@ -312,7 +314,7 @@ public final class TestCluster implements AutoCloseable {
 
   private CompletableFuture<Outcome> send(String name, Request request) {
     return node(name)
-        .services()
+        .api()
         .requests()
         .submitAsNode(
             request.operation(), request.session(), Duration.ofMillis(request.timeoutMillis()))
@@ -338,13 +340,13 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public void kill(String name, Role role, Duration downtime) {
-    NodeServices services = node(name).services();
-    ChaosMessage.Acknowledgement answer =
-        AskPattern.<ChaosMessage, ChaosMessage.Acknowledgement>ask(
-                services.chaos(),
+    NodeApi nodeApi = node(name).api();
+    ChaosResult answer =
+        AskPattern.<ChaosMessage, ChaosResult>ask(
+                TestFacts.actors(nodeApi).chaos(),
                 replyTo -> new ChaosMessage.Kill(role, downtime, replyTo),
                 TIMEOUT,
-                services.system().scheduler())
+                TestFacts.actors(nodeApi).system().scheduler())
             .toCompletableFuture()
             .join();
     if (!answer.accepted()) {
@@ -352,19 +354,19 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  LearnerMessage.StateDigest digest(String name) {
-    NodeServices services = node(name).services();
-    return AskPattern.<LearnerMessage, LearnerMessage.StateDigest>ask(
-            services.learner(),
+  ReplicaDigest digest(String name) {
+    NodeApi nodeApi = node(name).api();
+    return AskPattern.<LearnerMessage, ReplicaDigest>ask(
+            TestFacts.actors(nodeApi).learner(),
             LearnerMessage.DigestQuery::new,
             TIMEOUT,
-            services.system().scheduler())
+            TestFacts.actors(nodeApi).system().scheduler())
         .toCompletableFuture()
         .join();
   }
 
   Members members(String name) {
-    return node(name).services().members().get();
+    return node(name).api().monitor().members();
   }
 
   MemberState.Kind state(String name) {
@@ -373,7 +375,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** The cluster's health, according to the latest reports that the given node has received. */
   ClusterHealth health(String name) {
-    return node(name).services().status().health().orElseThrow();
+    return node(name).api().monitor().health().orElseThrow();
   }
 
   /** Replaces the members through the given node. */
@@ -382,12 +384,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   ChangeResult change(String name, ChangeRequest request) {
-    NodeServices services = node(name).services();
+    NodeApi nodeApi = node(name).api();
     return AskPattern.<MembersMessage, ChangeResult>ask(
-            services.membership(),
+            TestFacts.actors(nodeApi).membership(),
             replyTo -> new MembersMessage.Change(request, replyTo),
             TIMEOUT.multipliedBy(2),
-            services.system().scheduler())
+            TestFacts.actors(nodeApi).system().scheduler())
         .toCompletableFuture()
         .join();
   }
@@ -410,7 +412,7 @@ public final class TestCluster implements AutoCloseable {
   /** Waits until one node sends its Paxos messages to another node through Akka. */
   void awaitRoute(String from, String to) {
     await(
-        () -> node(from).services().status().routes().get(to).usesAkka(),
+        () -> node(from).api().monitor().routes().get(to).usesAkka(),
         from + " reaches " + to + " through Akka");
   }
 
@@ -439,7 +441,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private ExtendedActorSystem classicSystem(String name) {
-    return (ExtendedActorSystem) Adapter.toClassic(node(name).services().system());
+    return (ExtendedActorSystem) Adapter.toClassic(TestFacts.actors(node(name).api()).system());
   }
 
   @Override

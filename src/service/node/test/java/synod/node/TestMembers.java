@@ -9,8 +9,6 @@ import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
 import synod.node.config.NodeConfig;
 import synod.node.role.RoleActorTest;
-import synod.node.runtime.NodeContext;
-import synod.node.state.NodeState;
 import synod.paxos.VotingRight;
 
 /** Creates what the membership core would store, report and publish. */
@@ -48,7 +46,7 @@ public final class TestMembers {
   }
 
   /** Makes a node a voting member of its configured cluster. */
-  public static void vote(NodeContext node) {
+  public static void vote(TestFacts node) {
     publish(node, new MemberState.Voting(VotingRight.FULL), DISK);
   }
 
@@ -56,25 +54,23 @@ public final class TestMembers {
    * Publishes the view of a node whose configured cluster has formed. Every vote belongs to {@link
    * #DISK}.
    */
-  public static void publish(NodeContext node, MemberState state, String disk) {
-    publish(
-        node.state(), state, formed(NodeRecord.empty(disk), founding(node.config(), "cluster")));
+  public static void publish(TestFacts node, MemberState state, String disk) {
+    publish(node, state, formed(NodeRecord.empty(disk), founding(node.config, "cluster")));
   }
 
   /** Publishes the view of the node n1, which has heard of no peer. */
-  public static void publish(NodeState node, MemberState state, NodeRecord stored) {
-    node.membership()
-        .view(
-            new MembershipView(
-                "n1",
-                state,
-                stored,
-                stored.members(),
-                stored.members(),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                List.of(),
-                0,
-                null));
+  public static void publish(TestFacts node, MemberState state, NodeRecord stored) {
+    node.wiring.showMembers(
+        new MembershipView(
+            "n1",
+            state,
+            stored,
+            stored.members(),
+            stored.members(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            List.of(),
+            0,
+            null));
   }
 }

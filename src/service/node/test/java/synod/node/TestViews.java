@@ -3,11 +3,9 @@ package synod.node;
 import java.util.EnumMap;
 import java.util.Map;
 import synod.membership.MemberState;
-import synod.node.state.NodeFacts.Leadership;
-import synod.node.state.NodeFacts.Progress;
-import synod.node.state.NodeFacts.RoleState;
-import synod.node.state.NodeFacts.RoleView;
-import synod.node.state.NodeFacts.View;
+import synod.node.state.NodeSummary;
+import synod.node.state.RoleState;
+import synod.node.state.RoleStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
@@ -17,25 +15,21 @@ public final class TestViews {
   private TestViews() {}
 
   /** Returns the view of a member that knows a leader and whose roles are all up. */
-  public static View serving(View view, Ballot leader) {
-    Map<Role, RoleView> roles = new EnumMap<>(Role.class);
-    view.roles().keySet().forEach(role -> roles.put(role, new RoleView(RoleState.UP, 0, 0, 0, "")));
-    return new View(
+  public static NodeSummary serving(NodeSummary view, Ballot leader) {
+    Map<Role, RoleStatus> roles = new EnumMap<>(Role.class);
+    view.roles()
+        .keySet()
+        .forEach(role -> roles.put(role, new RoleStatus(RoleState.UP, 0, 0, 0, "")));
+    return new NodeSummary(
         view.node(),
         new MemberState.Voting(VotingRight.FULL),
         "c1d2",
         roles,
-        new Leadership(
+        new NodeSummary.Leadership(
             leader, leader.proposer().equals(view.node()), !leader.equals(Ballot.NONE), 1),
         leader,
-        new Progress(1, 12, 11, 10, 9),
+        new NodeSummary.Progress(1, 12, 11, 10, 9),
         false,
         false);
-  }
-
-  /** Returns the view of a node that no longer hears from the leader, as in a network partition. */
-  public static View unheard(View view) {
-    return view.withLearner(
-        view.leader(), false, view.progress().chosenSlot(), view.appliedSlot(), view.revision());
   }
 }

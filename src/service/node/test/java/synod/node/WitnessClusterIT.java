@@ -108,7 +108,7 @@ class WitnessClusterIT {
 
       cluster.stop("n2");
       TestCluster.await(
-          () -> cluster.node("n1").services().status().overQuota().contains("n3"),
+          () -> cluster.node("n1").api().monitor().admission().overQuota().contains("n3"),
           "n1 misses a quorum with room");
       assertThat(cluster.put("n1", "a", "b"))
           .isInstanceOf(Outcome.Refused.class)
@@ -118,7 +118,7 @@ class WitnessClusterIT {
       List<Member> n1 = cluster.members("n1").nodes().subList(0, 1);
       assertThat(cluster.change("n1", n1).status()).isEqualTo(ChangeResult.Status.DONE);
       TestCluster.await(
-          () -> cluster.node("n1").services().status().overQuota().isEmpty(),
+          () -> cluster.node("n1").api().monitor().admission().overQuota().isEmpty(),
           "n1 is a quorum with room");
       put(cluster, "n1");
     }

@@ -7,7 +7,7 @@ import synod.etcd.messages.PutRequest;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
 import synod.node.Endpoint;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.health.NodeEvent;
 
 /** A replica's server for clients. Each replica has its own instance. */
@@ -42,9 +42,9 @@ public final class ClientEndpoint implements Endpoint {
   }
 
   @Override
-  public CompletionStage<?> open(NodeServices services) {
+  public CompletionStage<?> open(NodeApi nodeApi) {
     json.join();
-    return ClientServer.start(services, metrics, options).thenAccept(server::complete);
+    return ClientServer.start(nodeApi, metrics, options).thenAccept(server::complete);
   }
 
   /** The server, which exists once the replica has started. */

@@ -65,7 +65,7 @@ import synod.etcd.rpc.MethodTable;
 import synod.etcd.rpc.RpcResponder;
 import synod.etcd.watch.WatchCall;
 import synod.etcd.watch.Watches;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.server.SharedResources;
 
 /** Lists each RPC method with its required permission and its handler. */
@@ -73,8 +73,8 @@ final class Methods {
   private Methods() {}
 
   static MethodTable create(SharedResources resources, EtcdOptions options, Watches watches) {
-    NodeStatus status = resources.services().status();
-    MemberIds ids = new MemberIds(status);
+    NodeMonitor monitor = resources.nodeApi().monitor();
+    MemberIds ids = new MemberIds(monitor);
     ViewResponses views = new ViewResponses(resources);
     KvService keys = new KvService(resources, views, ids);
     LeaseService leases = new LeaseService(resources, keys, views, ids);
@@ -84,7 +84,7 @@ final class Methods {
                 watches,
                 resources.answers(),
                 ids::header,
-                resources.services().state()::latestAccess,
+                resources.nodeApi().monitor().access()::latest,
                 answers);
 
     MethodTable table = new MethodTable();
@@ -102,7 +102,7 @@ final class Methods {
         // Clients use this check to choose their endpoints, so a witness never passes it.
         (request, call) ->
             completedFuture(
-                health(status.view().ready() && resources.requests().whyNotServing() == null)));
+                health(monitor.summary().ready() && resources.requests().whyNotServing() == null)));
     return table;
   }
 

@@ -14,7 +14,7 @@ import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.request.Requests;
 import synod.node.security.AccessTokens;
 import synod.node.state.AccessKnowledge;
@@ -42,18 +42,18 @@ public final class Authenticator {
   /**
    * @param loop queues a task on the event loop
    */
-  public Authenticator(NodeServices services, Requests requests, Executor loop, AuditLog audit) {
+  public Authenticator(NodeApi nodeApi, Requests requests, Executor loop, AuditLog audit) {
     this.requests = requests;
     this.loop = loop;
     this.audit = audit;
     passwords = new Passwords(loop);
-    tokens = services.config().security().tokens();
-    knowledge = services.state().access();
+    tokens = nodeApi.config().security().tokens();
+    knowledge = nodeApi.monitor().access();
     userTokens =
         new UserTokens(
-            services.config().security().userTokenTtl(),
+            nodeApi.config().security().userTokenTtl(),
             System::currentTimeMillis,
-            () -> services.state().facts().view().clusterId());
+            () -> nodeApi.monitor().summary().clusterId());
   }
 
   /**

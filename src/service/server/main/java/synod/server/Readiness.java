@@ -10,9 +10,9 @@ import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.node.health.NotReady;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.paxos.Role;
 
 /**
@@ -37,7 +37,7 @@ public final class Readiness {
 
   private static final Operation READ = new Operation.LinearizableRead(new Query.Revisions());
 
-  private final NodeStatus status;
+  private final NodeMonitor monitor;
   private final Submitter requests;
   private final LongSupplier nanoTime;
 
@@ -46,15 +46,15 @@ public final class Readiness {
 
   private long startedAt;
 
-  public Readiness(NodeStatus status, Submitter requests, LongSupplier nanoTime) {
-    this.status = status;
+  public Readiness(NodeMonitor monitor, Submitter requests, LongSupplier nanoTime) {
+    this.monitor = monitor;
     this.requests = requests;
     this.nanoTime = nanoTime;
   }
 
   /** Returns the reason why the node is not ready, or empty if the node is ready. */
   public CompletionStage<Optional<String>> whyNot() {
-    String known = NotReady.reason(status.view());
+    String known = NotReady.reason(monitor.summary());
     return known == null
         ? whyNotServed(FRESH)
         : CompletableFuture.completedFuture(Optional.of(known));
@@ -66,7 +66,7 @@ public final class Readiness {
   }
 
   private synchronized CompletionStage<Optional<String>> whyNotServed(Duration maxAge) {
-    NodeFacts.View view = status.view();
+    NodeSummary view = monitor.summary();
     if (!view.roles().containsKey(Role.GATEWAY)) {
       return CompletableFuture.completedFuture(Optional.ofNullable(NotReady.reason(view)));
     }
@@ -85,7 +85,7 @@ public final class Readiness {
         outcome instanceof Outcome.Answered
             || (outcome instanceof Outcome.Refused refused
                 && refused.reason() == Reason.OVERLOADED
-                && status.view().ready());
+                && monitor.summary().ready());
     return isServing
         ? Optional.empty()
         : Optional.of(

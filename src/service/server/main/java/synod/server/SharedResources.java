@@ -2,7 +2,7 @@ package synod.server;
 
 import synod.model.internal.Principal;
 import synod.model.internal.RequestLimits;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.health.NotReady;
@@ -26,7 +26,7 @@ import synod.server.metrics.ClientTraffic;
  * @param traffic counts requests and watches
  */
 public record SharedResources(
-    NodeServices services,
+    NodeApi nodeApi,
     EventLoop loop,
     Requests requests,
     Authenticator authenticator,
@@ -38,28 +38,28 @@ public record SharedResources(
     ClientTraffic traffic) {
 
   public static SharedResources create(
-      NodeServices services, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
-    NodeConfig config = services.config();
-    MemoryPools pools = MemoryPools.of(loop, config.admission().heap(), services.status().limits());
-    Requests requests = services.requests().forClients(services.loops(), loop);
-    ReaderThreads threads = ReaderThreads.of(services.system());
+      NodeApi nodeApi, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
+    NodeConfig config = nodeApi.config();
+    MemoryPools pools = MemoryPools.of(loop, config.admission().heap(), nodeApi.monitor().limits());
+    Requests requests = nodeApi.requests().forClients(nodeApi.threads().loops(), loop);
+    ReaderThreads threads = nodeApi.threads().readers();
     return new SharedResources(
-        services,
+        nodeApi,
         loop,
         requests,
-        new Authenticator(services, requests, loop::next, audit),
-        new Origins(config, services.members()),
+        new Authenticator(nodeApi, requests, loop::next, audit),
+        new Origins(config, nodeApi.monitor()::members),
         pools,
         new ParserQueue(loop::next, threads.longReads()),
         new ViewReader(
             loop,
-            services.views(),
+            nodeApi.views(),
             requests::whyNotServing,
             threads,
             pools.responses(),
             config.budget(HeapBudget.KEY_INDEX_COPY)),
         new Readiness(
-            services.status(),
+            nodeApi.monitor(),
             (read, timeout) -> requests.submit(Principal.NODE, read, null, timeout),
             System::nanoTime),
         traffic);
@@ -72,14 +72,14 @@ public record SharedResources(
 
   /** The limits on the size of a request. */
   public RequestLimits limits() {
-    return services.config().admission().requests();
+    return nodeApi.config().admission().requests();
   }
 
   /** Returns the error for a client whose request this node cannot serve or cannot authorize. */
   public String refusal() {
     String obstacle = requests().whyNotServing();
-    String refusal = obstacle != null ? obstacle : NotReady.refusal(services().status().view());
-    return services.config().has(Role.GATEWAY) && services.state().access().isOutdated()
+    String refusal = obstacle != null ? obstacle : NotReady.refusal(nodeApi().monitor().summary());
+    return nodeApi.config().has(Role.GATEWAY) && nodeApi.monitor().access().isOutdated()
         ? refusal
             + ". This node has missed a change of the users, so ask another member, or present a"
             + " token from this node's synod.security.tokens-file (docs/security.md)"

@@ -450,7 +450,7 @@ class HostileClientsIT {
     }
 
     assertThat(client.ending(first)).isEqualTo(OK);
-    try (ReadView view = node.services().views().pin()) {
+    try (ReadView view = node.api().views().pin()) {
       assertThat(view.keys().get(small.getKey().toByteArray()).valueBytes()).isEqualTo(100_000);
     }
   }

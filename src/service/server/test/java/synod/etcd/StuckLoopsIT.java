@@ -23,7 +23,7 @@ import synod.http.CapturedLog;
 import synod.http.ServerFixture;
 import synod.node.Synod;
 import synod.node.TestCluster;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.paxos.Ballot;
 
 /** Each of a node's two event loops keeps working while the other is stuck, and reports that. */
@@ -52,8 +52,8 @@ class StuckLoopsIT {
     NODES.forEach(Synod::close);
   }
 
-  private static NodeFacts.View view(int node) {
-    return NODES.get(node).services().status().view();
+  private static NodeSummary view(int node) {
+    return NODES.get(node).api().monitor().summary();
   }
 
   /** Waits until the cluster is healthy and has served a write, and returns its leader. */
@@ -105,7 +105,7 @@ class StuckLoopsIT {
     int node = (leader() + 1) % 3;
 
     try {
-      NODES.get(node).services().loops().roles().execute(resumed::join);
+      NODES.get(node).api().threads().loops().roles().execute(resumed::join);
 
       assertThat(send(node, "PUT", "/v1/kv/k?timeout=100ms").body()).contains("outcome-unknown");
       ServerFixture.await(TIMEOUT, () -> send(node, "GET", "/livez").statusCode() == 503);

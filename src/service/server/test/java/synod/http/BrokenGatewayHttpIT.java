@@ -6,7 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.http.ServerFixture.Answer;
 import synod.node.NodeControls;
-import synod.node.state.NodeFacts.RoleState;
+import synod.node.state.RoleState;
 import synod.paxos.Role;
 
 /** Every request gets a correct response even if the gateway is stopped or faulty. */
@@ -55,7 +55,6 @@ class BrokenGatewayHttpIT {
   }
 
   private void gatewayIs(RoleState state) {
-    NodeControls.update(
-        server.state, view -> NodeControls.with(view, Role.GATEWAY, NodeControls.role(state)));
+    server.facts.role(Role.GATEWAY, before -> NodeControls.role(state));
   }
 }

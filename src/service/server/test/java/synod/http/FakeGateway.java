@@ -16,8 +16,8 @@ import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.node.TestFacts;
 import synod.node.message.GatewayMessage;
-import synod.node.state.NodeState;
 import synod.node.state.RequestQueue;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
@@ -46,9 +46,9 @@ public final class FakeGateway {
   private long sequence;
   private long tag;
 
-  FakeGateway(NodeState state) {
-    queue = state.queue();
-    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, state.views());
+  FakeGateway(TestFacts facts) {
+    queue = facts.queue;
+    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, facts.views);
     Command open = new Command.OpenSession(60_000);
     own = ((Result.SessionOpened) apply(new SessionCommand(++tag, null, 0, 0, open))).session();
   }

@@ -47,7 +47,7 @@ class HttpsIT {
   @TempDir private Path directory;
 
   private static long used(ServerFixture server, Limit limit) {
-    return server.status.limits().gauges().get(limit).used().getAsLong();
+    return server.monitor.limits().gauges().get(limit).used().getAsLong();
   }
 
   @ParameterizedTest

@@ -19,9 +19,10 @@ import synod.endpoint.ClientEndpoint;
 import synod.endpoint.ClientServer;
 import synod.http.io.Json;
 import synod.node.LocalWorker;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.Synod;
 import synod.node.TestCluster;
+import synod.node.TestFacts;
 import synod.server.SharedResources;
 
 /** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */
@@ -73,15 +74,15 @@ public final class OneNode {
   }
 
   ActorSystem<?> system() {
-    return node.services().system();
+    return TestFacts.actors(node.api()).system();
   }
 
   public SharedResources resources() {
     return binding.resources();
   }
 
-  public NodeServices services() {
-    return node.services();
+  public NodeApi api() {
+    return node.api();
   }
 
   /** Returns a new Java client, which the caller must close. */

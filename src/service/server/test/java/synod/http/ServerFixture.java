@@ -37,20 +37,25 @@ import synod.http.io.Json;
 import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.model.internal.AccessControl;
+import synod.node.ActorAdmin;
+import synod.node.NodeApi;
 import synod.node.NodeControls;
-import synod.node.NodeServices;
 import synod.node.TestCluster;
+import synod.node.TestFacts;
+import synod.node.TestViews;
+import synod.node.admin.ChaosResult;
+import synod.node.admin.LeaderTransfer;
+import synod.node.admin.ReplicaDigest;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
 import synod.node.health.Limit;
 import synod.node.health.NodeEvents;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.RelayMessage;
 import synod.node.peer.channel.NodeLoops;
-import synod.node.state.NodeState;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
@@ -61,12 +66,12 @@ import synod.server.MemoryPools;
 public final class ServerFixture implements AutoCloseable {
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  public final NodeEvents events = new NodeEvents();
-  public final NodeState state = NodeState.initial(config(0));
-  public final NodeStatus status = new NodeStatus(state);
-  public final FakeGateway gateway = new FakeGateway(state);
+  public final TestFacts facts;
+  public final NodeEvents events;
+  public final NodeMonitor monitor;
+  public final FakeGateway gateway;
   final ActorSystem<Void> system;
-  final NodeServices services;
+  final NodeApi nodeApi;
   public final int port;
 
   private static final Member.EtcdPort ETCD_PORT = new Member.EtcdPort(2379, false);
@@ -76,10 +81,9 @@ public final class ServerFixture implements AutoCloseable {
 
   public volatile LeaderMessage.Move lastMove;
 
-  public volatile LeaderMessage.Result moveResult = LeaderMessage.Result.MOVED;
+  public volatile LeaderTransfer.Result moveResult = LeaderTransfer.Result.MOVED;
 
-  volatile ChaosMessage.Acknowledgement chaosAnswer =
-      new ChaosMessage.Acknowledgement(true, "as you wish");
+  volatile ChaosResult chaosAnswer = new ChaosResult(true, "as you wish");
 
   public final ClientServer binding;
   private final HttpClient client = HttpClient.newHttpClient();
@@ -89,6 +93,10 @@ public final class ServerFixture implements AutoCloseable {
   }
 
   ServerFixture(NodeConfig config) {
+    facts = new TestFacts(config);
+    monitor = facts.monitor;
+    events = monitor.events();
+    gateway = new FakeGateway(facts);
     system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -104,29 +112,18 @@ public final class ServerFixture implements AutoCloseable {
         system.systemActorOf(NodeControls.relay(config), "relay", Props.empty());
     ActorRef<LeaderMessage> leadership =
         system.systemActorOf(leadership(), "leadership", Props.empty());
-    services =
-        new NodeServices(
-            system,
-            NodeLoops.of("http-test"),
-            config,
-            () -> NodeControls.members(config),
-            state,
-            status,
-            events,
-            NodeControls.requests(config, state, events),
-            chaos,
-            learner,
-            null,
-            leadership,
-            relay);
-    NodeControls.membership(state, config, new MemberState.Voting(VotingRight.FULL), "disk");
-    NodeControls.update(state, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
-    NodeControls.access(state, AccessControl.NONE);
+    nodeApi =
+        facts.api(
+            new ActorAdmin(system, system.deadLetters(), leadership, learner, chaos, relay),
+            NodeLoops.of("http-test"));
+    NodeControls.membership(facts, new MemberState.Voting(VotingRight.FULL), "disk");
+    facts.update(view -> TestViews.serving(view, new Ballot(3, "n2", -1)));
+    NodeControls.access(facts, AccessControl.NONE);
     Metrics metrics = new Metrics();
     events.listen(metrics::count);
     try {
       binding =
-          ClientServer.start(services, metrics, EtcdOptions.CONFIGURED)
+          ClientServer.start(nodeApi, metrics, EtcdOptions.CONFIGURED)
               .toCompletableFuture()
               .get(10, TimeUnit.SECONDS);
     } catch (Exception e) {
@@ -283,9 +280,7 @@ public final class ServerFixture implements AutoCloseable {
     return Behaviors.receiveMessage(
         message -> {
           if (message instanceof LearnerMessage.DigestQuery query) {
-            query
-                .replyTo()
-                .tell(new LearnerMessage.StateDigest(10, 9, new byte[] {1, (byte) 0xfe}));
+            query.replyTo().tell(new ReplicaDigest(10, 9, new byte[] {1, (byte) 0xfe}));
           }
           return Behaviors.same();
         });
@@ -296,7 +291,7 @@ public final class ServerFixture implements AutoCloseable {
         message -> {
           if (message instanceof LeaderMessage.Move move) {
             lastMove = move;
-            move.replyTo().tell(new LeaderMessage.Moved(moveResult, new Ballot(7, "n2", 1)));
+            move.replyTo().tell(new LeaderTransfer(moveResult, new Ballot(7, "n2", 1)));
           }
           return Behaviors.same();
         });
@@ -324,7 +319,7 @@ public final class ServerFixture implements AutoCloseable {
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().join();
-      services.loops().stop();
+      nodeApi.threads().loops().stop();
     }
   }
 

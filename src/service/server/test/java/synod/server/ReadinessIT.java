@@ -15,26 +15,26 @@ import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.NodeControls;
-import synod.node.health.NodeStatus;
-import synod.node.state.NodeState;
+import synod.node.TestFacts;
+import synod.node.TestViews;
+import synod.node.health.NodeMonitor;
 import synod.paxos.Ballot;
 
 class ReadinessIT {
   private static final Outcome ANSWER = new Outcome.Answered(new Query.KeyAnswer(null, 3), 5);
 
-  private final NodeState state = NodeState.initial(ServerFixture.config(0));
-  private final NodeStatus status = new NodeStatus(state);
+  private final TestFacts facts = new TestFacts(ServerFixture.config(0));
+  private final NodeMonitor monitor = facts.monitor;
 
   /** The reads sent so far, in order; the test answers them. */
   private final List<CompletableFuture<Outcome>> reads = new ArrayList<>();
 
   private long now = 1;
-  private final Readiness readiness = new Readiness(status, this::submit, () -> now);
+  private final Readiness readiness = new Readiness(monitor, this::submit, () -> now);
 
   @BeforeEach
   void serving() {
-    NodeControls.update(state, view -> NodeControls.serving(view, new Ballot(3, "n2", 1)));
+    facts.update(view -> TestViews.serving(view, new Ballot(3, "n2", 1)));
   }
 
   private CompletionStage<Outcome> submit(Operation operation, Duration timeout) {
@@ -76,7 +76,7 @@ class ReadinessIT {
 
   @Test
   void aNodeWhoseReadFailsIsNotReadyWhateverItsState() {
-    assertThat(status.view().ready()).isTrue();
+    assertThat(monitor.summary().ready()).isTrue();
     CompletableFuture<Optional<String>> asked = ask();
     reads.get(0).complete(new Outcome.Refused(Reason.UNAVAILABLE, "no quorum"));
 
@@ -108,7 +108,7 @@ class ReadinessIT {
 
   @Test
   void aNodeThatKnowsThatItIsNotReadySendsNoRead() {
-    NodeControls.update(state, NodeControls::stopping);
+    facts.beginToStop();
     assertThat(ask().join()).contains("the node is stopping");
     assertThat(reads).isEmpty();
   }

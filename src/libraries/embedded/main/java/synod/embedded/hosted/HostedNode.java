@@ -17,10 +17,10 @@ import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.node.Finalization;
 import synod.node.LocalWorker;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.Synod;
 import synod.node.health.NotReady;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.paxos.Ballot;
 
 /** Exposes a node to the classes outside the private class loader. */
@@ -43,7 +43,7 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public State state() {
-    NodeFacts.View view = node.services().status().view();
+    NodeSummary view = node.api().monitor().summary();
     Ballot ballot = view.leader();
     return new State(
         notReady(view),
@@ -53,20 +53,20 @@ final class HostedNode implements NodeHandle {
         ballot.epoch(),
         ballot.round(),
         view.leading(),
-        node.services().config().self().isWitness());
+        node.api().config().self().isWitness());
   }
 
-  private Optional<String> notReady(NodeFacts.View view) {
+  private Optional<String> notReady(NodeSummary view) {
     if (node.hasEnded()) {
       return Optional.of("the replica has stopped");
     } else if (!node.isReady()) {
       return Optional.of(
           requireNonNullElse(NotReady.reason(view), "the replica has not caught up"));
     }
-    return Optional.of(node.services().status().whyStuck()).filter(reason -> !reason.isEmpty());
+    return Optional.of(node.api().monitor().whyStuck()).filter(reason -> !reason.isEmpty());
   }
 
-  private Optional<String> failure(NodeFacts.View view) {
+  private Optional<String> failure(NodeSummary view) {
     if (isStopRequested || isRepairing()) {
       return Optional.empty();
     }
@@ -80,16 +80,15 @@ final class HostedNode implements NodeHandle {
 
   /** Whether the node restarts for a repair, or will once the other members can do without it. */
   private boolean isRepairing() {
-    NodeServices services = node.services();
-    Members members = services.members().get();
-    String name = services.config().self().name();
+    NodeApi nodeApi = node.api();
+    Members members = nodeApi.monitor().members();
+    String name = nodeApi.config().self().name();
     long others = members.votes().keySet().stream().filter(other -> !other.equals(name)).count();
     boolean isDue =
-        !services.state().membership().damage().isEmpty()
-            && services.config().joining().isAutomatic()
+        nodeApi.monitor().damage().isPresent()
+            && nodeApi.config().joining().isAutomatic()
             && others >= members.quorum();
-    return !node.hasEnded()
-        && (isDue || services.state().stopReasons().whenDiscarded().toCompletableFuture().isDone());
+    return !node.hasEnded() && (isDue || nodeApi.monitor().isDiscarding());
   }
 
   @Override
@@ -99,15 +98,15 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public boolean isReconfigured() {
-    AccessControl access = node.services().state().access().control();
-    return node.services().members().get().listedSince() > 0
+    AccessControl access = node.api().monitor().access().control();
+    return node.api().monitor().members().listedSince() > 0
         || !access.users().isEmpty()
         || !access.roles().isEmpty();
   }
 
   @Override
   public Optional<Instant> lastBackup() {
-    return node.services().status().lastBackup();
+    return node.api().monitor().backups().last();
   }
 
   @Override
@@ -115,9 +114,9 @@ final class HostedNode implements NodeHandle {
     if (isStopRequested || node.hasEnded()) {
       throw new RefusedException(Reason.CLOSED, "the replica has stopped");
     }
-    NodeServices services = node.services();
+    NodeApi nodeApi = node.api();
     Finalization done =
-        Finalization.run(services, services.config().timing().requestTimeout())
+        Finalization.run(nodeApi, nodeApi.config().timing().requestTimeout())
             .toCompletableFuture()
             .join();
     return switch (done.status()) {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import synod.cli.Main;
 import synod.cli.io.CancellableWaits;
 import synod.node.Endpoint;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.health.NodeEvent;
 
 /**
@@ -58,7 +58,7 @@ public final class DemoNode implements Endpoint {
   }
 
   @Override
-  public CompletionStage<?> open(NodeServices services) {
+  public CompletionStage<?> open(NodeApi nodeApi) {
     return CompletableFuture.completedStage(null);
   }
 

@@ -56,7 +56,7 @@ class OneNodeStoreIT {
   @BeforeAll
   static void start() {
     node = new TestCluster(directory, 1, "").startSynod("n1", new ClientEndpoint());
-    self = node.services().config().self();
+    self = node.api().config().self();
     assertThat(node.awaitReady()).isTrue();
   }
 
@@ -178,7 +178,7 @@ class OneNodeStoreIT {
     NodeConfig n2 =
         ConfigReader.read(
             ConfigFactory.parseString(added.out()).withFallback(ConfigFiles.DEFAULT.load()), "n2");
-    assertThat(n2.fingerprint()).isEqualTo(node.services().config().fingerprint());
+    assertThat(n2.fingerprint()).isEqualTo(node.api().config().fingerprint());
     assertThat(n2.quorums().acceptors()).containsExactly("n1", "n2");
     // Each new node can start with the other new node's cluster file and become a voter later.
     String forN3 = run("member", "add", "n3", "--host", "127.0.0.4").out();

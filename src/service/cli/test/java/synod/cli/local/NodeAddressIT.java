@@ -51,7 +51,7 @@ class NodeAddressIT {
     Synod node = start(cluster, "n1");
     try {
       assertThat(node.awaitReady()).isTrue();
-      Member self = node.services().config().self();
+      Member self = node.api().config().self();
       assertThat(cluster.node("n1").status()).isPresent();
       for (String written : List.of("::1", "[::1]")) {
         ClientSettings settings =
@@ -85,7 +85,7 @@ class NodeAddressIT {
     Synod node = start(cluster, "n1");
     try {
       assertThat(node.awaitReady()).isTrue();
-      int port = node.services().config().self().clientPort();
+      int port = node.api().config().self().clientPort();
       assertThat(statusOf("http://127.0.0.2:" + port + "/health/ready")).isEqualTo(200);
     } finally {
       node.stop();

@@ -49,13 +49,13 @@ class UnheardNodeIT {
 
     other.disturb((to, transmission) -> {});
     try {
-      await(() -> other.services().status().view().ready());
+      await(() -> other.api().monitor().summary().ready());
       await(
           () -> {
             HttpResponse<String> answer = ready(others);
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(503);
             return answer.body().contains("a linearizable read was not served within 1000 ms")
-                && other.services().status().view().ready();
+                && other.api().monitor().summary().ready();
           });
       await(() -> ready(leaders).statusCode() == 200);
 

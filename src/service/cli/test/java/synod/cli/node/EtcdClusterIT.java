@@ -85,7 +85,7 @@ class EtcdClusterIT {
   private static void awaitState(Synod node, MemberState.Kind kind, String problem) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (true) {
-      MemberState state = node.services().status().view().membership();
+      MemberState state = node.api().monitor().summary().membership();
       if (state.kind() == kind && state.problem().contains(problem)) {
         return;
       }
@@ -118,7 +118,7 @@ class EtcdClusterIT {
 
   private static void awaitTwoVotes(Synod node) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (node.services().members().get().quorums().acceptors().size() < 2) {
+    while (node.api().monitor().members().quorums().acceptors().size() < 2) {
       assertThat(System.nanoTime() - deadline).isNegative();
       LockSupport.parkNanos(10_000_000);
     }
@@ -188,7 +188,7 @@ class EtcdClusterIT {
     String original = Identity.read(data).clusterId().orElseThrow();
     for (boolean isForced : List.of(true, false)) {
       try (Synod alone = start(settings("a", a, both, "--force-new-cluster=" + isForced))) {
-        assertThat(alone.services().members().get().quorums().acceptors()).containsExactly("a");
+        assertThat(alone.api().monitor().members().quorums().acceptors()).containsExactly("a");
         assertThat(post("/v3/kv/range", key))
             .contains("\"mod_revision\":\"2\"")
             .doesNotContain("\"revision\":\"2\"");
@@ -232,7 +232,7 @@ class EtcdClusterIT {
     try (Synod first = launch(settings("a", a, flags));
         Synod second = start(settings("b", b))) {
       assertThat(first.awaitReady()).isTrue();
-      assertThat(second.services().members().get().quorums().acceptors()).containsExactly("a", "b");
+      assertThat(second.api().monitor().members().quorums().acceptors()).containsExactly("a", "b");
     }
   }
 
@@ -248,8 +248,8 @@ class EtcdClusterIT {
       assertThatThrownBy(settings("b", b, "--force-new-cluster")::config)
           .hasMessageContaining("b is a witness");
       try (Synod witness = start(settings("b", b))) {
-        assertThat(witness.services().config().self().isWitness()).isTrue();
-        assertThat(first.services().members().get().configuration().witnesses())
+        assertThat(witness.api().config().self().isWitness()).isTrue();
+        assertThat(first.api().monitor().members().configuration().witnesses())
             .containsExactly("b");
         assertThat(post("/v3/kv/put", "{\"key\":\"aw==\"}")).contains("\"revision\":\"2\"");
       }

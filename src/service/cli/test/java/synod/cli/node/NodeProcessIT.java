@@ -27,6 +27,7 @@ import synod.membership.NodeRecord;
 import synod.node.Endpoint;
 import synod.node.Synod;
 import synod.node.TestCluster;
+import synod.node.TestFacts;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -70,11 +71,7 @@ class NodeProcessIT {
             return started.get(0);
           },
           () ->
-              started
-                  .get(0)
-                  .services()
-                  .state()
-                  .stopReasons()
+              TestFacts.stopReasons(started.get(0).api())
                   .discard(new MembershipEffect.Discard(NodeRecord.empty("new"), "a test")));
 
       assertThat(starts).hasValue(2);

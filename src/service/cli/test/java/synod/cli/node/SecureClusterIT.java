@@ -51,6 +51,7 @@ import synod.client.exception.RefusedException;
 import synod.endpoint.ClientEndpoint;
 import synod.membership.Member;
 import synod.node.Synod;
+import synod.node.TestFacts;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -98,7 +99,7 @@ class SecureClusterIT {
     secret("tokens", "read read-0123456789abcdef\nwrite write-0123456789abcdef\n");
     clusterFile = Files.writeString(directory.resolve("cluster.conf"), cluster());
     first = start("n1", lab.settings() + "synod.security.tls.check-addresses = both\n");
-    nodes = first.services().config().nodes();
+    nodes = first.api().config().nodes();
     assertThat(first.awaitReady()).isTrue();
   }
 
@@ -166,22 +167,22 @@ class SecureClusterIT {
     assertThat(friend.awaitReady()).isTrue();
     // The unauthorized nodes were started before n2, so they have had more time to connect.
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!first.services().status().routes().get("n2").usesAkka()) {
+    while (!first.api().monitor().routes().get("n2").usesAkka()) {
       assertThat(System.nanoTime())
-          .as("n1 reaches n2 through Akka: %s", first.services().status().routes().get("n2"))
+          .as("n1 reaches n2 through Akka: %s", first.api().monitor().routes().get("n2"))
           .isLessThan(deadline);
       CancellableWaits.pause(Duration.ofMillis(20));
     }
 
     assertThat(members(first)).containsExactlyInAnyOrder("n1", "n2");
     for (Synod other : List.of(plain, stranger)) {
-      assertThat(other.services().status().view().ready()).isFalse();
+      assertThat(other.api().monitor().summary().ready()).isFalse();
       assertThat(members(other)).doesNotContain("n1", "n2");
     }
   }
 
   private static Set<String> members(Synod node) {
-    return node.services().status().reachability().up();
+    return node.api().monitor().reachability().up();
   }
 
   /**
@@ -219,7 +220,7 @@ class SecureClusterIT {
 
   @Test
   void theAkkaPortRefusesConnectionsWithoutAValidCertificate() throws Exception {
-    assertLetsInOnlyNodes(first.services().system().address().getPort().orElseThrow());
+    assertLetsInOnlyNodes(TestFacts.actors(first.api()).system().address().getPort().orElseThrow());
   }
 
   private static void assertLetsInOnlyNodes(int port) throws Exception {

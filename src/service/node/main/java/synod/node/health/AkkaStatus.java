@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import synod.node.message.NodeCondition;
+import synod.node.state.NodeCondition;
 
 /**
  * A node's place in the Akka cluster. It is only displayed; safety never depends on it.

@@ -8,7 +8,7 @@ import synod.membership.Member;
 import synod.membership.Members;
 import synod.membership.PeerReport;
 import synod.model.internal.FormatVersion;
-import synod.node.message.NodeCondition;
+import synod.node.state.NodeCondition;
 
 /**
  * Whether an upgrade can be finalized, as a pure function of the members' reports. Every member

@@ -7,9 +7,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
-import synod.node.message.NodeCondition;
-import synod.node.state.NodeFacts;
-import synod.node.state.NodeState;
+import synod.node.state.NodeCondition;
+import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaView;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
@@ -21,31 +20,30 @@ public final class NodeConditions {
 
   private NodeConditions() {}
 
-  public static NodeCondition of(
-      NodeConfig config, NodeState state, NodeStatus status, long wallMillis) {
+  public static NodeCondition of(NodeConfig config, NodeMonitor monitor, long wallMillis) {
     Instant now = Instant.ofEpochMilli(wallMillis);
-    NodeFacts.View view = status.view();
-    ReplicaView replica = status.replica();
-    DiskUse disk = status.diskUse();
-    AccessControl access = state.access().control();
+    NodeSummary view = monitor.summary();
+    ReplicaView replica = monitor.replica();
+    DiskUse disk = monitor.disk().use();
+    AccessControl access = monitor.access().control();
     boolean knowsUsers =
         config.has(Role.GATEWAY)
-            && state.access().isKnown()
+            && monitor.access().isKnown()
             && view.membership().kind().isSettled();
-    String stuck = status.whyStuck();
+    String stuck = monitor.whyStuck();
     return new NodeCondition(
         NotReady.failure(view),
         stuck.isEmpty() ? trouble(view) : stuck,
         new NodeCondition.Space(
             disk.low() || disk.nearlyFull(),
-            state.space().exceedsQuota(),
+            monitor.exceedsQuota(),
             disk.freeBytes(),
             replica.dataBytes(),
             config.limits().quotaBytes(),
             config.limits().lowSpaceBytes()),
         new NodeCondition.Memory(
             config.admission().heap(),
-            state.heaps().indexBytes(),
+            monitor.replicaSize().indexBytes(),
             config.admission().requests().maxBytes()),
         new NodeCondition.Software(RELEASE, replica.programVersion(), replica.clusterVersion()),
         replica.differing().stream().sorted().toList(),
@@ -55,24 +53,24 @@ public final class NodeConditions {
             .certificateExpiry()
             .map(end -> Duration.between(now, end).toSeconds())
             .orElse(null),
-        config.housekeeping().backups().map(backups -> backup(backups, status, now)).orElse(null),
-        status.akka().map(AkkaStatus::condition).orElse(null),
-        status.limits().lasting().stream()
+        config.housekeeping().backups().map(backups -> backup(backups, monitor, now)).orElse(null),
+        monitor.akka().map(AkkaStatus::condition).orElse(null),
+        monitor.limits().lasting().stream()
             .map(limit -> new NodeCondition.Refusing(limit.label(), limit.remedy()))
             .toList(),
-        status.hangingFiles());
+        monitor.hangingFiles());
   }
 
   private static NodeCondition.Backup backup(
-      NodeConfig.Backups backups, NodeStatus status, Instant now) {
+      NodeConfig.Backups backups, NodeMonitor monitor, Instant now) {
     return new NodeCondition.Backup(
         backups.interval().toSeconds(),
-        status.lastBackup().map(last -> Duration.between(last, now).toSeconds()).orElse(null),
-        status.backupProblem().orElse(""));
+        monitor.backups().last().map(last -> Duration.between(last, now).toSeconds()).orElse(null),
+        monitor.backups().problem().orElse(""));
   }
 
   /** A role that is down may be the cause of an outage, so it takes precedence over the outage. */
-  private static String trouble(NodeFacts.View view) {
+  private static String trouble(NodeSummary view) {
     String reason = requireNonNullElse(NotReady.reason(view), "");
     if (!reason.isEmpty() && !NotReady.isOutage(reason)) {
       return reason;

@@ -11,7 +11,7 @@ import synod.concurrent.Causes;
 import synod.io.OwnCertificate;
 import synod.log.Log;
 import synod.node.config.NodeConfig;
-import synod.node.message.NodeCondition;
+import synod.node.state.NodeCondition;
 
 /**
  * Reloads certificates, CAs, revocation lists and tokens while the node runs. If a file is invalid,

@@ -11,20 +11,21 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import synod.log.Log;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
+import synod.node.health.NodeMonitor;
 import synod.node.message.LearnerMessage;
 import synod.node.request.Requests;
 import synod.node.role.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.state.LogTime;
-import synod.node.state.NodeFacts;
+import synod.node.state.Fact;
+import synod.node.state.NodeSummary;
+import synod.node.state.Publisher;
 import synod.node.state.ReplicaView;
 import synod.paxos.Role;
 
@@ -59,7 +60,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   /** The timeout of a command. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  interface Message {}
+  /** The protocol of this actor. All of its messages are private. */
+  public interface Message {}
 
   private record StateReported(Command.ReportState report, long revision) implements Message {}
 
@@ -84,7 +86,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private final NodeContext node;
   private final LocalRoles roles;
 
-  private final Supplier<LogTime> logTime;
+  private final NodeMonitor monitor;
+  private final Runnable report;
   private final TimerScheduler<Message> timers;
   private final ActorRef<LearnerMessage.ReplicaReport> reports;
   private final Requests requests;
@@ -92,6 +95,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private final SpaceMaintenance space;
 
   private final Runnable stopListening;
+  private final Runnable stopWatchingReplica;
 
   private long lastId;
 
@@ -109,14 +113,18 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       TimerScheduler<Message> timers,
       RoleEnvironment env,
       Requests requests,
-      Supplier<LogTime> logTime) {
+      Publisher<Boolean> exceedsQuota,
+      NodeMonitor monitor,
+      Fact<ReplicaView> replica,
+      Runnable report) {
     super(context);
     this.node = env.node();
     this.roles = env.roles();
 
-    this.logTime = logTime;
+    this.monitor = monitor;
+    this.report = report;
     this.timers = timers;
-    space = new SpaceMaintenance(node, roles.learner());
+    space = new SpaceMaintenance(node, roles.learner(), exceedsQuota, monitor);
     busyUntil = node.now();
     reportAt = node.now();
     reports =
@@ -135,9 +143,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
                     self.tell(Internal.GATEWAY_RESUMED);
                   }
                 });
-    node.state()
-        .replica()
-        .onChange(
+    stopWatchingReplica =
+        replica.listen(
             (before, after) -> {
               if (space.isUrgent(before, after)) {
                 self.tell(Internal.SPACE);
@@ -147,12 +154,26 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     catchUp();
   }
 
+  /**
+   * Returns the actor.
+   *
+   * @param exceedsQuota see {@link NodeMonitor#exceedsQuota}
+   * @param replica wakes the actor when a change cannot wait for its next check
+   * @param report makes the node report to the other members at once
+   */
   public static Behavior<Message> create(
-      RoleEnvironment env, Requests requests, Supplier<LogTime> logTime) {
+      RoleEnvironment env,
+      Requests requests,
+      Publisher<Boolean> exceedsQuota,
+      NodeMonitor monitor,
+      Fact<ReplicaView> replica,
+      Runnable report) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new HousekeepingActor(context, timers, env, requests, logTime)));
+                timers ->
+                    new HousekeepingActor(
+                        context, timers, env, requests, exceedsQuota, monitor, replica, report)));
   }
 
   @Override
@@ -172,7 +193,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onLook() {
     roles.learner().send(new LearnerMessage.Scrub(SCRUB_STEPS));
-    ReplicaView replica = node.state().replica().view();
+    ReplicaView replica = monitor.replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();
     space.followRetention(replica);
@@ -186,7 +207,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     // While the log time runs slowly, an entry falls short of the lease's end. Arming the timer
     // only
     // here limits the further attempts to one in each interval.
-    long untilTick = logTime.get().untilDue(node.now());
+    long untilTick = monitor.logTime().untilDue(node.now());
     if (isCoordinator && untilTick < INTERVAL.toNanos()) {
       timers.startSingleTimer(Internal.TICK, Duration.ofNanos(Math.max(0, untilTick)));
     }
@@ -200,7 +221,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onTick() {
     long now = node.now();
-    if (isCoordinator() && now >= busyUntil && logTime.get().untilDue(now) <= 0) {
+    if (isCoordinator() && now >= busyUntil && monitor.logTime().untilDue(now) <= 0) {
       send(new Command.Tick());
     }
     return this;
@@ -208,7 +229,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onSweep() {
     if (isCoordinator() && node.now() >= busyUntil) {
-      space.sweep(node.state().replica().view()).ifPresent(this::send);
+      space.sweep(monitor.replica()).ifPresent(this::send);
     }
     return this;
   }
@@ -221,7 +242,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onEnd() {
     stopListening.run();
-    node.state().replica().onChange((before, after) -> {});
+    stopWatchingReplica.run();
     return this;
   }
 
@@ -230,27 +251,27 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
    * has no gateway, on the first node that has a gateway.
    */
   private boolean isCoordinator() {
-    NodeFacts.View view = node.facts().view();
+    NodeSummary view = monitor.summary();
     if (view.leading()) {
       return node.config().has(Role.GATEWAY);
     }
     String leader = view.leader().proposer();
-    List<String> gateways = node.membership().members().nodesWith(Role.GATEWAY);
+    List<String> gateways = node.members().nodesWith(Role.GATEWAY);
     return !leader.isEmpty() && !gateways.contains(leader) && gateways.indexOf(node.name()) == 0;
   }
 
   /** Brings the replica up to date with a linearizable read, so that its users can be trusted. */
   private void catchUp() {
-    if (node.config().has(Role.GATEWAY) && !node.state().access().hasBeenCurrent()) {
+    if (node.config().has(Role.GATEWAY) && !monitor.access().hasBeenCurrent()) {
       Operation read = new Operation.LinearizableRead(new Query.Revisions());
-      requests.submitAsNode(read, null, INTERVAL.multipliedBy(2)).thenRun(node.facts()::changed);
+      requests.submitAsNode(read, null, INTERVAL.multipliedBy(2)).thenRun(report);
     }
   }
 
   // Disk space
 
   private Behavior<Message> onSpace() {
-    space.checkQuota(node.state().replica().view());
+    space.checkQuota(monitor.replica());
     return onSweep();
   }
 
@@ -278,8 +299,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     LOG.debug("housekeeping command {}: {}", ended.id(), ended.outcome());
     if (ended.id() == lastId) {
       busyUntil = node.now();
-      if (ended.outcome() instanceof Outcome.Written
-          && node.state().replica().view().needsCleanup()) {
+      if (ended.outcome() instanceof Outcome.Written && monitor.replica().needsCleanup()) {
         Duration took = Duration.ofNanos(node.now() - sentAt);
         timers.startSingleTimer(Internal.SWEEP, took.multipliedBy(SWEEP_PAUSE));
       }

@@ -9,14 +9,16 @@ import java.util.OptionalLong;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.node.config.NodeConfig;
-import synod.node.health.NodeStatus;
-import synod.node.state.NodeFacts;
-import synod.node.state.NodeState;
+import synod.node.health.BackupStatus;
+import synod.node.health.NodeMonitor;
+import synod.node.state.NodeSummary;
+import synod.node.state.Publisher;
 import synod.paxos.Role;
 import synod.storage.Restore;
 import synod.storage.backup.BackupDirectory;
 import synod.storage.backup.BackupWriter;
 import synod.store.ReadView;
+import synod.store.ReadViews;
 
 /**
  * Backs up this node's replica at the configured interval. Nodes do not coordinate their backups,
@@ -32,8 +34,9 @@ public final class ScheduledBackups {
 
   private final NodeConfig config;
   private final NodeConfig.Backups settings;
-  private final NodeState state;
-  private final NodeStatus status;
+  private final Publisher<BackupStatus> published;
+  private final NodeMonitor monitor;
+  private final ReadViews views;
 
   /** The time of the last attempt, or of the newest file; empty before the directory is read. */
   private Optional<Instant> attempted = Optional.empty();
@@ -42,43 +45,53 @@ public final class ScheduledBackups {
   private OptionalLong awaitedSlot = OptionalLong.empty();
 
   ScheduledBackups(
-      NodeConfig config, NodeConfig.Backups settings, NodeState state, NodeStatus status) {
+      NodeConfig config,
+      NodeConfig.Backups settings,
+      Publisher<BackupStatus> published,
+      NodeMonitor monitor,
+      ReadViews views) {
     this.config = config;
     this.settings = settings;
-    this.state = state;
-    this.status = status;
+    this.published = published;
+    this.monitor = monitor;
+    this.views = views;
   }
 
   /** Starts the backups if they are configured. */
-  public static void begin(FileTasks tasks, NodeConfig config, NodeState state, NodeStatus status) {
+  public static void begin(
+      FileTasks tasks,
+      NodeConfig config,
+      Publisher<BackupStatus> published,
+      NodeMonitor monitor,
+      ReadViews views) {
     config
         .housekeeping()
         .backups()
-        .map(settings -> new ScheduledBackups(config, settings, state, status))
+        .map(settings -> new ScheduledBackups(config, settings, published, monitor, views))
         .ifPresent(
             backups -> tasks.repeat("backup", POLL, () -> backups.backUpIfDue(Instant.now())));
   }
 
   void backUpIfDue(Instant now) {
-    String cluster = state.facts().view().clusterId();
+    String cluster = monitor.summary().clusterId();
     if (cluster == null || !isDue(now)) {
       return;
     }
-    Optional<String> source = Restore.sourceCluster(status.members().origin());
+    Optional<String> source = Restore.sourceCluster(monitor.members().origin());
     BackupDirectory directory = new BackupDirectory(settings.directory(), cluster, source);
     try {
       if (attempted.isEmpty()) {
-        directory.newest(now).ifPresent(status::backupSucceeded);
-        attempted = Optional.of(status.lastBackup().orElse(Instant.EPOCH));
+        directory.newest(now).map(BackupStatus::succeeded).ifPresent(published::publish);
+        attempted = Optional.of(published.get().last().orElse(Instant.EPOCH));
       }
-      if (isDue(now) && isCurrent(state.facts().view())) {
+      if (isDue(now) && isCurrent(monitor.summary())) {
         backUp(directory, cluster, now);
       }
     } catch (IOException | RuntimeException e) {
       attempted = Optional.of(now);
-      if (!state.facts().view().stopping()) {
-        String reason = e.getClass() == IOException.class ? Causes.message(e) : Causes.message(e);
-        status.backupFailed(reason);
+      if (!monitor.summary().stopping()) {
+        String reason = Causes.message(e);
+        published.update(before -> before.failed(reason));
         LOG.warn(
             "{}: the backup to {} failed, and is repeated in {} s: {}",
             config.self().name(),
@@ -98,7 +111,7 @@ public final class ScheduledBackups {
 
   private Duration pause() {
     boolean retriesEarly =
-        status.backupProblem().isPresent() && RETRY.compareTo(settings.interval()) < 0;
+        published.get().problem().isPresent() && RETRY.compareTo(settings.interval()) < 0;
     return retriesEarly ? RETRY : settings.interval();
   }
 
@@ -107,9 +120,9 @@ public final class ScheduledBackups {
    * Otherwise, a replica that is still being repaired could replace a good backup with an empty
    * one.
    */
-  private boolean isCurrent(NodeFacts.View view) {
+  private boolean isCurrent(NodeSummary view) {
     // Only a gateway can ask a quorum whether the replica has caught up since its start.
-    boolean isConfirmed = state.access().hasBeenCurrent() || !config.has(Role.GATEWAY);
+    boolean isConfirmed = monitor.access().hasBeenCurrent() || !config.has(Role.GATEWAY);
     if (!isConfirmed
         || !view.isUp(Role.LEARNER)
         || !view.leadership().isHeard()
@@ -124,7 +137,7 @@ public final class ScheduledBackups {
   }
 
   private void backUp(BackupDirectory directory, String cluster, Instant now) throws IOException {
-    try (ReadView view = state.views().pin()) {
+    try (ReadView view = views.pin()) {
       if (view == null) {
         return;
       }
@@ -133,7 +146,7 @@ public final class ScheduledBackups {
       BackupWriter writer = new BackupWriter(view, cluster, config.admission().heap());
       Path file = directory.add(writer, now, settings.keep(), config.dataDirectory(), reserve);
       attempted = Optional.of(now);
-      status.backupSucceeded(now);
+      published.publish(BackupStatus.succeeded(now));
       LOG.info("{}: backed up revision {} to {}", config.self().name(), view.revision(), file);
     }
   }

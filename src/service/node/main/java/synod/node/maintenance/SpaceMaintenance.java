@@ -3,11 +3,12 @@ package synod.node.maintenance;
 import java.util.Optional;
 import synod.model.internal.Command;
 import synod.node.config.NodeConfig;
+import synod.node.health.NodeMonitor;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
+import synod.node.state.Publisher;
 import synod.node.state.ReplicaView;
-import synod.node.state.SpaceFacts;
 import synod.storage.DataDirectory;
 import synod.storage.file.DiskUse;
 import synod.storage.rocksdb.StateStorage;
@@ -19,6 +20,8 @@ import synod.storage.rocksdb.StateStorage;
 final class SpaceMaintenance {
   private final NodeContext node;
   private final RoleRef<LearnerMessage> learner;
+  private final Publisher<Boolean> exceedsQuota;
+  private final NodeMonitor monitor;
 
   private final ReclaimSchedule reclaiming = new ReclaimSchedule();
   private final AutoCompaction autoCompaction;
@@ -26,7 +29,13 @@ final class SpaceMaintenance {
   /** The revision up to which {@link #autoCompaction} wants the history compacted. */
   private long compactionDue;
 
-  SpaceMaintenance(NodeContext node, RoleRef<LearnerMessage> learner) {
+  SpaceMaintenance(
+      NodeContext node,
+      RoleRef<LearnerMessage> learner,
+      Publisher<Boolean> exceedsQuota,
+      NodeMonitor monitor) {
+    this.exceedsQuota = exceedsQuota;
+    this.monitor = monitor;
     this.node = node;
     this.learner = learner;
     autoCompaction = new AutoCompaction(node.config().housekeeping().retention(), node.now());
@@ -47,12 +56,8 @@ final class SpaceMaintenance {
 
   /** Checks this node's quota. The node's reports then make all gateways refuse or accept puts. */
   void checkQuota(ReplicaView replica) {
-    SpaceFacts space = node.state().space();
-    boolean exceeds = node.config().limits().isOverQuota(replica.dataBytes(), space.exceedsQuota());
-    if (exceeds != space.exceedsQuota()) {
-      space.exceedsQuota(exceeds);
-      node.facts().changed();
-    }
+    exceedsQuota.publishIfChanged(
+        node.config().limits().isOverQuota(replica.dataBytes(), exceedsQuota.get()));
   }
 
   /**
@@ -61,7 +66,7 @@ final class SpaceMaintenance {
    * @return whether a step was due; if so, the next snapshot needs a new log entry
    */
   boolean reclaimIfDue(ReplicaView replica) {
-    DiskUse use = node.state().space().diskUse();
+    DiskUse use = monitor.disk().use();
     long snapshotBytes = use.usedBytes().getOrDefault(DataDirectory.CHECKPOINTS, 0L);
     long bytes = replica.dataBytes() + replica.resultBytes();
     ReclaimSchedule.Step step =
@@ -78,10 +83,11 @@ final class SpaceMaintenance {
 
   /** Advances the compaction schedule, which every node tracks. */
   void followRetention(ReplicaView replica) {
-    boolean isIndexFull = node.state().heaps().isIndexFull();
+    boolean isIndexFull =
+        monitor.admission().heaps().isIndexFull(monitor.replicaSize().indexBytes());
     compactionDue =
         autoCompaction.target(
-            node.facts().view().revision(), replica.compacted(), isIndexFull, node.now());
+            monitor.summary().revision(), replica.compacted(), isIndexFull, node.now());
   }
 
   /** Returns a compaction command if the history is too long or space is needed. */
@@ -90,11 +96,11 @@ final class SpaceMaintenance {
       return Optional.of(new Command.Compact(compactionDue));
     }
     NodeConfig.Housekeeping limits = node.config().housekeeping();
-    long revisions = node.facts().view().revision() - replica.compacted();
+    long revisions = monitor.summary().revision() - replica.compacted();
     boolean isLong =
         revisions > limits.historyRevisions() || replica.historyBytes() > limits.historyBytes();
     boolean needsSpace =
-        limits.retention().yieldsWhenFull() && !node.state().space().overQuota().isEmpty();
+        limits.retention().yieldsWhenFull() && !monitor.admission().overQuota().isEmpty();
     if (!replica.sweeping() && ((revisions > 1 && isLong) || (revisions > 0 && needsSpace))) {
       // Compact the history to half of its limits, so that compactions are infrequent.
       double share =

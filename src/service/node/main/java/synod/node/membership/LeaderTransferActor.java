@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import synod.log.Log;
+import synod.node.admin.LeaderTransfer;
+import synod.node.admin.LeaderTransfer.Result;
+import synod.node.health.NodeMonitor;
 import synod.node.message.LeaderMessage;
-import synod.node.message.LeaderMessage.Result;
 import synod.node.peer.Peers;
 import synod.node.runtime.NodeContext;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -32,6 +34,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
 
   private final NodeContext node;
   private final Peers peers;
+  private final NodeMonitor monitor;
   private final TimerScheduler<LeaderMessage> timers;
   private final List<Transfer> transfers = new ArrayList<>();
 
@@ -45,14 +48,14 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
       this.move = move;
       askAt = node.now();
       deadline = askAt + move.timeout().toNanos();
-      NodeFacts facts = node.facts();
-      moved = facts.waiters().until(() -> facts.view().leader().proposer().equals(move.to()));
+      moved =
+          monitor.waiters().until(() -> monitor.summary().leader().proposer().equals(move.to()));
       getContext().pipeToSelf(moved, (done, failure) -> LeaderMessage.Timer.LOOK);
     }
 
     /** Resends the takeover request when due, and ends the transfer on success or timeout. */
     boolean isOver() {
-      NodeFacts.View view = node.facts().view();
+      NodeSummary view = monitor.summary();
       long now = node.now();
       if (view.leader().proposer().equals(move.to())) {
         return end(Result.MOVED, view.leader());
@@ -71,7 +74,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
       moved.complete(false);
       LOG.info(
           "leadership transfer to {}: {}, the leader is {}", move.to(), result, leader.proposer());
-      move.replyTo().tell(new LeaderMessage.Moved(result, leader));
+      move.replyTo().tell(new LeaderTransfer(result, leader));
       return true;
     }
   }
@@ -80,17 +83,20 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
       ActorContext<LeaderMessage> context,
       TimerScheduler<LeaderMessage> timers,
       NodeContext node,
-      Peers peers) {
+      Peers peers,
+      NodeMonitor monitor) {
     super(context);
     this.timers = timers;
     this.node = node;
     this.peers = peers;
+    this.monitor = monitor;
   }
 
-  public static Behavior<LeaderMessage> create(NodeContext node, Peers peers) {
+  public static Behavior<LeaderMessage> create(NodeContext node, Peers peers, NodeMonitor monitor) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new LeaderTransferActor(context, timers, node, peers)));
+            Behaviors.withTimers(
+                timers -> new LeaderTransferActor(context, timers, node, peers, monitor)));
   }
 
   @Override
@@ -102,11 +108,11 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   }
 
   private Behavior<LeaderMessage> onMove(LeaderMessage.Move move) {
-    NodeFacts.View view = node.facts().view();
+    NodeSummary view = monitor.summary();
     if (!view.leadership().isHeard()) {
-      move.replyTo().tell(new LeaderMessage.Moved(Result.NO_LEADER, view.leader()));
+      move.replyTo().tell(new LeaderTransfer(Result.NO_LEADER, view.leader()));
     } else if (view.leader().proposer().equals(move.to())) {
-      move.replyTo().tell(new LeaderMessage.Moved(Result.LED_ALREADY, view.leader()));
+      move.replyTo().tell(new LeaderTransfer(Result.LED_ALREADY, view.leader()));
     } else {
       transfers.add(new Transfer(move));
       return onLook();

@@ -14,15 +14,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import synod.log.Log;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.node.config.HeapBudget;
 import synod.node.health.NodeEvent;
-import synod.node.message.NodeCondition;
 import synod.node.runtime.NodeContext;
+import synod.node.state.AdmissionLimits;
 import synod.node.state.LogReserve;
 import synod.node.state.MemberHeaps;
+import synod.node.state.NodeCondition;
+import synod.node.state.Publisher;
+import synod.node.state.ReplicaSize;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
@@ -38,11 +42,16 @@ final class PeerConditions {
   static final long RESULTS_ON_FULL_DISKS = 1 << 20;
 
   private final NodeContext node;
+  private final Publisher<AdmissionLimits> limits;
+  private final Supplier<ReplicaSize> replica;
   private boolean hasWarnedOfHeap;
   private boolean wasIndexFull;
 
-  PeerConditions(NodeContext node) {
+  PeerConditions(
+      NodeContext node, Publisher<AdmissionLimits> limits, Supplier<ReplicaSize> replica) {
     this.node = node;
+    this.limits = limits;
+    this.replica = replica;
   }
 
   void apply(MembershipView view) {
@@ -55,18 +64,24 @@ final class PeerConditions {
         .forEach(report -> conditions.put(report.name(), NodeCondition.of(report)));
     SortedSet<String> refusing = refusingPuts(members.quorums(), conditions);
     Optional<LogReserve> reserve = logReserve(members, votingDisks(members, view, conditions));
-    node.state().space().logReserve(reserve);
     String reason =
         reserve.map(LogReserve::reason).orElseGet(() -> whyNoPuts(refusing, conditions));
-    if (!reason.equals(node.state().space().whyNoPuts())) {
-      node.state().space().whyNoPuts(reason);
-      node.state().space().overQuota(refusing);
+    AdmissionLimits before = limits.get();
+    MemberHeaps heaps = before.heaps();
+    for (Map.Entry<String, NodeCondition> member : conditions.entrySet()) {
+      NodeCondition.Memory memory = member.getValue().memory();
+      heaps = heaps.reported(member.getKey(), memory.heap(), members.nodes());
+      warnOfSmallHeap(member.getKey(), memory);
+    }
+    boolean isNew = !reason.equals(before.whyNoPuts());
+    long results = resultLimit(members.nodesWith(Role.LEARNER), refusing, conditions);
+    limits.publish(
+        new AdmissionLimits(
+            reason, isNew ? refusing : before.overQuota(), reserve, results, heaps));
+    if (isNew) {
       node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing, reason));
     }
-    node.state()
-        .space()
-        .resultLimit(resultLimit(members.nodesWith(Role.LEARNER), refusing, conditions));
-    conditions.forEach((name, condition) -> applyMemory(name, condition.memory(), members));
+    logFullIndex(heaps);
   }
 
   /**
@@ -190,17 +205,19 @@ final class PeerConditions {
     return String.join("; ", reasons);
   }
 
-  private void applyMemory(String name, NodeCondition.Memory memory, Members members) {
-    MemberHeaps heaps = node.state().heaps();
-    heaps.reported(name, memory.heap(), members.nodes());
-    if (heaps.isIndexFull() != wasIndexFull) {
+  private void logFullIndex(MemberHeaps heaps) {
+    long indexBytes = replica.get().indexBytes();
+    if (heaps.isIndexFull(indexBytes) != wasIndexFull) {
       wasIndexFull = !wasIndexFull;
       if (wasIndexFull) {
-        LOG.warn("{}", heaps.describeFullIndex());
+        LOG.warn("{}", heaps.describeFullIndex(indexBytes));
       } else {
         LOG.info("the key index has room again: new keys are accepted");
       }
     }
+  }
+
+  private void warnOfSmallHeap(String name, NodeCondition.Memory memory) {
     long heap = node.config().admission().heap();
     long indexBytes = node.config().self().isWitness() ? 0 : memory.indexBytes();
     LongPredicate isSufficient =

@@ -9,8 +9,11 @@ import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
-import synod.node.message.NodeCondition;
 import synod.node.state.AccessKnowledge;
+import synod.node.state.NodeCondition;
+import synod.node.state.Publisher;
+import synod.node.state.UsersElsewhere;
+import synod.node.state.UsersElsewhere.Trust;
 
 /**
  * Compares this node's users with the users that other members report. A node answers clients even
@@ -24,6 +27,7 @@ final class ReportedUsers {
   /** A change of the users, and the time in nanoseconds by which the replica must have it. */
   private record Change(NodeCondition.Users users, long dueAt) {}
 
+  private final Publisher<UsersElsewhere> published;
   private final AccessKnowledge access;
   private final boolean hasGateway;
 
@@ -33,7 +37,8 @@ final class ReportedUsers {
   private long highestRevision;
   private boolean wasOutdated;
 
-  ReportedUsers(AccessKnowledge access, boolean hasGateway) {
+  ReportedUsers(Publisher<UsersElsewhere> published, AccessKnowledge access, boolean hasGateway) {
+    this.published = published;
     this.access = access;
     this.hasGateway = hasGateway;
   }
@@ -68,20 +73,24 @@ final class ReportedUsers {
    *     node relies on the reports to know that users are disabled
    */
   void apply(List<NodeCondition.Users> reported, boolean canRead, long now) {
+    NodeCondition.Users required = published.get().required();
+    Trust trust = published.get().trust();
+    if (canRead && trust == Trust.WITHDRAWN) {
+      trust = Trust.UNDECIDED;
+    }
     for (NodeCondition.Users users : reported) {
       if (users.revision() > highestRevision) {
         highestRevision = users.revision();
         pending.add(new Change(users, now + AccessKnowledge.USERS_LAG_MAX.toNanos()));
       }
-      if (!canRead
-          && users.revision() == highestRevision
-          && access.hasBeenCurrent() == users.areEnabled()) {
-        access.confirmCurrent(!users.areEnabled());
+      if (!canRead && users.revision() == highestRevision) {
+        trust = users.areEnabled() ? Trust.WITHDRAWN : Trust.GRANTED;
       }
     }
     while (!pending.isEmpty() && now - pending.element().dueAt() >= 0) {
-      access.require(pending.remove().users());
+      required = pending.remove().users();
     }
+    published.publishIfChanged(new UsersElsewhere(required, trust));
     if (hasGateway && access.isOutdated() != wasOutdated) {
       wasOutdated = !wasOutdated;
       logChange();

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import synod.node.admin.ChaosResult;
 import synod.node.config.NodeConfig;
 import synod.paxos.Role;
 
@@ -14,7 +15,7 @@ public interface ChaosMessage {
    *
    * @param downtime how long the role stays down; null for a random time in the configured range
    */
-  record Kill(Role role, @Nullable Duration downtime, ActorRef<Acknowledgement> replyTo)
+  record Kill(Role role, @Nullable Duration downtime, ActorRef<ChaosResult> replyTo)
       implements ChaosMessage {}
 
   /**
@@ -22,11 +23,11 @@ public interface ChaosMessage {
    *
    * @param downtime as for {@link Kill}
    */
-  record KillAfterProposing(@Nullable Duration downtime, ActorRef<Acknowledgement> replyTo)
+  record KillAfterProposing(@Nullable Duration downtime, ActorRef<ChaosResult> replyTo)
       implements ChaosMessage {}
 
   /** Restarts a stopped role of this node before its downtime is over. */
-  record Restart(Role role, ActorRef<Acknowledgement> replyTo) implements ChaosMessage {}
+  record Restart(Role role, ActorRef<ChaosResult> replyTo) implements ChaosMessage {}
 
   /**
    * Replaces the current chaos schedule.
@@ -38,18 +39,9 @@ public interface ChaosMessage {
       Duration meanTimeBetweenFailures,
       Duration downtimeMin,
       Duration downtimeMax,
-      ActorRef<Acknowledgement> replyTo)
+      ActorRef<ChaosResult> replyTo)
       implements ChaosMessage {}
 
   /** Asks for the current chaos schedule. */
   record Describe(ActorRef<NodeConfig.Chaos> replyTo) implements ChaosMessage {}
-
-  /**
-   * The reply to every message except {@link Describe}.
-   *
-   * @param accepted false if nothing was done because the node doesn't run the role or the role is
-   *     in the wrong state
-   * @param detail a one-sentence explanation for the operator
-   */
-  record Acknowledgement(boolean accepted, String detail) {}
 }

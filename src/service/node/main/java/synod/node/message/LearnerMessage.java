@@ -2,6 +2,7 @@ package synod.node.message;
 
 import akka.actor.typed.ActorRef;
 import synod.model.internal.Command;
+import synod.node.admin.ReplicaDigest;
 import synod.paxos.Snapshot;
 
 /** The protocol of the learner actor. Paxos messages arrive as a {@link RoleMessage}. */
@@ -49,13 +50,5 @@ public sealed interface LearnerMessage extends RoleProtocol
   record ReplicaReport(Command.ReportState report, long revision) {}
 
   /** Asks for the digest of the replicated state. */
-  record DigestQuery(ActorRef<StateDigest> replyTo) implements LearnerMessage {}
-
-  /**
-   * The digest of the replicated state.
-   *
-   * @param slot the last applied slot
-   * @param sha256 equal on all replicas that have applied the same slots
-   */
-  record StateDigest(long slot, long revision, byte[] sha256) {}
+  record DigestQuery(ActorRef<ReplicaDigest> replyTo) implements LearnerMessage {}
 }

@@ -1,6 +1,7 @@
 package synod.node.message;
 
 import java.util.concurrent.CompletableFuture;
+import synod.node.admin.LiveView;
 
 /** A message to the relay, from its own node's HTTP interface or from the relays of other nodes. */
 public sealed interface RelayMessage {

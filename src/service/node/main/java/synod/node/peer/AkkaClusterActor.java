@@ -18,19 +18,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import synod.log.Log;
 import synod.membership.Members;
 import synod.membership.PeerReport;
-import synod.node.message.NodeCondition;
+import synod.node.health.AkkaStatus;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.peer.guard.AkkaSockets;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Supervision;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeCondition;
+import synod.node.state.NodeSummary;
+import synod.node.state.Publisher;
 
 /**
  * Joins the Akka cluster, and downs the members whose process is gone so that their successors can
@@ -63,6 +67,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   private final NodeContext node;
   private final Cluster cluster;
   private final AkkaRoutes routes;
+  private final Supplier<NodeSummary> summary;
   private final RouteMonitor monitor;
 
   /** The Akka members to whose process this node's channel has been connected. */
@@ -84,7 +89,12 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   }
 
   /** Returns the actor, which also spawns the node's {@link RoleDirectory}. */
-  public static Behavior<Command> create(NodeContext node, LocalRoles roles, AkkaRoutes routes) {
+  public static Behavior<Command> create(
+      NodeContext node,
+      LocalRoles roles,
+      AkkaRoutes routes,
+      Publisher<Optional<AkkaStatus>> published,
+      Supplier<NodeSummary> summary) {
     return Behaviors.setup(
         context -> {
           context.spawn(
@@ -92,17 +102,23 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
           return Behaviors.withTimers(
               timers -> {
                 timers.startTimerWithFixedDelay(Timer.CHECK, INTERVAL);
-                return new AkkaClusterActor(context, node, routes);
+                return new AkkaClusterActor(context, node, routes, published, summary);
               });
         });
   }
 
-  private AkkaClusterActor(ActorContext<Command> context, NodeContext node, AkkaRoutes routes) {
+  private AkkaClusterActor(
+      ActorContext<Command> context,
+      NodeContext node,
+      AkkaRoutes routes,
+      Publisher<Optional<AkkaStatus>> published,
+      Supplier<NodeSummary> summary) {
     super(context);
     this.node = node;
     this.routes = routes;
+    this.summary = summary;
     cluster = Cluster.get(context.getSystem());
-    monitor = new RouteMonitor(node, routes, context.getSystem());
+    monitor = new RouteMonitor(node, routes, published, context.getSystem());
     var events =
         context.messageAdapter(
             ClusterEvent.MemberEvent.class, event -> new MemberChanged(event.member()));
@@ -134,10 +150,11 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   }
 
   private Behavior<Command> onCheck() {
-    if (node.facts().view().stopping()) {
+    if (summary.get().stopping()) {
       return this;
     }
-    if (AkkaPeer.all(node).stream().anyMatch(peer -> routes.routeTo(peer.name()) == null)) {
+    if (AkkaPeer.all(node, routes.channels()).stream()
+        .anyMatch(peer -> routes.routeTo(peer.name()) == null)) {
       AkkaSockets.resumeAccepting(getContext().getSystem());
     }
     nominee =
@@ -160,16 +177,17 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
    * AkkaFounderElection}.
    */
   private void join() {
-    List<PeerReport> reports = node.membership().view().verifiedReports();
+    List<PeerReport> reports = node.membership().get().verifiedReports();
     boolean hasQuorum =
-        isQuorum(reports.stream().map(PeerReport::name).toList(), node.membership().members())
-            && node.facts().view().membership().kind().isSettled();
+        isQuorum(reports.stream().map(PeerReport::name).toList(), node.members())
+            && summary.get().membership().kind().isSettled();
     checksWithQuorum = hasQuorum ? checksWithQuorum + 1 : 0;
     if (checksWithQuorum < CHECKS_BEFORE_JOINING || joinedThrough.contains(node.name())) {
       return;
     }
     List<String> seeds = node.config().seedNodes();
-    List<AkkaPeer> joined = AkkaPeer.all(node).stream().filter(AkkaPeer::hasJoined).toList();
+    List<AkkaPeer> joined =
+        AkkaPeer.all(node, routes.channels()).stream().filter(AkkaPeer::hasJoined).toList();
     List<AkkaPeer> joinedSeeds =
         joined.stream().filter(peer -> seeds.contains(peer.name())).toList();
     List<AkkaPeer> through = joinedSeeds.isEmpty() ? joined : joinedSeeds;
@@ -192,7 +210,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   /** The conditions of the members that answer and use Akka, including this node. */
   private SortedMap<String, NodeCondition.Akka> conditions() {
     SortedMap<String, NodeCondition.Akka> conditions = new TreeMap<>();
-    for (PeerReport report : node.membership().view().verifiedReports()) {
+    for (PeerReport report : node.membership().get().verifiedReports()) {
       NodeCondition.Akka akka = NodeCondition.of(report).akka();
       if (akka != null) {
         conditions.put(report.name(), akka);
@@ -215,7 +233,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
    */
   private boolean isGone(Member member) {
     AkkaProcess process = AkkaProcess.of(member.getRoles());
-    PeerTraffic channel = node.load().peers().get(process.node());
+    PeerTraffic channel = routes.channels().traffic().get(process.node());
     if (channel != null && channel.isConnected() && channel.process() == process.id()) {
       met.add(process);
       return false;
@@ -232,8 +250,8 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
 
   /** Only a node that is in contact with the current leader knows the current members. */
   private boolean isNoMember(String name) {
-    NodeFacts.View view = node.facts().view();
-    Members members = node.membership().members();
+    NodeSummary view = summary.get();
+    Members members = node.members();
     return view.leadership().isHeard()
         && view.leader().epoch() == members.epoch()
         && members.nodes().stream().noneMatch(member -> member.name().equals(name));

@@ -3,8 +3,8 @@ package synod.node.peer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
-import synod.node.message.NodeCondition.Akka;
-import synod.node.message.NodeCondition.Nomination;
+import synod.node.state.NodeCondition.Akka;
+import synod.node.state.NodeCondition.Nomination;
 
 /**
  * Decides from the members' reports which node founds the Akka cluster. Akka cannot merge two

@@ -6,9 +6,10 @@ import java.util.List;
 import synod.membership.Hosts;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
-import synod.node.message.NodeCondition;
+import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.runtime.NodeContext;
+import synod.node.state.NodeCondition;
 
 /**
  * Another member that uses Akka, and whose process the membership protocol has verified.
@@ -20,13 +21,13 @@ import synod.node.runtime.NodeContext;
  */
 record AkkaPeer(String name, Address address, boolean hasJoined, long ticket, boolean usesJackson) {
   /** Returns the peers that answer and to which the channel is up, sorted by name. */
-  static List<AkkaPeer> all(NodeContext node) {
-    MembershipView view = node.membership().view();
+  static List<AkkaPeer> all(NodeContext node, PeerChannels channels) {
+    MembershipView view = node.membership().get();
     List<AkkaPeer> peers = new ArrayList<>();
     for (PeerReport report : view.verifiedReports()) {
       NodeCondition.Akka akka = NodeCondition.of(report).akka();
       MembershipView.Route route = view.peers().get(report.name());
-      PeerTraffic channel = node.load().peers().get(report.name());
+      PeerTraffic channel = channels.traffic().get(report.name());
       if (akka != null
           && !akka.equals(NodeCondition.Akka.STARTING)
           && route != null

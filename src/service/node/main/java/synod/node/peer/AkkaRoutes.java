@@ -16,6 +16,8 @@ import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.peer.guard.PeerTickets;
 import synod.node.runtime.NodeContext;
+import synod.node.state.AdmissionLimits;
+import synod.node.state.Fact;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
@@ -46,10 +48,12 @@ public final class AkkaRoutes implements PeerTickets {
 
   private final NodeContext node;
   private final PeerChannels channels;
+  private final Fact<AdmissionLimits> limits;
   private final Map<String, Route> routes = new ConcurrentHashMap<>();
   private final Set<String> used = ConcurrentHashMap.newKeySet();
 
-  AkkaRoutes(NodeContext node, PeerChannels channels) {
+  AkkaRoutes(NodeContext node, PeerChannels channels, Fact<AdmissionLimits> limits) {
+    this.limits = limits;
     this.node = node;
     this.channels = channels;
   }
@@ -76,7 +80,7 @@ public final class AkkaRoutes implements PeerTickets {
    * queue may take half of its buffer size.
    */
   private int maxMessageBytes() {
-    int buffer = node.smallestBufferBytes();
+    int buffer = limits.get().heaps().smallestBufferBytes(node.config());
     return buffer < PaxosSettings.FULL_BUFFER_BYTES
         ? buffer / 2 / QUEUED_MESSAGES
         : MAX_MESSAGE_BYTES;
@@ -115,7 +119,7 @@ public final class AkkaRoutes implements PeerTickets {
   @Override
   public long issuedBy(String host, int port) {
     Address address = new Address("akka", node.config().clusterName(), host, port);
-    return AkkaPeer.all(node).stream()
+    return AkkaPeer.all(node, channels).stream()
         .filter(peer -> peer.address().equals(address))
         .mapToLong(AkkaPeer::ticket)
         .findFirst()
@@ -154,7 +158,7 @@ public final class AkkaRoutes implements PeerTickets {
       PeerChannels.Sender from = channels.holderOf(sent.ticket());
       if (from == null
           || !node.membership()
-              .view()
+              .get()
               .mayReceive(from.name(), from.process(), message, node.now())) {
         return Behaviors.same();
       }

@@ -25,10 +25,12 @@ import synod.node.message.RoleMessage;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerPort;
+import synod.node.peer.channel.PeerTraffic;
 import synod.node.peer.channel.ReportChannels;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.state.MembershipFacts;
+import synod.node.state.AdmissionLimits;
+import synod.node.state.Fact;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
@@ -47,7 +49,6 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   private final NodeContext node;
   private final LocalRoles roles;
-  private final MembershipFacts membership;
   private final PeerPort port;
   private final PeerChannels channels;
   private final ReportChannels reports;
@@ -78,14 +79,13 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
       throw new StartException(
           at.name() + " can't listen on " + address + ": " + Causes.message(e), e);
     }
-    transport.connectTo(transport.membership.view());
+    transport.connectTo(node.membership().get());
     return transport;
   }
 
   private ChannelTransport(NodeContext node, LocalRoles roles, NodeLoop loop) {
     this.node = node;
     this.roles = roles;
-    membership = node.state().membership();
     port = new PeerPort(loop, node.config().security().tls().map(tls -> tls));
     channels =
         new PeerChannels(port, node.name(), node.incarnation(), node.config().fingerprint(), this);
@@ -96,13 +96,21 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
             node.config().fingerprint(),
             node.config().membership().silence(),
             received);
-    node.load().peers(channels.traffic());
-    node.status().refusals(reports.refusals());
+  }
+
+  /** Returns a thread-safe, live view of the traffic with each known peer, by name. */
+  public Map<String, PeerTraffic> traffic() {
+    return channels.traffic();
+  }
+
+  /** Returns a thread-safe, live view of why the nodes at some addresses refuse this node. */
+  public Map<Address, String> refusals() {
+    return reports.refusals();
   }
 
   /** Creates the routes through Akka, which rely on the handshakes of these channels. */
-  public AkkaRoutes akkaRoutes() {
-    return new AkkaRoutes(node, channels);
+  public AkkaRoutes akkaRoutes(Fact<AdmissionLimits> limits) {
+    return new AkkaRoutes(node, channels, limits);
   }
 
   @Override
@@ -160,12 +168,12 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public String clusterId() {
-    return membership.view().stored().clusterId();
+    return node.membership().get().stored().clusterId();
   }
 
   @Override
   public void receive(String from, long process, Role role, Message message) {
-    if (membership.view().mayReceive(from, process, message, node.now())) {
+    if (node.membership().get().mayReceive(from, process, message, node.now())) {
       roles.get(role).send(new RoleMessage.FromPeer(from, message));
     }
   }
@@ -179,7 +187,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   @Override
   public void receive(String from, long process, PeerChannels.ActorMessage message) {
     ActorRef<ActorMessage> actor = actors.get(message.actor());
-    if (actor == null || !membership.view().isVerified(from, process)) {
+    if (actor == null || !node.membership().get().isVerified(from, process)) {
       return;
     }
     try {

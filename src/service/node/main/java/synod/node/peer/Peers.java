@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.state.MembershipFacts;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
@@ -14,7 +13,6 @@ import synod.paxos.Role;
 public final class Peers {
   private final NodeContext node;
   private final LocalRoles roles;
-  private final MembershipFacts membership;
   private final PeerTransport transport;
   private final @Nullable AkkaRoutes akka;
 
@@ -32,7 +30,6 @@ public final class Peers {
     this.akka = akka;
     this.node = node;
     this.roles = roles;
-    membership = node.state().membership();
     this.transport = transport;
   }
 
@@ -62,7 +59,7 @@ public final class Peers {
     transport.register(name, actor.unsafeUpcast());
     return new PeerActors(
         (to, message) -> {
-          if (membership.view().knows(to)) {
+          if (node.membership().get().knows(to)) {
             transport.send(to, name, message);
           }
         });
@@ -73,7 +70,7 @@ public final class Peers {
    * the role.
    */
   public void send(String to, Role role, Message message) {
-    if (!membership.view().maySend(to, message)) {
+    if (!node.membership().get().maySend(to, message)) {
       return;
     }
     if (to.equals(node.name())) {

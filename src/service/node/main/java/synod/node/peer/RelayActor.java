@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.membership.Member;
 import synod.membership.Members;
+import synod.node.admin.LiveView;
 import synod.node.config.NodeConfig;
-import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
 
 /**

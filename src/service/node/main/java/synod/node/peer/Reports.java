@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import synod.membership.Address;
 import synod.membership.PeerReport;
 import synod.node.message.MembersMessage;
-import synod.node.message.NodeCondition;
 import synod.node.peer.channel.ReportChannels;
+import synod.node.state.NodeCondition;
 
 /**
  * Passes the events of the report connections to the membership actor. The peer port opens long

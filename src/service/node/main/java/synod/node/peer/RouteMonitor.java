@@ -7,15 +7,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import synod.log.Log;
 import synod.node.config.AkkaSettings;
 import synod.node.health.AkkaStatus;
-import synod.node.message.NodeCondition;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
+import synod.node.state.NodeCondition;
+import synod.node.state.Publisher;
 import synod.paxos.Role;
 
 /**
@@ -30,6 +32,7 @@ final class RouteMonitor {
 
   private final NodeContext node;
   private final AkkaRoutes routes;
+  private final Publisher<Optional<AkkaStatus>> published;
   private final Address self;
   private final boolean isPortFixed;
 
@@ -39,7 +42,12 @@ final class RouteMonitor {
   /** The reason of each lasting fallback that has been logged, by peer. */
   private Map<String, String> logged = Map.of();
 
-  RouteMonitor(NodeContext node, AkkaRoutes routes, ActorSystem<?> system) {
+  RouteMonitor(
+      NodeContext node,
+      AkkaRoutes routes,
+      Publisher<Optional<AkkaStatus>> published,
+      ActorSystem<?> system) {
+    this.published = published;
     this.node = node;
     this.routes = routes;
     self = system.address();
@@ -53,7 +61,7 @@ final class RouteMonitor {
     SortedMap<String, AkkaStatus.Route> shown = new TreeMap<>();
     SortedMap<String, String> lasting = new TreeMap<>();
     Map<Long, Long> since = new HashMap<>();
-    for (AkkaPeer peer : AkkaPeer.all(node)) {
+    for (AkkaPeer peer : AkkaPeer.all(node, routes.channels())) {
       AkkaRoutes.Route route = routes.routeTo(peer.name());
       if (route != null) {
         ActorRef<RoleMessage> acceptor = route.roles().get(Role.ACCEPTOR);
@@ -89,7 +97,8 @@ final class RouteMonitor {
     var condition =
         new NodeCondition.Akka(
             self.getPort().orElseThrow(), isPortFixed, hasJoined, fallback, nomination);
-    node.status().akka(new AkkaStatus(self.toString(), joinedThrough, shown, condition));
+    published.publish(
+        Optional.of(new AkkaStatus(self.toString(), joinedThrough, shown, condition)));
   }
 
   private static String describe(SortedMap<String, String> reasons) {

@@ -15,8 +15,8 @@ import synod.model.request.Outcome;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.state.MemberHeaps;
-import synod.node.state.NodeFacts;
-import synod.node.state.NodeState;
+import synod.node.state.RoleState;
+import synod.node.state.RoleStatus;
 import synod.paxos.Role;
 import synod.store.ReadView;
 import synod.store.expiry.Leases;
@@ -37,14 +37,12 @@ final class Admission {
       new Outcome.Refused(Reason.OVERLOADED, "too many keys are on their way to the key index");
 
   private final NodeConfig config;
-  private final NodeState state;
-  private final MemberHeaps heaps;
+  private final RequestInputs inputs;
   private final PendingKeys pending = new PendingKeys();
 
-  Admission(NodeConfig config, NodeState state) {
-    this.config = config;
-    this.state = state;
-    heaps = state.heaps();
+  Admission(RequestInputs inputs) {
+    this.config = inputs.config();
+    this.inputs = inputs;
   }
 
   /**
@@ -60,16 +58,18 @@ final class Admission {
     if (growth == 0 || refusal.isPresent()) {
       return refusal;
     }
-    long room = heaps.roomForPendingKeys();
+    MemberHeaps heaps = inputs.limits().get().heaps();
+    long indexBytes = inputs.size().get().indexBytes();
+    long room = heaps.roomForPendingKeys(indexBytes);
     if (room < 0) {
       // A member has been given too small a heap. The index is full, so this write is an overwrite,
       // and limiting overwrites would not help that member.
       room = Long.MAX_VALUE;
-    } else if (growth > room && heaps.isIndexFull()) {
+    } else if (growth > room && heaps.isIndexFull(indexBytes)) {
       // An overwrite can enlarge its key's version, so it must fit too.
       String why = "the key index has no room for this write; ";
       return Optional.of(
-          new Outcome.Refused(Reason.QUOTA_EXCEEDED, why + heaps.describeFullIndex()));
+          new Outcome.Refused(Reason.QUOTA_EXCEEDED, why + heaps.describeFullIndex(indexBytes)));
     }
     boolean fits = pending.tryAdd(growth, room);
     pending.settleAbove(fits ? room / 2 : 0, barrier);
@@ -105,19 +105,22 @@ final class Admission {
       return Optional.empty();
     }
     Optional<String> full =
-        state.space().logReserve().flatMap(reserve -> reserve.refusal(write.command()));
+        inputs.limits().get().logReserve().flatMap(reserve -> reserve.refusal(write.command()));
     if (full.isPresent()) {
       return Optional.of(new Outcome.Refused(Reason.QUOTA_EXCEEDED, full.get()));
     }
+    MemberHeaps heaps = inputs.limits().get().heaps();
+    long indexBytes = inputs.size().get().indexBytes();
     MemberHeaps.Heap smallest = heaps.smallest();
     Command command = write.command().bare();
     // Opening a session may use the reserved part of the memory budget, because a client needs a
     // session to delete keys.
     if (command instanceof Command.OpenSession
-        ? heaps.indexBytes() >= HeapBudget.KEY_INDEX.of(heaps.smallestReplica().bytes())
-        : heaps.isIndexFull()
+        ? indexBytes >= HeapBudget.KEY_INDEX.of(heaps.smallestReplica().bytes())
+        : heaps.isIndexFull(indexBytes)
             && (command instanceof Command.GrantLease || longestNewKey(command) > 0)) {
-      return Optional.of(new Outcome.Refused(Reason.QUOTA_EXCEEDED, heaps.describeFullIndex()));
+      return Optional.of(
+          new Outcome.Refused(Reason.QUOTA_EXCEEDED, heaps.describeFullIndex(indexBytes)));
     }
     return config
         .admission()
@@ -133,10 +136,10 @@ final class Admission {
    * request can be answered without the learner, so clients should try another node immediately.
    */
   private Optional<String> stoppedLearner() {
-    NodeFacts.RoleView learner = state.facts().view().roles().get(Role.LEARNER);
+    RoleStatus learner = inputs.summary().get().roles().get(Role.LEARNER);
     if (learner == null) {
       return Optional.empty();
-    } else if (learner.state() == NodeFacts.RoleState.FAILED) {
+    } else if (learner.state() == RoleState.FAILED) {
       return Optional.of("the learner of this node has stopped permanently: " + learner.detail());
     }
     return learner.lacksStorage()
@@ -146,7 +149,7 @@ final class Admission {
 
   /** Longer keys that exist already, for example after a restore, can still be overwritten. */
   private Optional<String> checkNewKeys(Command command) {
-    MemberHeaps.Heap heap = heaps.smallestReplica();
+    MemberHeaps.Heap heap = inputs.limits().get().heaps().smallestReplica();
     long limit = HeapBudget.largestKey(heap.bytes());
     long length =
         measurePuts(command, key -> key.length, Math::max) > limit ? longestNewKey(command) : 0;
@@ -166,7 +169,7 @@ final class Admission {
 
   /** The length of the longest key that a command may create; 0 if it creates none. */
   private long longestNewKey(Command command) {
-    try (ReadView view = state.views().pin()) {
+    try (ReadView view = inputs.views().pin()) {
       KeySpace present = view == null ? null : view.keys();
       return measurePuts(
           command, key -> present == null || present.get(key) == null ? key.length : 0, Math::max);

@@ -7,15 +7,15 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
-import synod.node.state.NodeState;
+import synod.node.state.AccessKnowledge;
 
 /**
  * Checks that a client may see an outcome, with permissions that are at least as recent as its
  * data. Thread-safe.
  */
-record AnswerPermissions(NodeState state) {
+record AnswerPermissions(AccessKnowledge knowledge) {
   Outcome checked(Principal client, Query query, Outcome outcome) {
-    AccessControl access = state.latestAccess();
+    AccessControl access = knowledge.latest();
     NotPermittedException.require(access.judge(client, query));
     if (outcome instanceof Outcome.Answered answered) {
       if (answered.answer() instanceof Query.LeaseAnswer lease) {
@@ -44,7 +44,7 @@ record AnswerPermissions(NodeState state) {
   }
 
   private void requireReadable(Principal client, List<byte[]> keys) {
-    AccessControl access = state.latestAccess();
+    AccessControl access = knowledge.latest();
     if (!access.isUnrestricted(client)) {
       keys.forEach(
           key -> NotPermittedException.require(access.judge(client, KeyRange.of(key), false)));

@@ -28,8 +28,8 @@ import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
 import synod.node.peer.channel.NodeLoops;
-import synod.node.state.NodeFacts;
-import synod.node.state.NodeState;
+import synod.node.state.NodeSummary;
+import synod.node.state.Publisher;
 import synod.node.state.RequestQueue;
 import synod.paxos.Role;
 import synod.storage.file.StorageFailure;
@@ -61,7 +61,8 @@ public final class Requests {
   }
 
   private final NodeConfig config;
-  private final NodeState state;
+  private final RequestInputs inputs;
+  private final Publisher<Boolean> isConfirmedByRead;
   private final NodeEvents events;
   private final LongSupplier nanoClock;
   private final Executor readers;
@@ -78,30 +79,32 @@ public final class Requests {
    * Creates an entrance whose outcomes complete on the thread that produces them, which is usually
    * the node's loop. Their callbacks must not block.
    *
+   * @param isConfirmedByRead set once a quorum has answered a request, which shows that the replica
+   *     has caught up
    * @param readers reads previous values from the disk
    */
   public Requests(
-      NodeConfig config,
-      NodeState state,
+      RequestInputs inputs,
+      Publisher<Boolean> isConfirmedByRead,
       NodeEvents events,
       LongSupplier nanoClock,
       Executor readers,
       ClusterAnswers cluster) {
     this(
-        config,
-        state,
+        inputs,
+        isConfirmedByRead,
         events,
         nanoClock,
         readers,
         cluster,
         Runnable::run,
         null,
-        new Admission(config, state));
+        new Admission(inputs));
   }
 
   private Requests(
-      NodeConfig config,
-      NodeState state,
+      RequestInputs inputs,
+      Publisher<Boolean> isConfirmedByRead,
       NodeEvents events,
       LongSupplier nanoClock,
       Executor readers,
@@ -109,8 +112,9 @@ public final class Requests {
       Executor answers,
       @Nullable RequestHandoff handoff,
       Admission admission) {
-    this.config = config;
-    this.state = state;
+    this.config = inputs.config();
+    this.inputs = inputs;
+    this.isConfirmedByRead = isConfirmedByRead;
     this.events = events;
     this.nanoClock = nanoClock;
     this.readers = readers;
@@ -118,7 +122,7 @@ public final class Requests {
     this.answers = answers;
     this.handoff = handoff;
     this.admission = admission;
-    permissions = new AnswerPermissions(state);
+    permissions = new AnswerPermissions(inputs.access());
   }
 
   /**
@@ -130,7 +134,7 @@ public final class Requests {
   public Requests forClients(NodeLoops loops, Executor clients) {
     RequestHandoff across = new RequestHandoff(loops, clients);
     return new Requests(
-        config, state, events, nanoClock, readers, cluster, clients, across, admission);
+        inputs, isConfirmedByRead, events, nanoClock, readers, cluster, clients, across, admission);
   }
 
   /**
@@ -145,7 +149,7 @@ public final class Requests {
           : "this node runs no gateway; send the request to another member";
     }
     // The replica of such a node is no longer updated, and neither are its users and roles.
-    MemberState membership = state.facts().view().membership();
+    MemberState membership = inputs.summary().get().membership();
     return membership.kind().isIsolated() || membership instanceof MemberState.Removed
         ? membership.problem()
         : null;
@@ -174,7 +178,7 @@ public final class Requests {
     return enter(
         operation instanceof Operation.Write write
             ? new Operation.Write(
-                state.access().control().authorized(Principal.NODE, false, write.command()))
+                inputs.access().control().authorized(Principal.NODE, false, write.command()))
             : operation,
         session,
         timeout);
@@ -188,7 +192,7 @@ public final class Requests {
    */
   public CompletionStage<Outcome> submit(
       Principal client, Operation operation, Request.@Nullable Stamp session, Duration timeout) {
-    AccessControl access = state.access().control();
+    AccessControl access = inputs.access().control();
     if (!(operation instanceof Operation.Write write)) {
       Operation.Read read = (Operation.Read) operation;
       Query query = read.query();
@@ -278,7 +282,7 @@ public final class Requests {
       Optional<String> problem,
       Operation barrier,
       Duration timeout) {
-    AccessControl.Verdict verdict = permission.apply(state.access().control());
+    AccessControl.Verdict verdict = permission.apply(inputs.access().control());
     if (verdict != AccessControl.Verdict.ALLOWED) {
       return CompletableFuture.failedFuture(new NotPermittedException(verdict));
     }
@@ -288,7 +292,7 @@ public final class Requests {
     return enter(barrier, null, timeout)
         .thenApply(
             outcome -> {
-              NotPermittedException.require(permission.apply(state.access().control()));
+              NotPermittedException.require(permission.apply(inputs.access().control()));
               return outcome;
             });
   }
@@ -304,13 +308,13 @@ public final class Requests {
       return cluster.answer(query, timeout).thenApplyAsync(outcome -> outcome, answers);
     }
     if (operation instanceof Operation.Write write && write.command().wantPrevious()) {
-      ReadViews.Reservation reservation = state.views().reserve();
+      ReadViews.Reservation reservation = inputs.views().reserve();
       return forward(operation, session, timeout)
           .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
           .thenApplyAsync(outcome -> outcome, answers)
           .whenComplete((outcome, failure) -> reservation.close());
     }
-    return operation instanceof Operation.StaleRead && !state.access().hasBeenCurrent()
+    return operation instanceof Operation.StaleRead && !inputs.access().hasBeenCurrent()
         ? afterCatchingUp(operation, session, timeout)
         : forward(operation, session, timeout);
   }
@@ -358,7 +362,7 @@ public final class Requests {
     Optional<Outcome.Refused> refusal =
         Optional.ofNullable(handoff)
             .flatMap(RequestHandoff::refusal)
-            .or(() -> ResultLimit.refusal(state, operation, session))
+            .or(() -> ResultLimit.refusal(inputs, operation, session))
             .or(() -> admission.admit(operation, growth, this::submitBarrier));
     if (refusal.isPresent()) {
       events.publish(
@@ -376,13 +380,13 @@ public final class Requests {
       outcome = handoff.send(request, caller -> enqueue(request, growth, caller));
     }
     // A retried command in a client session may be answered by a lagging replica.
-    if (state.access().hasBeenCurrent() || session != null) {
+    if (inputs.access().hasBeenCurrent() || session != null) {
       return outcome;
     }
     return outcome.thenApply(
         done -> {
           if (done instanceof Outcome.Answered || done instanceof Outcome.Written) {
-            state.access().confirmCurrent(true);
+            isConfirmedByRead.publishIfChanged(true);
           }
           return done;
         });
@@ -394,8 +398,8 @@ public final class Requests {
           admission.ended(growth, done);
           caller.accept(done);
         };
-    if (!state.queue().offer(new RequestQueue.Call(request, ended))) {
-      NodeFacts.View view = state.facts().view();
+    if (!inputs.queue().offer(new RequestQueue.Call(request, ended))) {
+      NodeSummary view = inputs.summary().get();
       String why =
           !view.membership().kind().hasCluster() && view.live()
               ? view.membership().problem()

@@ -8,12 +8,11 @@ import synod.model.internal.KvLimits;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.state.NodeState;
-import synod.node.state.SpaceFacts;
+import synod.node.state.AdmissionLimits;
 
 /**
  * Bounds the results that clients' sessions store for retries. While the results exceed {@link
- * SpaceFacts#resultLimit}, a write is admitted only if it acknowledges most of its session's
+ * AdmissionLimits#resultLimit}, a write is admitted only if it acknowledges most of its session's
  * earlier results. The state machine discards these results before it stores the new one, so a
  * session can then grow to at most one large result and {@link #WINDOW} small ones, in addition to
  * the acknowledged results that share a record with them. Thread-safe.
@@ -36,10 +35,10 @@ final class ResultLimit {
    * @param stamp null for the gateway's own session, which acknowledges its results by itself
    */
   static Optional<Outcome.Refused> refusal(
-      NodeState state, Operation operation, Request.@Nullable Stamp stamp) {
-    long limit = state.space().resultLimit();
+      RequestInputs inputs, Operation operation, Request.@Nullable Stamp stamp) {
+    long limit = inputs.limits().get().resultLimit();
     if (stamp == null
-        || state.replica().view().resultBytes() <= limit
+        || inputs.replica().get().resultBytes() <= limit
         || !(operation instanceof Operation.Write write)
         // The gateway refuses such a stamp as invalid.
         || !KvLimits.inWindow(stamp.sequence(), stamp.acknowledged())) {

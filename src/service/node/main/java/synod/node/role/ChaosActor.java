@@ -12,15 +12,17 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.node.admin.ChaosResult;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
-import synod.node.message.ChaosMessage.Acknowledgement;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
+import synod.node.state.RoleState;
 import synod.paxos.Role;
 
 /**
@@ -35,6 +37,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
 
   private final NodeContext node;
   private final LocalRoles roles;
+  private final Supplier<NodeSummary> summary;
   private final TimerScheduler<ChaosMessage> timers;
   private final Map<Role, SplittableRandom> randoms = new EnumMap<>(Role.class);
   private NodeConfig.Chaos schedule;
@@ -43,8 +46,10 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
       ActorContext<ChaosMessage> context,
       TimerScheduler<ChaosMessage> timers,
       NodeContext node,
-      LocalRoles roles) {
+      LocalRoles roles,
+      Supplier<NodeSummary> summary) {
     super(context);
+    this.summary = summary;
     this.node = node;
     this.roles = roles;
     this.timers = timers;
@@ -56,9 +61,11 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     schedule.roles().forEach(this::scheduleNext);
   }
 
-  public static Behavior<ChaosMessage> create(NodeContext node, LocalRoles roles) {
+  public static Behavior<ChaosMessage> create(
+      NodeContext node, LocalRoles roles, Supplier<NodeSummary> summary) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new ChaosActor(context, timers, node, roles)));
+        context ->
+            Behaviors.withTimers(timers -> new ChaosActor(context, timers, node, roles, summary)));
   }
 
   @Override
@@ -78,28 +85,28 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     return this;
   }
 
-  private Acknowledgement kill(Role role, @Nullable Duration requestedDowntime) {
+  private ChaosResult kill(Role role, @Nullable Duration requestedDowntime) {
     String target = "the " + role.label() + " of " + node.name();
     if (roles.get(role).actor() == null) {
-      return new Acknowledgement(false, node.name() + " runs no " + role.label());
+      return new ChaosResult(false, node.name() + " runs no " + role.label());
     }
-    if (!node.facts().view().isUp(role)) {
-      return new Acknowledgement(false, target + " is not up");
+    if (!summary.get().isUp(role)) {
+      return new ChaosResult(false, target + " is not up");
     }
     Duration downtime = requestedDowntime != null ? requestedDowntime : drawDowntime(role);
     roles.get(role).send(new RoleMessage.Stop(downtime));
-    return new Acknowledgement(true, target + " is stopped for " + downtime.toMillis() + " ms");
+    return new ChaosResult(true, target + " is stopped for " + downtime.toMillis() + " ms");
   }
 
   private Behavior<ChaosMessage> onKillAfterProposing(ChaosMessage.KillAfterProposing kill) {
     String target = "the proposer of " + node.name();
-    if (!node.facts().view().leading()) {
-      kill.replyTo().tell(new Acknowledgement(false, target + " is not the leader"));
+    if (!summary.get().leading()) {
+      kill.replyTo().tell(new ChaosResult(false, target + " is not the leader"));
       return this;
     }
     Duration downtime = kill.downtime() != null ? kill.downtime() : drawDowntime(Role.PROPOSER);
     roles.proposer().send(new ProposerMessage.StopAfterProposing(downtime));
-    kill.replyTo().tell(new Acknowledgement(true, target + " stops after its next proposal"));
+    kill.replyTo().tell(new ChaosResult(true, target + " stops after its next proposal"));
     return this;
   }
 
@@ -107,15 +114,13 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     Role role = restart.role();
     String target = "the " + role.label() + " of " + node.name();
     boolean isStopped =
-        node.config().has(role)
-            && node.facts().view().role(role).state() == NodeFacts.RoleState.DOWN;
+        node.config().has(role) && summary.get().role(role).state() == RoleState.DOWN;
     if (isStopped) {
       roles.lifecycle(role).endDowntime();
     }
     restart
         .replyTo()
-        .tell(
-            new Acknowledgement(isStopped, target + (isStopped ? " restarts" : " is not stopped")));
+        .tell(new ChaosResult(isStopped, target + (isStopped ? " restarts" : " is not stopped")));
     return this;
   }
 
@@ -129,7 +134,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
             schedule.seed());
     timers.cancelAll();
     schedule.roles().forEach(this::scheduleNext);
-    change.replyTo().tell(new Acknowledgement(true, describeSchedule()));
+    change.replyTo().tell(new ChaosResult(true, describeSchedule()));
     return this;
   }
 
@@ -152,7 +157,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     // Draw a downtime even if the role is down, so the random sequence is independent of timing.
     Duration downtime = drawDowntime(due.role());
     scheduleNext(due.role());
-    if (node.facts().view().isUp(due.role())) {
+    if (summary.get().isUp(due.role())) {
       roles.get(due.role()).send(new RoleMessage.Stop(downtime));
     }
     return this;

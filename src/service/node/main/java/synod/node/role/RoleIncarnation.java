@@ -253,7 +253,7 @@ final class RoleIncarnation {
   }
 
   private boolean isExcluded() {
-    return !env.node().membership().view().mayRun(role);
+    return !env.node().membership().get().mayRun(role);
   }
 
   /**

@@ -10,6 +10,8 @@ import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.state.Publisher;
+import synod.node.state.RoleStatus;
 import synod.paxos.Role;
 
 /**
@@ -23,9 +25,9 @@ public final class LocalRoles {
   private final Map<Role, RoleLifecycle> lifecycles = new EnumMap<>(Role.class);
   private final AtomicBoolean isViewAwaited = new AtomicBoolean();
 
-  public LocalRoles(NodeContext node) {
+  public LocalRoles(NodeContext node, Publisher<Map<Role, RoleStatus>> statuses) {
     for (Role role : Role.values()) {
-      lifecycles.put(role, new RoleLifecycle(node, role, get(role)));
+      lifecycles.put(role, new RoleLifecycle(node, role, get(role), statuses));
     }
   }
 

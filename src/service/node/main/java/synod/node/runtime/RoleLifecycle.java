@@ -1,13 +1,20 @@
 package synod.node.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.node.health.NodeEvent;
 import synod.node.message.RoleMessage;
-import synod.node.state.NodeFacts;
+import synod.node.state.Publisher;
+import synod.node.state.RoleState;
+import synod.node.state.RoleStatus;
 import synod.paxos.Role;
 import synod.storage.file.TransientStorageFailure;
 
@@ -19,6 +26,8 @@ public final class RoleLifecycle {
   private final NodeContext node;
   private final Role role;
   private final RoleRef<? super RoleMessage> address;
+  private final Publisher<Map<Role, RoleStatus>> statuses;
+
   private long incarnations;
 
   /** The end of the downtime that the next incarnation has to wait for; null if there is none. */
@@ -30,7 +39,12 @@ public final class RoleLifecycle {
   /** Why the storage that this role writes to has failed; null if it hasn't. */
   private volatile @Nullable RuntimeException storageFailure;
 
-  RoleLifecycle(NodeContext node, Role role, RoleRef<? super RoleMessage> address) {
+  RoleLifecycle(
+      NodeContext node,
+      Role role,
+      RoleRef<? super RoleMessage> address,
+      Publisher<Map<Role, RoleStatus>> statuses) {
+    this.statuses = statuses;
     this.address = address;
     this.node = node;
     this.role = role;
@@ -101,9 +115,18 @@ public final class RoleLifecycle {
 
   // Facts and events
 
+  private void publish(UnaryOperator<RoleStatus> change) {
+    statuses.update(
+        before -> {
+          Map<Role, RoleStatus> after = new EnumMap<>(before);
+          after.computeIfPresent(role, (same, status) -> change.apply(status));
+          return Map.copyOf(after);
+        });
+  }
+
   public void stopped(Duration downtime) {
     long back = stayDown(downtime);
-    node.facts().update(view -> view.withRole(role, old -> old.stopped(back)));
+    publish(old -> old.stopped(back));
     node.events().publish(new NodeEvent.RoleStopped(node.name(), role, downtime));
   }
 
@@ -119,18 +142,18 @@ public final class RoleLifecycle {
   }
 
   private void failed(long back, String reason) {
-    node.facts().update(view -> view.withRole(role, old -> old.failed(back, reason)));
+    publish(old -> old.failed(back, reason));
     node.events().publish(new NodeEvent.RoleFailed(node.name(), role, reason));
   }
 
   public void failedPermanently(String reason) {
-    node.facts().update(view -> view.withRole(role, old -> old.failedPermanently(reason)));
+    publish(old -> old.failedPermanently(reason));
     node.events().publish(new NodeEvent.RoleFailedForGood(node.name(), role, reason));
   }
 
   /** Reports that the role's actor has ended, unless the actor has already reported a failure. */
   public void ended(String reason) {
-    if (node.facts().view().role(role).state() != NodeFacts.RoleState.FAILED) {
+    if (requireNonNull(statuses.get().get(role)).state() != RoleState.FAILED) {
       failedPermanently(reason);
     }
   }
@@ -141,15 +164,15 @@ public final class RoleLifecycle {
    * @param reason the cause of the delay; empty when the delay is over
    */
   void delayed(String reason) {
-    node.facts().update(view -> view.withRole(role, old -> old.with(reason)));
+    publish(old -> old.with(reason));
   }
 
   public void recovering() {
-    node.facts().update(view -> view.withRole(role, old -> old.in(NodeFacts.RoleState.RECOVERING)));
+    publish(old -> old.in(RoleState.RECOVERING));
   }
 
   public void resumed(long incarnation) {
-    node.facts().update(view -> view.withRole(role, old -> old.in(NodeFacts.RoleState.UP)));
+    publish(old -> old.in(RoleState.UP));
     node.events().publish(new NodeEvent.RoleResumed(node.name(), role, incarnation));
   }
 }

@@ -1,14 +1,13 @@
 package synod.node.state;
 
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
-import synod.node.message.NodeCondition;
+import synod.store.ReadView;
+import synod.store.ReadViews;
 
 /**
  * The users and roles with which this node authorizes clients, and whether they can be trusted yet.
- * The learner writes the users and roles, and the membership actor writes what other members have
- * reported about them. Any thread may read.
+ * It only reads the facts of the learner, the entrance and the membership actor. Thread-safe.
  */
 public final class AccessKnowledge {
   /**
@@ -17,18 +16,24 @@ public final class AccessKnowledge {
    */
   public static final Duration USERS_LAG_MAX = Duration.ofSeconds(2);
 
-  private final FactWaiters waiters;
+  private final Fact<AccessControl> control;
+  private final ReadViews views;
+  private final Fact<Boolean> isConfirmedByRead;
+  private final Fact<UsersElsewhere> elsewhere;
 
-  /** The users and roles; null until a replica on this node has opened its state. */
-  private volatile @Nullable AccessControl control;
-
-  private volatile boolean hasBeenCurrent;
-
-  /** The latest users that another member reported at least {@link #USERS_LAG_MAX} ago. */
-  private volatile NodeCondition.Users required = new NodeCondition.Users(0, false);
-
-  AccessKnowledge(FactWaiters waiters) {
-    this.waiters = waiters;
+  /**
+   * @param control the users and roles in the learner's replica
+   * @param isConfirmedByRead whether a quorum has answered a request since this node started
+   */
+  public AccessKnowledge(
+      Fact<AccessControl> control,
+      ReadViews views,
+      Fact<Boolean> isConfirmedByRead,
+      Fact<UsersElsewhere> elsewhere) {
+    this.control = control;
+    this.views = views;
+    this.isConfirmedByRead = isConfirmedByRead;
+    this.elsewhere = elsewhere;
   }
 
   /**
@@ -36,8 +41,18 @@ public final class AccessKnowledge {
    * that the replica has produced.
    */
   public AccessControl control() {
-    AccessControl known = control;
-    return known == null ? AccessControl.NONE : known;
+    return control.get();
+  }
+
+  /**
+   * Returns users and roles that are at least as recent as all data that has been read. {@link
+   * #control} may be too old for that, because the learner publishes a view before its users.
+   */
+  public AccessControl latest() {
+    AccessControl known = control();
+    try (ReadView view = views.pin()) {
+      return view == null || view.access().revision() <= known.revision() ? known : view.access();
+    }
   }
 
   /**
@@ -46,7 +61,7 @@ public final class AccessKnowledge {
    * this node started. {@linkplain #isOutdated Outdated} users are never trusted.
    */
   public boolean isKnown() {
-    return (hasBeenCurrent || control().isEnabled()) && !isOutdated();
+    return (hasBeenCurrent() || control().isEnabled()) && !isOutdated();
   }
 
   /**
@@ -55,36 +70,20 @@ public final class AccessKnowledge {
    * nothing. A witness, which stores no users, depends on that exception.
    */
   public boolean isOutdated() {
-    NodeCondition.Users reported = required;
+    NodeCondition.Users reported = elsewhere.get().required();
     AccessControl own = control();
     return own.revision() < reported.revision() && (own.isEnabled() || reported.areEnabled());
   }
 
-  /** Records the users that this node must have reached by now. */
-  public void require(NodeCondition.Users reported) {
-    required = reported;
-    waiters.wake();
-  }
-
-  /** Whether the replica has caught up with a leader since startup. Stale reads wait until then. */
-  public boolean hasBeenCurrent() {
-    return hasBeenCurrent;
-  }
-
   /**
-   * Records whether the replica is up to date. A quorum's answer to a request confirms this. On a
-   * node that cannot send requests, the membership actor relies on another node's report.
+   * Whether the replica has caught up with a leader since startup. Stale reads wait until then. A
+   * quorum's answer to a request confirms it. A node that cannot send requests relies on reports.
    */
-  public void confirmCurrent(boolean isCurrent) {
-    hasBeenCurrent = isCurrent;
-    waiters.wake();
-  }
-
-  public void control(AccessControl present) {
-    boolean wasTrusted = hasBeenCurrent && !isOutdated();
-    control = present;
-    if (!wasTrusted) {
-      waiters.wake();
-    }
+  public boolean hasBeenCurrent() {
+    return switch (elsewhere.get().trust()) {
+      case UNDECIDED -> isConfirmedByRead.get();
+      case GRANTED -> true;
+      case WITHDRAWN -> false;
+    };
   }
 }

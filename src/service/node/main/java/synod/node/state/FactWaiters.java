@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** The callers that wait for a change of the {@link NodeFacts}. Thread-safe. */
+/**
+ * The callers that wait for a change of the {@link NodeSummary} or the {@link AccessKnowledge}.
+ * Thread-safe.
+ */
 public final class FactWaiters {
   private final LongSupplier current;
   private final TreeMap<Long, Set<CompletableFuture<Boolean>>> byRevision = new TreeMap<>();
@@ -24,7 +27,7 @@ public final class FactWaiters {
   /**
    * @param current the replica's revision; {@link #wake} must be called after it has advanced
    */
-  FactWaiters(LongSupplier current) {
+  public FactWaiters(LongSupplier current) {
     this.current = current;
   }
 

@@ -7,14 +7,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 import synod.membership.Member;
 import synod.node.config.HeapBudget;
+import synod.node.config.NodeConfig;
 
 /**
- * The heap sizes of the cluster's members, and the memory used by the key index. Every member holds
- * every log entry, and every replica holds the whole index, so the smallest heaps determine what
- * may be admitted. A member that is down still counts, because it must be able to catch up.
- * Thread-safe.
+ * The heap sizes of the cluster's members. Every member holds every log entry, and every replica
+ * holds the whole key index, so the smallest heaps determine what may be admitted. A member that is
+ * down still counts, because it must be able to catch up.
+ *
+ * @param bytes the usable heap of each member that has reported it, by name
+ * @param smallest the heap that limits the size of a request
+ * @param smallestReplica the heap that limits the key index
  */
-public final class MemberHeaps {
+public record MemberHeaps(Map<String, Long> bytes, Heap smallest, Heap smallestReplica) {
+  static final MemberHeaps UNKNOWN = new MemberHeaps(Map.of(), Heap.UNLIMITED, Heap.UNLIMITED);
+
   /** A member's usable heap, in bytes. */
   public record Heap(String member, long bytes) {
     private static final Heap UNLIMITED = new Heap("", Long.MAX_VALUE);
@@ -25,67 +31,48 @@ public final class MemberHeaps {
     }
   }
 
-  private final Map<String, Long> heaps = new HashMap<>();
-  private volatile Heap smallest = Heap.UNLIMITED;
-  private volatile Heap smallestReplica = Heap.UNLIMITED;
-  private volatile long indexBytes;
-  private volatile int knownHeaps;
-
-  /** Records the heap that a member has reported, and forgets nodes that are not members. */
-  public synchronized void reported(String member, long bytes, List<Member> members) {
-    heaps.put(member, bytes);
-    heaps.keySet().retainAll(members.stream().map(Member::name).toList());
-    knownHeaps = heaps.size();
-    smallest = least(members.stream());
-    smallestReplica = least(members.stream().filter(node -> !node.isWitness()));
+  /** Returns the heaps after a member's report, without the nodes that are no longer members. */
+  public MemberHeaps reported(String member, long heap, List<Member> members) {
+    Map<String, Long> known = new HashMap<>(bytes);
+    known.put(member, heap);
+    known.keySet().retainAll(members.stream().map(Member::name).toList());
+    return new MemberHeaps(
+        Map.copyOf(known),
+        least(members.stream(), known),
+        least(members.stream().filter(node -> !node.isWitness()), known));
   }
 
-  private Heap least(Stream<Member> members) {
+  private static Heap least(Stream<Member> members, Map<String, Long> known) {
     return members
-        .map(node -> new Heap(node.name(), heaps.getOrDefault(node.name(), Long.MAX_VALUE)))
+        .map(node -> new Heap(node.name(), known.getOrDefault(node.name(), Long.MAX_VALUE)))
         .min(Comparator.comparingLong(Heap::bytes))
         .orElse(Heap.UNLIMITED);
   }
 
-  /** The heap that limits the size of a request. */
-  public Heap smallest() {
-    return smallest;
-  }
-
-  /** The heap that limits the key index. */
-  public Heap smallestReplica() {
-    return smallestReplica;
-  }
-
-  /** The size of the index in this node's replica. */
-  public long indexBytes() {
-    return indexBytes;
-  }
-
-  public void indexBytes(long bytes) {
-    indexBytes = bytes;
+  /** Returns the {@link HeapBudget#bufferBytes} of the smallest heap, which may be this node's. */
+  public int smallestBufferBytes(NodeConfig own) {
+    return HeapBudget.bufferBytes(Math.min(own.admission().heap(), smallest.bytes()));
   }
 
   /**
-   * The bytes of new keys that one member may have on their way to the index. If all members use
-   * this room, the index is still small enough to be loaded at a restart.
+   * Returns the bytes of new keys that one member may have on their way to an index of this size.
+   * If all members use this room, the index is still small enough to be loaded at a restart.
    */
-  public long roomForPendingKeys() {
-    return (HeapBudget.loadableIndex(smallestReplica.bytes()) - indexBytes) / (knownHeaps + 1);
+  public long roomForPendingKeys(long indexBytes) {
+    return (HeapBudget.loadableIndex(smallestReplica.bytes()) - indexBytes) / (bytes.size() + 1);
   }
 
-  public boolean isIndexFull() {
+  public boolean isIndexFull(long indexBytes) {
     return indexBytes >= smallestReplica.indexLimit();
   }
 
   /** Explains to a client or operator which limit a full index has reached, and how to raise it. */
-  public String describeFullIndex() {
-    Heap heap = smallestReplica;
+  public String describeFullIndex(long indexBytes) {
     return "the key index has reached its limit of "
-        + (heap.indexLimit() >> 20)
+        + (smallestReplica.indexLimit() >> 20)
         + " MiB, so new keys and leases are refused. Delete keys and compact the history, or raise the limit on "
-        + heap.member()
+        + smallestReplica.member()
         + ": "
-        + HeapBudget.adviceForIndex(heap.bytes(), indexBytes);
+        + HeapBudget.adviceForIndex(smallestReplica.bytes(), indexBytes);
   }
 }

@@ -1,12 +1,12 @@
 package synod.node.state;
 
 import java.util.Set;
+import synod.model.internal.FormatVersion;
 
 /**
  * A consistent view of a node's replica at one moment, excluding its progress through the log.
  *
- * @param programVersion the highest {@link synod.model.internal.FormatVersion} that this node's
- *     software supports
+ * @param programVersion the highest {@link FormatVersion} that this node's software supports
  * @param clusterVersion the cluster's format version, as of the last applied entry
  * @param compacted the last compacted revision
  * @param historyBytes the size of the history, including compacted changes that aren't deleted yet
@@ -27,6 +27,10 @@ public record ReplicaView(
     long resultBytes,
     boolean hasObsoleteResults,
     Set<String> differing) {
+  /** The view until the replica has been opened. */
+  public static final ReplicaView INITIAL =
+      new ReplicaView(
+          FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, 0, false, Set.of());
 
   /** Whether records remain that only further log entries delete. */
   public boolean needsCleanup() {

@@ -30,7 +30,7 @@ public final class RequestQueue {
   /** Makes the gateway call {@link #take}; null while the queue is closed. */
   private @Nullable Runnable wake;
 
-  RequestQueue(BooleanSupplier isGatewayUp) {
+  public RequestQueue(BooleanSupplier isGatewayUp) {
     this.isGatewayUp = isGatewayUp;
   }
 

@@ -1,6 +1,7 @@
 /**
- * The state that a node's actors share, and on which safety, admission and the roles depend. Each
- * value has one writer, which its class names, and any thread may read it.
+ * The facts that a node's actors publish. Each fact is an immutable value with one owner, which
+ * holds its {@link synod.node.state.Publisher}. Any other code receives only a {@link
+ * synod.node.state.Fact}, which any thread may read.
  *
  * <p>Internal API: may change in any release.
  */

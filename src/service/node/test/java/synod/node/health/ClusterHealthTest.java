@@ -24,10 +24,10 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.HeapBudget;
 import synod.node.health.ClusterHealth.Verdict;
-import synod.node.message.NodeCondition;
-import synod.node.message.NodeCondition.Backup;
-import synod.node.message.NodeCondition.Software;
-import synod.node.message.NodeCondition.Space;
+import synod.node.state.NodeCondition;
+import synod.node.state.NodeCondition.Backup;
+import synod.node.state.NodeCondition.Software;
+import synod.node.state.NodeCondition.Space;
 import synod.paxos.Ballot;
 
 class ClusterHealthTest {

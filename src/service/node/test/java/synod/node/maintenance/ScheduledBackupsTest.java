@@ -20,13 +20,13 @@ import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
 import synod.model.internal.FormatVersion;
+import synod.node.TestFacts;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
-import synod.node.health.NodeStatus;
-import synod.node.state.NodeFacts;
-import synod.node.state.NodeState;
+import synod.node.health.NodeMonitor;
+import synod.node.state.RoleState;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.storage.Restore;
@@ -45,8 +45,8 @@ class ScheduledBackupsTest {
 
   @TempDir Path directory;
   private NodeConfig config;
-  private NodeState state;
-  private NodeStatus status;
+  private TestFacts facts;
+  private NodeMonitor monitor;
   private ScheduledBackups backups;
 
   @BeforeEach
@@ -75,24 +75,27 @@ class ScheduledBackupsTest {
   private void start(String cluster, String origin) {
     Map<String, Members.Vote> votes = Map.of("n1", new Members.Vote(TestMembers.DISK, 1));
     Members members = Members.founding(cluster, origin, config.nodes(), config.quorums(), votes);
-    state = NodeState.initial(config);
-    status = new NodeStatus(state);
-    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, state.views());
+    facts = new TestFacts(config);
+    monitor = facts.monitor;
+    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, facts.views);
     TestMembers.publish(
-        state,
+        facts,
         new MemberState.Voting(VotingRight.FULL),
         TestMembers.formed(NodeRecord.empty(TestMembers.DISK), members));
-    state
-        .facts()
-        .update(view -> view.withRole(Role.LEARNER, role -> role.in(NodeFacts.RoleState.UP)));
-    state.access().confirmCurrent(true);
+    facts.role(Role.LEARNER, role -> role.in(RoleState.UP));
+    facts.confirmByRead(true);
     hear(true, 0);
     backups =
-        new ScheduledBackups(config, config.housekeeping().backups().orElseThrow(), state, status);
+        new ScheduledBackups(
+            config,
+            config.housekeeping().backups().orElseThrow(),
+            facts.backups,
+            monitor,
+            facts.views);
   }
 
   private void hear(boolean leader, long chosen) {
-    state.facts().update(view -> view.withLearner(view.leader(), leader, chosen, 0, 1));
+    facts.learned(leader, chosen, 0, 1);
   }
 
   private void runAt(int... minutes) {
@@ -116,7 +119,7 @@ class ScheduledBackupsTest {
     runAt(0, 59, 60, 119, 120, 121);
 
     assertThat(files()).containsExactly("20260131T010000Z-a.db", "20260131T020000Z-a.db");
-    assertThat(status.lastBackup()).contains(MIDNIGHT.plus(Duration.ofHours(2)));
+    assertThat(monitor.backups().last()).contains(MIDNIGHT.plus(Duration.ofHours(2)));
     assertThat(BackupFile.verify(own().resolve(files().get(1))).summary().revision()).isOne();
   }
 
@@ -125,7 +128,7 @@ class ScheduledBackupsTest {
     runAt(0);
     start("a");
     runAt(30);
-    assertThat(status.lastBackup()).contains(MIDNIGHT);
+    assertThat(monitor.backups().last()).contains(MIDNIGHT);
 
     runAt(60);
     assertThat(files()).containsExactly("20260131T000000Z-a.db", "20260131T010000Z-a.db");
@@ -178,20 +181,20 @@ class ScheduledBackupsTest {
     hear(false, 0);
     runAt(0);
     hear(true, 0);
-    state.access().confirmCurrent(false);
+    facts.confirmByRead(false);
     runAt(1);
-    state.access().confirmCurrent(true);
+    facts.confirmByRead(true);
     hear(true, 1);
     runAt(2);
-    assertThat(status.lastBackup()).isEmpty();
+    assertThat(monitor.backups().last()).isEmpty();
 
-    state.facts().update(view -> view.withLearner(view.leader(), true, 1_000_000, 1, 1));
+    facts.learned(true, 1_000_000, 1, 1);
     runAt(3);
-    assertThat(status.lastBackup()).isEmpty();
+    assertThat(monitor.backups().last()).isEmpty();
 
-    state.facts().update(view -> view.withLearner(view.leader(), true, 2, 1, 1));
+    facts.learned(true, 2, 1, 1);
     runAt(4);
-    assertThat(status.lastBackup()).isPresent();
+    assertThat(monitor.backups().last()).isPresent();
   }
 
   @Test
@@ -199,19 +202,19 @@ class ScheduledBackupsTest {
     runAt(0);
     Path obstacle = Files.createDirectories(own().resolve("unverified.part/obstacle"));
     runAt(60);
-    assertThat(status.backupProblem()).isPresent();
-    assertThat(status.lastBackup()).contains(MIDNIGHT);
+    assertThat(monitor.backups().problem()).isPresent();
+    assertThat(monitor.backups().last()).contains(MIDNIGHT);
 
     Files.delete(obstacle);
     runAt(64, 65);
-    assertThat(status.backupProblem()).isEmpty();
+    assertThat(monitor.backups().problem()).isEmpty();
     assertThat(files()).containsExactly("20260131T000000Z-a.db", "20260131T010500Z-a.db");
   }
 
   @Test
   void aBackupThatDoesNotFitDeletesNothing() throws IOException {
     runAt(0);
-    try (ReadView view = state.views().pin()) {
+    try (ReadView view = facts.views.pin()) {
       BackupWriter writer = new BackupWriter(view, "", 1 << 20);
       BackupDirectory full = new BackupDirectory(own(), "a", Optional.empty());
       assertThatThrownBy(() -> full.add(writer, Instant.now(), 1, directory, Long.MAX_VALUE))

@@ -13,11 +13,9 @@ import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.TestRequests;
 import synod.node.TestViews;
 import synod.node.message.GatewayMessage;
 import synod.node.role.SingleNode;
-import synod.node.state.LogTime;
 import synod.node.state.ReplicaView;
 import synod.node.state.RequestQueue;
 import synod.paxos.Ballot;
@@ -29,17 +27,17 @@ class SweepPaceTest {
   @Test
   void theNextStepFollowsAfterThreeTimesTheDurationOfTheLastStep() {
     TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
-    RequestQueue queue = node.context.state().queue();
+    RequestQueue queue = node.facts.queue;
     queue.open(() -> node.roles.gateway().send(new GatewayMessage.RequestsQueued()));
     int version = node.context.formatVersion();
-    node.context.facts().update(view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
-    node.context.state().access().confirmCurrent(true);
-    node.context
-        .state()
+    node.facts.update(view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
+    node.facts.confirmByRead(true);
+    node.facts
+        .learner
         .replica()
-        .update(new ReplicaView(version, version, 1, 0, 0, true, 0, false, Set.of()));
+        .publish(new ReplicaView(version, version, 1, 0, 0, true, 0, false, Set.of()));
     node.kit.spawn(
-        HousekeepingActor.create(node.env, TestRequests.of(node.context), () -> LogTime.INITIAL),
+        node.facts.wiring.housekeepingActor(node.env, node.facts.requests()),
         DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
     gateway.expectMessageClass(GatewayMessage.RequestsQueued.class);
     RequestQueue.Call first = queue.take().remove();

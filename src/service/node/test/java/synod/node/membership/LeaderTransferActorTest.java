@@ -15,11 +15,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.FormatVersion;
 import synod.node.NoTransport;
+import synod.node.TestFacts;
 import synod.node.TestMembers;
 import synod.node.TestViews;
+import synod.node.admin.LeaderTransfer;
+import synod.node.admin.LeaderTransfer.Result;
 import synod.node.config.ConfigFiles;
 import synod.node.message.LeaderMessage;
-import synod.node.message.LeaderMessage.Result;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.peer.Peers;
@@ -43,26 +45,22 @@ class LeaderTransferActorTest {
               .withFallback(ConfigFiles.DEFAULT.load()));
   private final ManualTime time = ManualTime.get(kit.system());
   private final AtomicLong nanos = new AtomicLong(1_000_000_000L);
+  private final TestFacts facts = new TestFacts(RoleActorTest.config());
   private final NodeContext node =
-      new NodeContext(
-          RoleActorTest.config(),
-          new FakeStorage(),
-          nanos::get,
-          () -> 0,
-          new Random(1),
-          FormatVersion.LATEST);
+      facts.wiring.context(
+          new FakeStorage(), nanos::get, () -> 0, new Random(1), FormatVersion.LATEST);
   private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
-  private final TestProbe<LeaderMessage.Moved> asker = kit.createTestProbe("asker");
+  private final TestProbe<LeaderTransfer> asker = kit.createTestProbe("asker");
   private ActorRef<LeaderMessage> actor;
 
   @BeforeEach
   void start() {
-    LocalRoles roles = new LocalRoles(node);
-    TestMembers.vote(node);
+    LocalRoles roles = facts.wiring.localRoles(node);
+    TestMembers.vote(facts);
     Peers peers = new Peers(node, roles, new NoTransport());
     roles.proposer().bind(proposer.getRef());
     leaderIs(OTHER);
-    actor = kit.spawn(LeaderTransferActor.create(node, peers));
+    actor = kit.spawn(LeaderTransferActor.create(node, peers, facts.monitor));
   }
 
   @AfterEach
@@ -71,7 +69,7 @@ class LeaderTransferActorTest {
   }
 
   private void leaderIs(Ballot leader) {
-    node.facts().update(view -> TestViews.serving(view, leader));
+    facts.update(view -> TestViews.serving(view, leader));
   }
 
   private void move() {
@@ -80,8 +78,8 @@ class LeaderTransferActorTest {
 
   /** The actor sets its timer after it has sent a handover, so time must not pass before that. */
   private void pass(Duration duration) {
-    TestProbe<LeaderMessage.Moved> idle = kit.createTestProbe();
-    String leader = node.facts().view().leader().proposer();
+    TestProbe<LeaderTransfer> idle = kit.createTestProbe();
+    String leader = facts.monitor.summary().leader().proposer();
     actor.tell(new LeaderMessage.Move(leader, Duration.ZERO, idle.getRef()));
     idle.receiveMessage();
 
@@ -103,7 +101,7 @@ class LeaderTransferActorTest {
 
     leaderIs(MINE);
 
-    asker.expectMessage(new LeaderMessage.Moved(Result.MOVED, MINE));
+    asker.expectMessage(new LeaderTransfer(Result.MOVED, MINE));
     pass(Duration.ofMillis(200));
     proposer.expectNoMessage(Duration.ZERO);
   }
@@ -127,7 +125,7 @@ class LeaderTransferActorTest {
 
     pass(Duration.ofSeconds(2));
 
-    asker.expectMessage(new LeaderMessage.Moved(Result.NOT_IN_TIME, OTHER));
+    asker.expectMessage(new LeaderTransfer(Result.NOT_IN_TIME, OTHER));
     proposer.expectNoMessage(Duration.ZERO);
   }
 
@@ -136,16 +134,16 @@ class LeaderTransferActorTest {
     leaderIs(MINE);
     move();
 
-    asker.expectMessage(new LeaderMessage.Moved(Result.LED_ALREADY, MINE));
+    asker.expectMessage(new LeaderTransfer(Result.LED_ALREADY, MINE));
     proposer.expectNoMessage(Duration.ZERO);
   }
 
   @Test
   void noNodeIsAskedWhileThereIsNoLeader() {
-    node.facts().update(TestViews::unheard);
+    facts.loseLeader();
     move();
 
-    asker.expectMessage(new LeaderMessage.Moved(Result.NO_LEADER, OTHER));
+    asker.expectMessage(new LeaderTransfer(Result.NO_LEADER, OTHER));
     proposer.expectNoMessage(Duration.ZERO);
   }
 }

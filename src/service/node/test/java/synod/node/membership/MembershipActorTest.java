@@ -35,11 +35,10 @@ class MembershipActorTest {
             first.votes(),
             first.addedAs(),
             first.losses());
-    ActorRef<MembersMessage> actor =
-        node.kit.spawn(MembershipActor.create(node.env, MembershipActor.core(node.context)));
+    ActorRef<MembersMessage> actor = node.kit.spawn(node.facts.membershipActor(node.env));
     TestProbe<PollResult> asker = node.kit.createTestProbe();
 
-    node.context.membership().reach(next.toEpoch());
+    node.facts.learner.position().update(position -> position.reaching(next.toEpoch()));
     actor.tell(new MembersMessage.Poll(asker.getRef()));
 
     RoleProgress reported = asker.receiveMessage().reports().get("n1").progress();

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import synod.membership.Member;
 import synod.membership.Members;
 import synod.model.internal.Command;
-import synod.node.message.NodeCondition;
 import synod.node.state.LogReserve;
+import synod.node.state.NodeCondition;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 

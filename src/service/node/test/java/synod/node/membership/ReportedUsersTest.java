@@ -8,27 +8,31 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.AccessControl;
-import synod.node.message.NodeCondition.Users;
+import synod.node.TestFacts;
 import synod.node.role.RoleActorTest;
 import synod.node.state.AccessKnowledge;
-import synod.node.state.NodeState;
+import synod.node.state.NodeCondition.Users;
 
 class ReportedUsersTest {
   private static final long LAG = AccessKnowledge.USERS_LAG_MAX.toNanos();
 
-  private final AccessKnowledge access = NodeState.initial(RoleActorTest.config()).access();
-  private final ReportedUsers reports = new ReportedUsers(access, true);
+  private final TestFacts facts = new TestFacts(RoleActorTest.config());
+  private final AccessKnowledge access = facts.monitor.access();
+  private final ReportedUsers reports = new ReportedUsers(facts.membership.users(), access, true);
 
   private void replicaHas(long revision, boolean areEnabled) {
     AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
-    access.control(
-        new AccessControl(
-            revision,
-            areEnabled,
-            new byte[1],
-            new TreeMap<>(Map.of("root", root)),
-            new TreeMap<>()));
-    access.confirmCurrent(true);
+    facts
+        .learner
+        .users()
+        .publish(
+            new AccessControl(
+                revision,
+                areEnabled,
+                new byte[1],
+                new TreeMap<>(Map.of("root", root)),
+                new TreeMap<>()));
+    facts.confirmByRead(true);
   }
 
   private void hear(long now, Users... reported) {

@@ -13,6 +13,7 @@ import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
 import synod.membership.RoleProgress;
 import synod.node.role.RoleActorTest;
+import synod.node.state.NodeCondition;
 
 class NodeConditionTest {
   private static final NodeCondition.Space SPACE =

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.node.Node;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.TestCluster;
-import synod.node.message.LiveView;
+import synod.node.TestFacts;
+import synod.node.admin.LiveView;
 import synod.node.message.RelayMessage;
 
 /**
@@ -86,7 +87,7 @@ class RelayIT {
   }
 
   private static Shown show(Node node) {
-    Shown shown = new Shown(node.services());
+    Shown shown = new Shown(node.api());
     shown.relay.tell(new RelayMessage.Open(shown));
     return shown;
   }
@@ -106,9 +107,9 @@ class RelayIT {
     private final AtomicInteger failures = new AtomicInteger();
     private volatile boolean watched;
 
-    private Shown(NodeServices services) {
-      node = services.config().self().name();
-      relay = services.relay();
+    private Shown(NodeApi nodeApi) {
+      node = nodeApi.config().self().name();
+      relay = TestFacts.actors(nodeApi).relay();
     }
 
     @Override

@@ -32,7 +32,7 @@ class AcceptorActorTest {
   @RegisterExtension final SingleNode node = new SingleNode();
   private final TestProbe<ProposerMessage> proposer = node.probe(node.roles.proposer());
   private final ActorRef<AcceptorMessage> acceptor =
-      node.start(Role.ACCEPTOR, AcceptorActor.create(node.env));
+      node.start(Role.ACCEPTOR, node.facts.wiring.acceptorActor(node.env));
 
   @Test
   void votesOnlyAfterTheValueIsDurable() {
@@ -71,7 +71,7 @@ class AcceptorActorTest {
     next(proposer, Message.Accepted.class);
 
     acceptor.tell(new RoleMessage.Stop(Duration.ofDays(1_000)));
-    TestCluster.await(() -> !node.context.status().view().isUp(Role.ACCEPTOR), "it is down");
+    TestCluster.await(() -> !node.facts.monitor.summary().isUp(Role.ACCEPTOR), "it is down");
     node.roles.lifecycle(Role.ACCEPTOR).endDowntime();
     node.awaitRestart(Role.ACCEPTOR);
 

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.FormatVersion;
+import synod.node.TestFacts;
+import synod.node.admin.ChaosResult;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
 import synod.node.message.AcceptorMessage;
@@ -42,16 +44,12 @@ class ChaosActorTest {
               .withFallback(ConfigFactory.parseString("akka.actor.provider = local"))
               .withFallback(ConfigFiles.DEFAULT.load()));
   private final ManualTime time = ManualTime.get(kit.system());
-  private final TestProbe<ChaosMessage.Acknowledgement> answers = kit.createTestProbe();
+  private final TestProbe<ChaosResult> answers = kit.createTestProbe();
+  private final TestFacts facts = new TestFacts(RoleActorTest.config());
   private final NodeContext node =
-      new NodeContext(
-          RoleActorTest.config(),
-          new FakeStorage(),
-          () -> 0,
-          () -> 0,
-          new Random(1),
-          FormatVersion.LATEST);
-  private final LocalRoles roles = new LocalRoles(node);
+      facts.wiring.context(
+          new FakeStorage(), () -> 0, () -> 0, new Random(1), FormatVersion.LATEST);
+  private final LocalRoles roles = facts.wiring.localRoles(node);
 
   @AfterEach
   void end() {
@@ -81,7 +79,7 @@ class ChaosActorTest {
   void itIsOffByDefault() {
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
     roles.acceptor().bind(acceptor.getRef());
-    kit.spawn(ChaosActor.create(node, roles));
+    kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary));
 
     time.expectNoMessageFor(MINUTE, acceptor);
   }
@@ -92,7 +90,8 @@ class ChaosActorTest {
     TestProbe<LearnerMessage> learner = kit.createTestProbe();
     roles.acceptor().bind(acceptor.getRef());
     roles.learner().bind(learner.getRef());
-    configure(kit.spawn(ChaosActor.create(node, roles)), Set.of(Role.ACCEPTOR));
+    configure(
+        kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary)), Set.of(Role.ACCEPTOR));
 
     time.timePasses(MINUTE);
     Duration downtime = ((RoleMessage.Stop) acceptor.receiveMessage()).downtime();
@@ -109,7 +108,8 @@ class ChaosActorTest {
   private List<Duration> downtimes() {
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
     roles.acceptor().bind(acceptor.getRef());
-    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
+    ActorRef<ChaosMessage> chaos =
+        kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary));
     configure(chaos, Set.of(Role.ACCEPTOR));
     List<Duration> downtimes = new ArrayList<>();
     while (downtimes.size() < 10) {
@@ -131,7 +131,8 @@ class ChaosActorTest {
   void itCanBeSwitchedOff() {
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
     roles.acceptor().bind(acceptor.getRef());
-    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
+    ActorRef<ChaosMessage> chaos =
+        kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary));
     configure(chaos, Set.of(Role.ACCEPTOR));
     configure(chaos, Set.of());
 
@@ -143,7 +144,8 @@ class ChaosActorTest {
   void aSingleShotHitsOnlyARoleThatIsUp() {
     TestProbe<ProposerMessage> proposer = kit.createTestProbe();
     roles.proposer().bind(proposer.getRef());
-    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
+    ActorRef<ChaosMessage> chaos =
+        kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary));
 
     chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, Duration.ofSeconds(3), answers.getRef()));
     assertThat(answers.receiveMessage().accepted()).isTrue();
@@ -151,7 +153,7 @@ class ChaosActorTest {
 
     roles.lifecycle(Role.PROPOSER).stopped(Duration.ofSeconds(3));
     chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, null, answers.getRef()));
-    ChaosMessage.Acknowledgement refused = answers.receiveMessage();
+    ChaosResult refused = answers.receiveMessage();
     assertThat(refused.accepted()).isFalse();
     assertThat(refused.detail()).contains("proposer of n1 is not up");
   }

@@ -20,7 +20,6 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.TestCluster;
-import synod.node.TestRequests;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
@@ -40,11 +39,11 @@ class GatewayActorTest {
       new Operation.LinearizableRead(new Query.Get(new byte[] {1}));
 
   @RegisterExtension final SingleNode node = new SingleNode();
-  private final RequestQueue queue = node.context.state().queue();
+  private final RequestQueue queue = node.facts.queue;
   private final TestProbe<ProposerMessage> leader = node.probe(node.roles.proposer());
 
   private final ActorRef<GatewayMessage> gateway =
-      node.start(Role.GATEWAY, GatewayActor.create(node.env));
+      node.start(Role.GATEWAY, node.facts.wiring.gatewayActor(node.env));
 
   @Test
   void asksTheLeaderForAReadIndexAndReadsTheFirstViewThatHasIt() {
@@ -100,10 +99,10 @@ class GatewayActorTest {
 
   @Test
   void theNodesOwnHeapLimitsWritesBeforeAnyHeapWasReported() {
-    node.context.state().heaps().indexBytes(node.context.config().admission().heap());
+    node.facts.indexBytes(node.context.config().admission().heap());
 
     Operation open = new Operation.Write(new Command.OpenSession(60_000));
-    assertThat(TestRequests.of(node.context).submitAsNode(open, null, TIMEOUT))
+    assertThat(node.facts.requests().submitAsNode(open, null, TIMEOUT))
         .succeedsWithin(TIMEOUT)
         .isInstanceOfSatisfying(
             Outcome.Refused.class,

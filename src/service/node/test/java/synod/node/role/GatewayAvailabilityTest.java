@@ -27,8 +27,8 @@ import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NoTransport;
+import synod.node.TestFacts;
 import synod.node.TestMembers;
-import synod.node.TestRequests;
 import synod.node.TestViews;
 import synod.node.config.HeapBudget;
 import synod.node.message.GatewayMessage;
@@ -37,7 +37,8 @@ import synod.node.request.Requests;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;
-import synod.node.state.MemberHeaps;
+import synod.node.state.GatewayLoad;
+import synod.node.state.Publisher;
 import synod.node.state.RequestQueue;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
@@ -56,18 +57,14 @@ class GatewayAvailabilityTest {
   private static final Command PUT =
       new Command.Put(new byte[100], new byte[0], Command.Condition.NONE, false);
 
+  private final TestFacts facts = new TestFacts(RoleActorTest.config());
   private final NodeContext node =
-      new NodeContext(
-          RoleActorTest.config(),
-          new FakeStorage(),
-          () -> NOW,
-          () -> 1,
-          new Random(1),
-          FormatVersion.LATEST);
-  private final LocalRoles roles = new LocalRoles(node);
+      facts.wiring.context(
+          new FakeStorage(), () -> NOW, () -> 1, new Random(1), FormatVersion.LATEST);
+  private final LocalRoles roles = facts.wiring.localRoles(node);
   private final Queue<Runnable> readers = new ArrayDeque<>();
   private final TestInbox<GatewayMessage> self = TestInbox.create();
-  private final Requests requests = TestRequests.of(node);
+  private final Requests requests = facts.requests();
   private final TestInbox<Done> leaving = TestInbox.create();
   private KvStateMachine machine;
   private BehaviorTestKit<GatewayMessage> gateway;
@@ -77,15 +74,22 @@ class GatewayAvailabilityTest {
     roles.gateway().bind(self.getRef());
     machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
     ReaderThreads threads = new ReaderThreads(readers::add, readers::add);
-    TestMembers.vote(node);
+    TestMembers.vote(facts);
     RoleEnvironment env =
         new RoleEnvironment(node, roles, new Peers(node, roles, new NoTransport()));
     // This kit runs no timers, and delivers the actor's messages to itself only when asked to.
-    gateway = BehaviorTestKit.create(GatewayActor.unsupervised(env, threads));
-    while (!node.facts().view().isUp(Role.GATEWAY)) {
+    gateway =
+        BehaviorTestKit.create(
+            GatewayActor.unsupervised(
+                env,
+                new Publisher<>(GatewayLoad.NONE),
+                facts.queue,
+                facts.membership.limits().fact(),
+                threads));
+    while (!facts.monitor.summary().isUp(Role.GATEWAY)) {
       gateway.runOne();
     }
-    node.state().access().confirmCurrent(true);
+    facts.confirmByRead(true);
   }
 
   private void receive(GatewayMessage message) {
@@ -122,12 +126,12 @@ class GatewayAvailabilityTest {
   @Test
   void shortKeysThatTimedOutTakeRoomInTheIndexUntilTheLearnerHasPassedThem() {
     long heap = 16 << 20;
-    node.state().heaps().reported(node.name(), heap, List.of(node.config().self()));
-    long room = node.state().heaps().roomForPendingKeys();
+    facts.heap(heap);
+    long room = facts.monitor.admission().heaps().roomForPendingKeys(0);
     List<RequestQueue.Call> barriers = new ArrayList<>();
     for (long keyBytes = 0; !put().isDone(); keyBytes += 100) {
       assertThat(keyBytes).isLessThan(room);
-      for (RequestQueue.Call call : node.state().queue().take()) {
+      for (RequestQueue.Call call : facts.queue.take()) {
         Operation.Write write = (Operation.Write) call.request().operation();
         if (write.command().bare() instanceof Command.Tick) {
           barriers.add(call);
@@ -150,26 +154,25 @@ class GatewayAvailabilityTest {
   @Test
   void overwritesCannotGrowTheIndexBeyondWhatARestartLoads() {
     long heap = 16 << 20;
-    MemberHeaps heaps = node.state().heaps();
-    heaps.reported(node.name(), heap, List.of(node.config().self()));
+    facts.heap(heap);
     storeKeyOfPut();
 
-    heaps.indexBytes(HeapBudget.loadableIndex(heap) - 10);
+    facts.indexBytes(HeapBudget.loadableIndex(heap) - 10);
     assertThat(put().getNow(null))
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> assertThat(refused.reason()).isEqualTo(Reason.QUOTA_EXCEEDED));
 
-    heaps.indexBytes(HeapBudget.KEY_INDEX.of(heap));
+    facts.indexBytes(HeapBudget.KEY_INDEX.of(heap));
     assertThat(put()).isNotDone();
   }
 
   @Test
   void overwritesContinueIfAMemberHasTooSmallAHeapForTheIndex() {
     long heap = 16 << 20;
-    node.state().heaps().reported(node.name(), heap, List.of(node.config().self()));
+    facts.heap(heap);
     storeKeyOfPut();
-    node.state().heaps().indexBytes(heap);
+    facts.indexBytes(heap);
 
     assertThat(put()).isNotDone();
     assertThat(put()).isNotDone();
@@ -182,7 +185,7 @@ class GatewayAvailabilityTest {
     requests.submit(
         Principal.NODE, new Operation.LinearizableRead(ofPrefix), null, Duration.ofSeconds(1));
 
-    assertThat(node.state().queue().take().element().request().operation())
+    assertThat(facts.queue.take().element().request().operation())
         .isEqualTo(new Operation.LinearizableRead(new Query.Revisions()));
   }
 
@@ -234,7 +237,7 @@ class GatewayAvailabilityTest {
 
   @Test
   void theNodesOwnRequestsAreAnsweredWhileTheGatewayIsDown() {
-    node.facts().update(view -> TestViews.serving(view, Ballot.NONE));
+    facts.update(view -> TestViews.serving(view, Ballot.NONE));
     roles.lifecycle(Role.GATEWAY).stopped(Duration.ofSeconds(1));
 
     assertThat(read())
@@ -245,7 +248,7 @@ class GatewayAvailabilityTest {
 
   @Test
   void aNodeThatMustNotServeRefusesEvenAStaleRead() {
-    TestMembers.publish(node, new MemberState.Removed(VotingRight.NONE, false), TestMembers.DISK);
+    TestMembers.publish(facts, new MemberState.Removed(VotingRight.NONE, false), TestMembers.DISK);
 
     assertThat(read())
         .isCompletedWithValue(new Outcome.Refused(Reason.UNAVAILABLE, requests.whyNotServing()));

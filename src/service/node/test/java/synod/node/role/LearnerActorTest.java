@@ -44,7 +44,11 @@ class LearnerActorTest {
   private volatile Runnable onApplied = () -> applier = Thread.currentThread().getName();
 
   private final ActorRef<LearnerMessage> learner =
-      node.start(Role.LEARNER, LearnerActor.create(node.env, logTime -> onApplied.run()));
+      node.start(Role.LEARNER, node.facts.wiring.learnerActor(node.env));
+
+  LearnerActorTest() {
+    node.facts.learner.logTime().fact().listen((before, after) -> onApplied.run());
+  }
 
   @Test
   void wakesTheGatewayWhenItHasPublishedAView() {
@@ -95,7 +99,7 @@ class LearnerActorTest {
   @Test
   void aSnapshotOnAnotherDiskThanTheOneThatVotesLetsNoAcceptorTrimItsLog() {
     TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
-    TestMembers.publish(node.context, new MemberState.CatchingUp(""), "another disk");
+    TestMembers.publish(node.facts, new MemberState.CatchingUp(""), "another disk");
     threadThatApplies(1, entryThatPuts(KEY, VALUE));
     learner.tell(new LearnerMessage.SnapshotTaken(new Snapshot(1, "first", 1)));
     threadThatApplies(2, put(2, VALUE));
@@ -103,7 +107,7 @@ class LearnerActorTest {
     learner.tell(new LearnerMessage.ReportQuery(caughtUp.getRef()));
     caughtUp.receiveMessage();
 
-    TestMembers.vote(node.context);
+    TestMembers.vote(node.facts);
     learner.tell(new LearnerMessage.SnapshotTaken(new Snapshot(2, "second", 1)));
 
     assertThat(next(acceptor, Message.Durable.class).slot()).isEqualTo(2);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import synod.model.internal.FormatVersion;
 import synod.node.NoTransport;
 import synod.node.TestCluster;
+import synod.node.TestFacts;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.message.RoleMessage;
@@ -44,23 +45,23 @@ public final class SingleNode implements AfterEachCallback {
               .withFallback(ConfigFiles.DEFAULT.load()));
   private final AtomicLong nanos = new AtomicLong(1_000_000_000L);
   public final FakeStorage disk = new FakeStorage();
+  public final TestFacts facts = new TestFacts(RoleActorTest.config());
   public final NodeContext context =
-      new NodeContext(
-          RoleActorTest.config(), disk, nanos::get, () -> 1, new Random(1), FormatVersion.LATEST);
-  public final LocalRoles roles = new LocalRoles(context);
+      facts.wiring.context(disk, nanos::get, () -> 1, new Random(1), FormatVersion.LATEST);
+  public final LocalRoles roles = facts.wiring.localRoles(context);
 
   public final Peers peers = new Peers(context, roles, new NoTransport());
   public final RoleEnvironment env = new RoleEnvironment(context, roles, peers);
 
   public SingleNode() {
-    TestMembers.vote(context);
+    TestMembers.vote(facts);
   }
 
   /** Spawns a role and waits until it is up. */
   public <M> ActorRef<M> start(Role role, Behavior<M> behavior) {
     ActorRef<M> actor = kit.spawn(behavior, role.label());
     roles.get(role).bind(actor.unsafeUpcast());
-    TestCluster.await(() -> context.status().view().isUp(role), role + " is up");
+    TestCluster.await(() -> facts.monitor.summary().isUp(role), role + " is up");
     return actor;
   }
 
@@ -85,11 +86,11 @@ public final class SingleNode implements AfterEachCallback {
 
   /** Advances time until a stopped role is up again. */
   public void awaitRestart(Role role) {
-    TestCluster.await(() -> !context.status().view().isUp(role), role + " is down");
+    TestCluster.await(() -> !facts.monitor.summary().isUp(role), role + " is down");
     TestCluster.await(
         () -> {
           pass(STEP);
-          return context.status().view().isUp(role);
+          return facts.monitor.summary().isUp(role);
         },
         role + " is up again");
   }

@@ -11,8 +11,10 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.TestCluster;
+import synod.node.TestFacts;
+import synod.node.admin.LeaderTransfer;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderMessage;
@@ -25,27 +27,38 @@ class SupervisionIT {
   @Test
   void anExceptionDoesNotStopAnAuxiliaryActor() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
-      NodeServices node = cluster.node("n1").services();
+      NodeApi node = cluster.node("n1").api();
 
-      node.leadership().tell(move("nobody", node.system().ignoreRef()));
-      LeaderMessage.Moved moved =
-          ask(node, node.leadership(), (ActorRef<LeaderMessage.Moved> to) -> move("n1", to));
-      assertThat(moved.result()).isEqualTo(LeaderMessage.Result.LED_ALREADY);
+      TestFacts.actors(node)
+          .leadership()
+          .tell(move("nobody", TestFacts.actors(node).system().ignoreRef()));
+      LeaderTransfer moved =
+          ask(
+              node,
+              TestFacts.actors(node).leadership(),
+              (ActorRef<LeaderTransfer> to) -> move("n1", to));
+      assertThat(moved.result()).isEqualTo(LeaderTransfer.Result.LED_ALREADY);
 
-      node.chaos().tell(new ChaosMessage.Kill(null, null, node.system().ignoreRef()));
-      NodeConfig.Chaos schedule = ask(node, node.chaos(), ChaosMessage.Describe::new);
+      TestFacts.actors(node)
+          .chaos()
+          .tell(new ChaosMessage.Kill(null, null, TestFacts.actors(node).system().ignoreRef()));
+      NodeConfig.Chaos schedule =
+          ask(node, TestFacts.actors(node).chaos(), ChaosMessage.Describe::new);
       assertThat(schedule.roles()).isEmpty();
     }
   }
 
-  private static LeaderMessage move(String to, ActorRef<LeaderMessage.Moved> replyTo) {
+  private static LeaderMessage move(String to, ActorRef<LeaderTransfer> replyTo) {
     return new LeaderMessage.Move(to, Duration.ofMillis(100), replyTo);
   }
 
-  private static <Q, A> A ask(
-      NodeServices node, ActorRef<Q> actor, Function<ActorRef<A>, Q> question) {
+  private static <Q, A> A ask(NodeApi node, ActorRef<Q> actor, Function<ActorRef<A>, Q> question) {
     CompletionStage<A> answer =
-        AskPattern.ask(actor, question::apply, Duration.ofSeconds(10), node.system().scheduler());
+        AskPattern.ask(
+            actor,
+            question::apply,
+            Duration.ofSeconds(10),
+            TestFacts.actors(node).system().scheduler());
     return answer.toCompletableFuture().join();
   }
 }

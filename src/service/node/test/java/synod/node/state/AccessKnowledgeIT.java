@@ -15,10 +15,9 @@ import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.TestCluster;
 import synod.node.config.FreePorts;
-import synod.node.message.ChaosMessage;
 import synod.node.request.Requests;
 import synod.paxos.Role;
 
@@ -43,11 +42,11 @@ class AccessKnowledgeIT {
   }
 
   private static boolean knows(TestCluster cluster, String name) {
-    return cluster.node(name).services().state().access().isKnown();
+    return cluster.node(name).api().monitor().access().isKnown();
   }
 
   private static Outcome readStale(TestCluster cluster, Duration timeout) {
-    Requests requests = cluster.node("n1").services().requests();
+    Requests requests = cluster.node("n1").api().requests();
     Operation read = new Operation.StaleRead(new Query.Revisions(), 0);
     return requests.submitAsNode(read, null, timeout).toCompletableFuture().join();
   }
@@ -104,8 +103,8 @@ class AccessKnowledgeIT {
       TestCluster.await(() -> !knows(cluster, "n3"), "n3 has noticed the change");
       assertThat(knows(cluster, "n2")).isTrue();
 
-      NodeServices stopped = cluster.node("n3").services();
-      stopped.chaos().tell(new ChaosMessage.Restart(Role.LEARNER, stopped.system().ignoreRef()));
+      NodeApi stopped = cluster.node("n3").api();
+      stopped.admin().restart(Role.LEARNER);
       TestCluster.await(() -> knows(cluster, "n3"), "n3 has the users");
     }
   }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
@@ -14,11 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.AccessControl;
-import synod.paxos.Role;
+import synod.node.TestFacts;
+import synod.node.role.RoleActorTest;
 
 class FactWaitersTest {
-  private final NodeFacts facts = new NodeFacts("n1", Set.of(Role.GATEWAY));
-  private final AccessKnowledge access = new AccessKnowledge(facts.waiters());
+  private final TestFacts facts = new TestFacts(RoleActorTest.config());
+  private final AccessKnowledge access = facts.monitor.access();
 
   @Test
   void everyChangeThatAffectsReadinessWakesABlockedThread() throws Exception {
@@ -27,6 +28,7 @@ class FactWaitersTest {
         new FutureTask<>(
             () ->
                 facts
+                    .monitor
                     .waiters()
                     .await(
                         () -> {
@@ -39,9 +41,14 @@ class FactWaitersTest {
 
     for (Runnable change :
         List.<Runnable>of(
-            () -> facts.update(NodeFacts.View::withStopping),
-            () -> access.control(AccessControl.NONE),
-            () -> access.confirmCurrent(true))) {
+            facts::beginToStop,
+            () ->
+                facts
+                    .learner
+                    .users()
+                    .publish(
+                        new AccessControl(1, false, new byte[1], new TreeMap<>(), new TreeMap<>())),
+            () -> facts.confirmByRead(true))) {
       assertThat(evaluations.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
       change.run();
     }
@@ -50,21 +57,21 @@ class FactWaitersTest {
 
   @Test
   void theConditionIsEvaluatedEvenIfTheTimeoutHasElapsed() throws Exception {
-    assertThat(facts.waiters().await(() -> true, Duration.ZERO)).isTrue();
-    assertThat(facts.waiters().await(() -> false, Duration.ofMillis(1))).isFalse();
+    assertThat(facts.monitor.waiters().await(() -> true, Duration.ZERO)).isTrue();
+    assertThat(facts.monitor.waiters().await(() -> false, Duration.ofMillis(1))).isFalse();
   }
 
   @Test
   void aConditionIsEvaluatedOnlyWhileItsCallerWaits() {
     AtomicInteger evaluations = new AtomicInteger();
-    facts.waiters().until(() -> evaluations.incrementAndGet() < 0).complete(false);
-    CompletableFuture<Boolean> current = facts.waiters().until(access::hasBeenCurrent);
+    facts.monitor.waiters().until(() -> evaluations.incrementAndGet() < 0).complete(false);
+    CompletableFuture<Boolean> current = facts.monitor.waiters().until(access::hasBeenCurrent);
     assertThat(current).isNotDone();
 
-    access.confirmCurrent(true);
+    facts.confirmByRead(true);
 
     assertThat(current).isCompletedWithValue(true);
-    assertThat(facts.waiters().until(access::hasBeenCurrent)).isCompletedWithValue(true);
+    assertThat(facts.monitor.waiters().until(access::hasBeenCurrent)).isCompletedWithValue(true);
     assertThat(evaluations).hasValue(1);
   }
 
@@ -72,10 +79,11 @@ class FactWaitersTest {
   void aFailingConditionDoesNotFailTheChange() {
     CompletableFuture<Boolean> waiter =
         facts
+            .monitor
             .waiters()
             .until(() -> access.hasBeenCurrent() && Optional.<Boolean>empty().orElseThrow());
 
-    access.confirmCurrent(true);
+    facts.confirmByRead(true);
 
     assertThat(waiter).isCompletedExceptionally();
   }

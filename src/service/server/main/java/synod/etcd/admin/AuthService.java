@@ -88,7 +88,7 @@ public final class AuthService {
             null,
             call.timeout())
         .thenApply(Outcomes::answer)
-        .thenApply(ignored -> resources.services().state().latestAccess());
+        .thenApply(ignored -> resources.nodeApi().monitor().access().latest());
   }
 
   /**

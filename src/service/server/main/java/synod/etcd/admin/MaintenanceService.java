@@ -2,7 +2,6 @@ package synod.etcd.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.actor.typed.javadsl.AskPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -36,11 +35,11 @@ import synod.model.KeyRange;
 import synod.model.internal.Query;
 import synod.model.internal.Selection;
 import synod.model.request.Operation;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
+import synod.node.admin.LeaderTransfer;
 import synod.node.config.NodeConfig;
 import synod.node.health.NotReady;
-import synod.node.message.LeaderMessage;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.server.SharedResources;
 import synod.server.backup.Backups;
 import synod.server.members.EtcdMembers;
@@ -53,7 +52,7 @@ public final class MaintenanceService {
 
   private final SharedResources resources;
   private final Backups backups;
-  private final NodeServices services;
+  private final NodeApi nodeApi;
 
   private final KvService keys;
   private final ViewResponses views;
@@ -62,7 +61,7 @@ public final class MaintenanceService {
   public MaintenanceService(
       SharedResources resources, KvService keys, ViewResponses views, MemberIds ids) {
     this.keys = keys;
-    this.services = resources.services();
+    this.nodeApi = resources.nodeApi();
     this.resources = resources;
     backups = new Backups(resources);
     this.views = views;
@@ -75,22 +74,22 @@ public final class MaintenanceService {
   }
 
   public CompletionStage<StatusResponse> status(StatusRequest request, RpcResponder<?> call) {
-    NodeFacts.View view = services.status().view();
-    long bytes = services.status().replica().dataBytes();
+    NodeSummary view = nodeApi.monitor().summary();
+    long bytes = nodeApi.monitor().replica().dataBytes();
     return completedFuture(
         StatusResponse.newBuilder()
             .setHeader(ids.header(view.revision()))
-            .setVersion(services.config().etcdVersion())
-            .setStorageVersion(clusterVersion(services.config()))
+            .setVersion(nodeApi.config().etcdVersion())
+            .setStorageVersion(clusterVersion(nodeApi.config()))
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(
-                services.status().effectiveQuota(services.config().limits().quotaBytes()))
+                nodeApi.monitor().effectiveQuota(nodeApi.config().limits().quotaBytes()))
             .setLeader(
                 view.leadership().isHeard()
-                    ? EtcdMembers.id(services.members().get(), view.leader().proposer())
+                    ? EtcdMembers.id(nodeApi.monitor().members(), view.leader().proposer())
                     : 0)
-            .setIsLearner(EtcdMembers.isLearner(services))
+            .setIsLearner(EtcdMembers.isLearner(nodeApi))
             .setRaftTerm(ids.term())
             .setRaftIndex(view.progress().chosenSlot())
             .setRaftAppliedIndex(view.appliedSlot())
@@ -98,10 +97,11 @@ public final class MaintenanceService {
             .build());
   }
 
-  private List<String> errors(NodeFacts.View view) {
+  private List<String> errors(NodeSummary view) {
     List<String> errors = new ArrayList<>();
-    for (String node : services.status().overQuota()) {
-      errors.add("memberID:" + EtcdMembers.id(services.members().get(), node) + " alarm:NOSPACE ");
+    for (String node : nodeApi.monitor().admission().overQuota()) {
+      errors.add(
+          "memberID:" + EtcdMembers.id(nodeApi.monitor().members(), node) + " alarm:NOSPACE ");
     }
     if (!view.leadership().isHeard()) {
       errors.add(EtcdError.NO_LEADER.getMessage());
@@ -122,7 +122,7 @@ public final class MaintenanceService {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
     }
-    List<String> raised = List.copyOf(services.status().overQuota());
+    List<String> raised = List.copyOf(nodeApi.monitor().admission().overQuota());
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
       return completedFuture(alarms(raised));
     }
@@ -131,7 +131,7 @@ public final class MaintenanceService {
             freed ->
                 alarms(
                     raised.stream()
-                        .filter(node -> !services.status().overQuota().contains(node))
+                        .filter(node -> !nodeApi.monitor().admission().overQuota().contains(node))
                         .toList()));
   }
 
@@ -140,7 +140,7 @@ public final class MaintenanceService {
     for (String node : nodes) {
       answer.addAlarms(
           AlarmMember.newBuilder()
-              .setMemberID(EtcdMembers.id(services.members().get(), node))
+              .setMemberID(EtcdMembers.id(nodeApi.monitor().members(), node))
               .setAlarm(AlarmType.NOSPACE));
     }
     return answer.build();
@@ -198,7 +198,7 @@ public final class MaintenanceService {
         .thenApply(ReservedResponse::release);
   }
 
-  private MoveLeaderResponse answer(LeaderMessage.Result result) {
+  private MoveLeaderResponse answer(LeaderTransfer.Result result) {
     return switch (result) {
       case MOVED, LED_ALREADY -> MoveLeaderResponse.newBuilder().setHeader(ids.header()).build();
       case NO_LEADER -> throw EtcdError.NO_LEADER;
@@ -208,19 +208,18 @@ public final class MaintenanceService {
 
   public CompletionStage<MoveLeaderResponse> moveLeader(
       MoveLeaderRequest request, RpcResponder<?> call) {
-    if (!services.status().view().leading()) {
+    if (!nodeApi.monitor().summary().leading()) {
       throw EtcdError.NOT_LEADER;
     }
     String target =
-        services.members().get().configuration().proposers().stream()
-            .filter(node -> EtcdMembers.id(services.members().get(), node) == request.getTargetID())
+        nodeApi.monitor().members().configuration().proposers().stream()
+            .filter(
+                node -> EtcdMembers.id(nodeApi.monitor().members(), node) == request.getTargetID())
             .findFirst()
             .orElseThrow(() -> EtcdError.BAD_LEADER);
-    return AskPattern.<LeaderMessage, LeaderMessage.Moved>ask(
-            services.leadership(),
-            replyTo -> new LeaderMessage.Move(target, call.timeout(), replyTo),
-            call.timeout().plusSeconds(1),
-            services.system().scheduler())
+    return nodeApi
+        .admin()
+        .moveLeader(target, call.timeout())
         .thenApplyAsync(moved -> answer(moved.result()), resources.loop());
   }
 }

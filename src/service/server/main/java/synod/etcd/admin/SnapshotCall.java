@@ -17,7 +17,7 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 import synod.server.SliceSink;
@@ -57,7 +57,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
     long millis =
         Math.min(
             call.timeout().toMillis() / 2 + 1,
-            resources.services().config().timing().requestTimeout().toMillis());
+            resources.nodeApi().config().timing().requestTimeout().toMillis());
     Duration timeout = Duration.ofMillis(millis);
     return resources
         .requests()
@@ -75,7 +75,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
 
   /** Returns the slot that the backup must contain. */
   private long slot(Outcome read) {
-    NodeFacts.View view = resources.services().status().view();
+    NodeSummary view = resources.nodeApi().monitor().summary();
     if (read instanceof Outcome.Refused refused
         && refused.reason() == Reason.UNAVAILABLE
         && !view.leadership().isHeard()

@@ -9,7 +9,7 @@ import synod.etcd.rpc.RpcResponder;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.node.state.ReplicaView;
 import synod.server.SharedResources;
 
@@ -29,7 +29,7 @@ final class SpaceReclaimWaiter {
   private static final Duration CLEARED_WITHIN = Duration.ofSeconds(1);
 
   private final SharedResources resources;
-  private final NodeStatus status;
+  private final NodeMonitor monitor;
   private final RpcResponder<?> call;
 
   /** When this node last had a leader, without which no history is deleted. */
@@ -40,7 +40,7 @@ final class SpaceReclaimWaiter {
   private SpaceReclaimWaiter(SharedResources resources, RpcResponder<?> call) {
     this.resources = resources;
     this.call = call;
-    status = resources.services().status();
+    monitor = resources.nodeApi().monitor();
   }
 
   /**
@@ -66,7 +66,7 @@ final class SpaceReclaimWaiter {
    * @return the compacted revision, or 0 without a leader
    */
   private CompletionStage<Long> catchUp() {
-    if (!status.view().ready()) {
+    if (!monitor.summary().ready()) {
       return CompletableFuture.completedFuture(0L);
     }
     Operation read = new Operation.LinearizableRead(new Query.Revisions());
@@ -82,9 +82,9 @@ final class SpaceReclaimWaiter {
    */
   private CompletionStage<Void> awaitSweep(long compacted) {
     long now = System.nanoTime();
-    ledAt = status.view().leadership().isHeard() ? now : ledAt;
-    ReplicaView replica = status.replica();
-    Duration leaderTimeout = resources.services().config().timing().requestTimeoutMax();
+    ledAt = monitor.summary().leadership().isHeard() ? now : ledAt;
+    ReplicaView replica = monitor.replica();
+    Duration leaderTimeout = resources.nodeApi().config().timing().requestTimeoutMax();
     if (replica.compacted() >= compacted && !replica.sweeping()) {
       awaitAlarms(now + Math.min(CLEARED_WITHIN.toNanos(), call.timeout().toNanos() / 4));
     } else if (now - ledAt >= leaderTimeout.toNanos() || call.isOver()) {
@@ -100,9 +100,9 @@ final class SpaceReclaimWaiter {
   }
 
   private void awaitAlarms(long until) {
-    ReplicaView replica = status.replica();
-    if (status.overQuota().isEmpty()
-        || resources.services().config().limits().isOverQuota(replica.dataBytes(), true)
+    ReplicaView replica = monitor.replica();
+    if (monitor.admission().overQuota().isEmpty()
+        || resources.nodeApi().config().limits().isOverQuota(replica.dataBytes(), true)
         || System.nanoTime() - until >= 0) {
       done.complete(null);
     } else {

@@ -173,7 +173,7 @@ public final class KvService {
               if (result instanceof Result.NotFound) {
                 // The header must report a revision at which the key is absent, but NotFound
                 // carries no revision.
-                try (ReadView now = resources.services().views().pin()) {
+                try (ReadView now = resources.nodeApi().views().pin()) {
                   if (now != null
                       && now.applied() >= slot(outcome)
                       && now.keys().get(range.key()) == null) {
@@ -216,7 +216,7 @@ public final class KvService {
               // puts are refused, there may be no later revision whose compaction could free them.
               boolean freesAll =
                   request.getRevision() == now.revision()
-                      && !resources.services().state().space().overQuota().isEmpty();
+                      && !resources.nodeApi().monitor().admission().overQuota().isEmpty();
               long last = freesAll ? request.getRevision() : request.getRevision() - 1;
               return write(new Command.Compact(last), call, Result.Compacted.class)
                   .thenApply(compacted -> done);
@@ -368,7 +368,7 @@ public final class KvService {
   public CompletionStage<Void> transactAlone(TxnRequest request) {
     Transaction transaction = new TransactionRequest(request, RequestLimits.DEFAULT).transaction();
     Operation write = new Operation.Write(new Command.Transact(transaction));
-    Duration timeout = resources.services().config().timing().requestTimeoutMax();
+    Duration timeout = resources.nodeApi().config().timing().requestTimeoutMax();
     return cleanups.run(() -> resources.requests().submit(Principal.NODE, write, null, timeout));
   }
 

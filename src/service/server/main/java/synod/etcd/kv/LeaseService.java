@@ -3,7 +3,6 @@ package synod.etcd.kv;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -57,7 +56,7 @@ public final class LeaseService {
     this.keys = keys;
     this.resources = resources;
     this.ids = ids;
-    Duration timeout = resources.services().config().timing().requestTimeout();
+    Duration timeout = resources.nodeApi().config().timing().requestTimeout();
     renewals =
         new Renewals(
             command -> keys.write(command, Principal.NODE, timeout), resources.loop()::after);
@@ -109,7 +108,7 @@ public final class LeaseService {
 
       @Override
       public CompletionStage<Void> take(LeaseKeepAliveRequest request) {
-        long revision = resources.services().status().view().revision();
+        long revision = resources.nodeApi().monitor().summary().revision();
         CompletionStage<Long> renewal = renewed(request.getID(), answers);
         waiting++;
         waitingInAll++;
@@ -150,7 +149,7 @@ public final class LeaseService {
 
   /** Renews a lease. Renewals are batched unless the caller's permissions must be checked. */
   private CompletionStage<Long> renewed(long lease, RpcResponder<?> call) {
-    AccessKnowledge access = resources.services().state().access();
+    AccessKnowledge access = resources.nodeApi().monitor().access();
     if (access.isKnown() && access.control().isUnrestricted(call.principal())) {
       return renewals.renew(lease);
     }
@@ -179,7 +178,7 @@ public final class LeaseService {
 
   /** The time since a view's log time, or 0 if the learner has not published that time yet. */
   private long idleMillis(ReadView view) {
-    LogTime seen = Objects.requireNonNull(resources.services().state().replica().logTime().get());
+    LogTime seen = resources.nodeApi().monitor().logTime();
     return seen.millis() == view.expiring().logTime() ? seen.pendingMillis(System.nanoTime()) : 0;
   }
 

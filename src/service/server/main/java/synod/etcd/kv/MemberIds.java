@@ -3,8 +3,8 @@ package synod.etcd.kv;
 import java.util.concurrent.atomic.AtomicLong;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.EtcdError;
-import synod.node.health.NodeStatus;
-import synod.node.state.NodeFacts;
+import synod.node.health.NodeMonitor;
+import synod.node.state.NodeSummary;
 import synod.paxos.Ballot;
 import synod.server.members.EtcdMembers;
 
@@ -18,13 +18,13 @@ public final class MemberIds {
    */
   private static final long ROUNDS_PER_EPOCH = 1_000_000;
 
-  private final NodeStatus status;
+  private final NodeMonitor monitor;
   private final AtomicLong term = new AtomicLong();
   private volatile long member;
   private volatile long cluster;
 
-  public MemberIds(NodeStatus status) {
-    this.status = status;
+  public MemberIds(NodeMonitor monitor) {
+    this.monitor = monitor;
   }
 
   /**
@@ -44,7 +44,7 @@ public final class MemberIds {
 
   /** Builds a response header with this replica's current revision. */
   public ResponseHeader header() {
-    return header(status.view().revision());
+    return header(monitor.summary().revision());
   }
 
   /**
@@ -53,7 +53,7 @@ public final class MemberIds {
    * counts too, because it survives a restart.
    */
   public long term() {
-    NodeFacts.View view = status.view();
+    NodeSummary view = monitor.summary();
     long known = Math.max(term(view.leader()), term(view.promised()));
     return known > term.get() ? term.accumulateAndGet(known, Math::max) : term.get();
   }
@@ -64,11 +64,11 @@ public final class MemberIds {
 
   private long cluster() {
     if (cluster == 0) {
-      String id = status.view().clusterId();
+      String id = monitor.summary().clusterId();
       if (id == null) {
         throw EtcdError.NO_LEADER;
       }
-      member = EtcdMembers.id(status.members(), status.view().node());
+      member = EtcdMembers.id(monitor.members(), monitor.summary().node());
       cluster = EtcdMembers.clusterId(id);
     }
     return cluster;

@@ -38,13 +38,13 @@ public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<Watc
       long from,
       PrefixWatches.Subscriber subscriber) {
     this.subscriber = subscriber;
-    timeout = shared.services().config().timing().requestTimeout();
+    timeout = shared.nodeApi().config().timing().requestTimeout();
     call =
         new WatchCall(
             watches,
             shared.answers(),
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
-            shared.services().state()::latestAccess,
+            shared.nodeApi().monitor().access()::latest,
             this);
     KeyRange range = KeyRange.withPrefix(prefix);
     WatchCreateRequest.Builder create =

@@ -34,16 +34,15 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
             Principal.NODE,
             new Operation.StaleRead(new Query.Revisions(), 0),
             null,
-            resources.services().config().timing().requestTimeout())
+            resources.nodeApi().config().timing().requestTimeout())
         .thenApply(outcome -> (Query.RevisionsAnswer) Outcomes.answer(outcome));
   }
 
   @Override
   public CompletionStage<?> reached(long revision) {
     return resources
-        .services()
-        .state()
-        .facts()
+        .nodeApi()
+        .monitor()
         .waiters()
         .reached(revision)
         .thenApplyAsync(isThere -> isThere, resources.loop());

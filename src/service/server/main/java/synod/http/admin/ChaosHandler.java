@@ -14,7 +14,7 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestTarget;
 import synod.http.live.ClusterView;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 
 /**
  * Handles {@code /v1/chaos}, which controls the chaos scheduler of this node or forwards the
@@ -24,12 +24,12 @@ import synod.node.NodeServices;
 public final class ChaosHandler {
   private static final long REMOTE_TIMEOUT_MILLIS = 4000;
 
-  private final NodeServices services;
+  private final NodeApi nodeApi;
   private final Bodies bodies;
   private final ClusterView view;
 
-  public ChaosHandler(NodeServices services, Bodies bodies, ClusterView view) {
-    this.services = services;
+  public ChaosHandler(NodeApi nodeApi, Bodies bodies, ClusterView view) {
+    this.nodeApi = nodeApi;
     this.bodies = bodies;
     this.view = view;
   }
@@ -62,10 +62,10 @@ public final class ChaosHandler {
   /** Executes the chaos command on this node, or on the node that the request names. */
   private CompletionStage<HttpResponse> execute(RequestTarget target, ChaosOrder order) {
     String node = target.text("node");
-    if (node == null || node.equals(services.config().self().name())) {
-      return new LocalChaos(services).execute(order).thenApply(body -> Json.response(200, body));
+    if (node == null || node.equals(nodeApi.config().self().name())) {
+      return new LocalChaos(nodeApi).execute(order).thenApply(body -> Json.response(200, body));
     }
-    if (services.members().get().node(node).isEmpty()) {
+    if (nodeApi.monitor().members().node(node).isEmpty()) {
       throw Problem.invalid("query parameter node: no node is named " + node);
     }
     return view.ask(node, Json.bytes(order), REMOTE_TIMEOUT_MILLIS)

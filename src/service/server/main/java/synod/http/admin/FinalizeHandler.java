@@ -8,15 +8,15 @@ import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.node.Finalization;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 
 /** Finalizes an upgrade: {@code POST /v1/finalize}. */
 public final class FinalizeHandler {
-  private final NodeServices services;
+  private final NodeApi nodeApi;
   private final RequestOptions options;
 
-  public FinalizeHandler(NodeServices services, RequestOptions options) {
-    this.services = services;
+  public FinalizeHandler(NodeApi nodeApi, RequestOptions options) {
+    this.nodeApi = nodeApi;
     this.options = options;
   }
 
@@ -26,7 +26,7 @@ public final class FinalizeHandler {
   record Finalized(int format, boolean raised) {}
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
-    return Finalization.run(services, options.timeout(request, target))
+    return Finalization.run(nodeApi, options.timeout(request, target))
         .thenApply(FinalizeHandler::answer);
   }
 

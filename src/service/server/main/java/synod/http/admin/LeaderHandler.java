@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.http.io.Actors;
+import synod.http.io.AdminAnswers;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
@@ -14,21 +14,18 @@ import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.membership.Member;
-import synod.node.NodeServices;
-import synod.node.message.LeaderMessage;
+import synod.node.NodeApi;
+import synod.node.admin.LeaderTransfer;
 import synod.paxos.Role;
 
 /** Moves leadership to a node: {@code POST /v1/leader}. */
 public final class LeaderHandler {
 
-  /** Extra time to wait for the reply after the deadline of the transfer. */
-  private static final Duration GRACE = Duration.ofSeconds(1);
-
-  private final NodeServices services;
+  private final NodeApi nodeApi;
   private final RequestOptions options;
 
-  public LeaderHandler(NodeServices services, RequestOptions options) {
-    this.services = services;
+  public LeaderHandler(NodeApi nodeApi, RequestOptions options) {
+    this.nodeApi = nodeApi;
     this.options = options;
   }
 
@@ -40,12 +37,7 @@ public final class LeaderHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     String node = candidate(target.text("node"));
     Duration timeout = options.timeout(request, target);
-    return Actors.<LeaderMessage, LeaderMessage.Moved>ask(
-            services,
-            "leadership actor",
-            services.leadership(),
-            timeout.plus(GRACE),
-            replyTo -> new LeaderMessage.Move(node, timeout, replyTo))
+    return AdminAnswers.of("leadership actor", nodeApi.admin().moveLeader(node, timeout))
         .thenApply(moved -> answer(node, timeout, moved));
   }
 
@@ -53,13 +45,13 @@ public final class LeaderHandler {
     if (name == null) {
       throw Problem.invalid("query parameter node is missing: it names the new leader");
     }
-    Optional<Member> node = services.members().get().node(name);
+    Optional<Member> node = nodeApi.monitor().members().node(name);
     if (node.isEmpty()) {
       throw Problem.invalid(
           "query parameter node: no node is named "
               + name
               + "; nodes that may lead are "
-              + services.members().get().nodesWith(Role.PROPOSER).stream()
+              + nodeApi.monitor().members().nodesWith(Role.PROPOSER).stream()
                   .sorted()
                   .collect(Collectors.joining(", ")));
     }
@@ -69,7 +61,7 @@ public final class LeaderHandler {
     return name;
   }
 
-  private HttpResponse answer(String node, Duration timeout, LeaderMessage.Moved moved) {
+  private HttpResponse answer(String node, Duration timeout, LeaderTransfer moved) {
     return switch (moved.result()) {
       case MOVED -> Json.response(200, new Leader(node, moved.leader().round(), true));
       case LED_ALREADY -> Json.response(200, new Leader(node, moved.leader().round(), false));
@@ -92,6 +84,6 @@ public final class LeaderHandler {
 
   /** Suggests why a leadership transfer failed. */
   private String hint(String node) {
-    return services.status().reachability().up().contains(node) ? "" : ", it can't be reached";
+    return nodeApi.monitor().reachability().up().contains(node) ? "" : ", it can't be reached";
   }
 }

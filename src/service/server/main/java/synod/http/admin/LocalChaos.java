@@ -2,38 +2,36 @@ package synod.http.admin;
 
 import static java.util.Objects.requireNonNull;
 
-import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.http.admin.ChaosOrder.Kill;
 import synod.http.admin.ChaosOrder.RelayedResult;
 import synod.http.admin.ChaosOrder.Schedule;
-import synod.http.io.Actors;
+import synod.http.io.AdminAnswers;
 import synod.http.io.Authorization;
 import synod.http.io.Json;
 import synod.http.io.Parameters;
 import synod.http.io.Problem;
 import synod.log.Log;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
+import synod.node.admin.ChaosResult;
 import synod.node.config.NodeConfig;
-import synod.node.message.ChaosMessage;
 import synod.paxos.Role;
 
 /** Passes chaos commands from HTTP clients and from other nodes to this node's chaos scheduler. */
 public final class LocalChaos {
   private static final Log LOG = Log.of(LocalChaos.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final String WHO = "chaos scheduler";
 
-  private final NodeServices services;
+  private final NodeApi nodeApi;
 
-  public LocalChaos(NodeServices services) {
-    this.services = services;
+  public LocalChaos(NodeApi nodeApi) {
+    this.nodeApi = nodeApi;
   }
 
   record Done(String detail) {}
@@ -42,7 +40,7 @@ public final class LocalChaos {
   public CompletionStage<byte[]> receive(byte[] order) {
     CompletionStage<?> result;
     try {
-      if (!services.config().security().chaosOverHttp()) {
+      if (!nodeApi.config().security().chaosOverHttp()) {
         throw Authorization.chaosOff();
       }
       result = execute(Json.parse(order, ChaosOrder.class));
@@ -70,7 +68,8 @@ public final class LocalChaos {
    */
   CompletionStage<?> execute(ChaosOrder order) {
     return switch (order.action()) {
-      case DESCRIBE -> ask(ChaosMessage.Describe::new).thenApply(LocalChaos::schedule);
+      case DESCRIBE ->
+          AdminAnswers.of(WHO, nodeApi.admin().chaosSchedule()).thenApply(LocalChaos::schedule);
       case CONFIGURE -> configure(requireNonNull(order.schedule()));
       case KILL -> kill(requireNonNull(order.kill()));
       case RESTART -> restart(role(requireNonNull(order.restart()).role()));
@@ -93,7 +92,7 @@ public final class LocalChaos {
     for (int i = 0; i < given.roles().size(); i++) {
       roles.add(Parameters.role("field roles[" + i + "]", given.roles().get(i)));
     }
-    NodeConfig.Chaos usual = services.config().chaos();
+    NodeConfig.Chaos usual = nodeApi.config().chaos();
     Duration meanTime =
         duration(
             "meanTimeBetweenFailures",
@@ -105,23 +104,23 @@ public final class LocalChaos {
       throw Problem.invalid(
           "field downtimeMin (" + text(min) + ") is above downtimeMax (" + text(max) + ")");
     }
-    return done(replyTo -> new ChaosMessage.Configure(roles, meanTime, min, max, replyTo));
+    return done(nodeApi.admin().scheduleChaos(roles, meanTime, min, max));
   }
 
   private CompletionStage<Done> kill(Kill kill) {
     Role role = role(kill.role());
     Duration downtime = kill.downtime() == null ? null : duration("downtime", kill.downtime());
     if (!Boolean.TRUE.equals(kill.afterProposing())) {
-      return done(replyTo -> new ChaosMessage.Kill(role, downtime, replyTo));
+      return done(nodeApi.admin().stop(role, downtime));
     }
     if (role != Role.PROPOSER) {
       throw Problem.invalid("field afterProposing applies only to the role proposer");
     }
-    return done(replyTo -> new ChaosMessage.KillAfterProposing(downtime, replyTo));
+    return done(nodeApi.admin().stopAfterProposing(downtime));
   }
 
   private CompletionStage<Done> restart(Role role) {
-    return done(replyTo -> new ChaosMessage.Restart(role, replyTo));
+    return done(nodeApi.admin().restart(role));
   }
 
   private static Role role(@Nullable String field) {
@@ -131,9 +130,8 @@ public final class LocalChaos {
     return Parameters.role("field role", field);
   }
 
-  private CompletionStage<Done> done(
-      Function<ActorRef<ChaosMessage.Acknowledgement>, ChaosMessage> message) {
-    return ask(message)
+  private static CompletionStage<Done> done(CompletionStage<ChaosResult> result) {
+    return AdminAnswers.of(WHO, result)
         .thenApply(
             answer -> {
               if (!answer.accepted()) {
@@ -141,10 +139,6 @@ public final class LocalChaos {
               }
               return new Done(answer.detail());
             });
-  }
-
-  private <T> CompletionStage<T> ask(Function<ActorRef<T>, ChaosMessage> message) {
-    return Actors.ask(services, "chaos scheduler", services.chaos(), TIMEOUT, message);
   }
 
   private static Duration duration(String field, @Nullable String text, Duration otherwise) {

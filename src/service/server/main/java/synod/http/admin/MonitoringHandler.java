@@ -7,14 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.http.io.Actors;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.server.MemoryBudget;
 import synod.server.Readiness;
 import synod.server.SharedResources;
@@ -27,7 +26,7 @@ public final class MonitoringHandler {
   /** Approximate memory needed to hold all metrics both as a string and as bytes. */
   private static final long METRICS_BYTES = 256 << 10;
 
-  private final NodeServices services;
+  private final NodeApi nodeApi;
   private final Metrics metrics;
   private final SharedResources shared;
   private final MemoryBudget budget;
@@ -39,13 +38,13 @@ public final class MonitoringHandler {
     this.metrics = metrics;
     this.budget = budget;
     this.options = options;
-    services = shared.services();
+    nodeApi = shared.nodeApi();
     this.shared = shared;
     readiness = shared.readiness();
   }
 
   public CompletionStage<HttpResponse> live(HttpRequest request, RequestTarget target) {
-    String fault = services.status().whyNotLive();
+    String fault = nodeApi.monitor().whyNotLive();
     if (!fault.isEmpty()) {
       throw new Problem(Problem.Type.NOT_LIVE, fault);
     }
@@ -75,7 +74,7 @@ public final class MonitoringHandler {
 
   private CompletionStage<HttpResponse> scrape(boolean isReady) {
     return CompletableFuture.supplyAsync(
-            () -> metrics.scrape(shared, isReady), Actors.blocking(services))
+            () -> metrics.scrape(shared, isReady), nodeApi.threads().blocking())
         .thenApply(
             text -> HttpResponse.create().withEntity(Metrics.CONTENT_TYPE, text.getBytes(UTF_8)));
   }

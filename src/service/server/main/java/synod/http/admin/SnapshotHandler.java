@@ -13,7 +13,7 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.server.SharedResources;
 import synod.server.backup.Backups;
 
@@ -23,7 +23,7 @@ import synod.server.backup.Backups;
  * data that a fenced or diverged node serves.
  */
 public final class SnapshotHandler {
-  private final NodeServices services;
+  private final NodeApi nodeApi;
   private final SharedResources shared;
   private final RequestOptions options;
   private final Backups backups;
@@ -31,7 +31,7 @@ public final class SnapshotHandler {
   public SnapshotHandler(SharedResources shared, RequestOptions options) {
     this.shared = shared;
     this.options = options;
-    services = shared.services();
+    nodeApi = shared.nodeApi();
     backups = new Backups(shared);
   }
 
@@ -41,8 +41,8 @@ public final class SnapshotHandler {
     Operation read = options.read(target, new Query.Revisions());
     boolean isSalvage =
         read instanceof Operation.StaleRead
-            && !services.config().self().isWitness()
-            && services.state().facts().view().membership().kind().isIsolated();
+            && !nodeApi.config().self().isWitness()
+            && nodeApi.monitor().summary().membership().kind().isIsolated();
     return (isSalvage ? CompletableFuture.completedFuture(0L) : awaitState(read, timeout))
         .thenComposeAsync(
             slot -> {
@@ -70,9 +70,9 @@ public final class SnapshotHandler {
    */
   private CompletionStage<Long> awaitState(Operation read, Duration timeout) {
     if (read instanceof Operation.StaleRead stale
-        && !services.state().access().hasBeenCurrent()
+        && !nodeApi.monitor().access().hasBeenCurrent()
         && shared.requests().whyNotServing() == null
-        && services.state().facts().view().revision() >= stale.minRevision()) {
+        && nodeApi.monitor().summary().revision() >= stale.minRevision()) {
       return CompletableFuture.completedFuture(0L);
     }
     return shared

@@ -10,7 +10,7 @@ import synod.concurrent.LatencyHistogram;
 import synod.membership.Members;
 import synod.node.health.AkkaStatus;
 import synod.node.health.LimitUse;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.node.health.Refusal;
 import synod.node.peer.channel.PeerTraffic;
 import synod.server.members.EtcdMembers;
@@ -144,11 +144,11 @@ final class TrafficMetrics {
         byMember("To", members, peers, PeerTraffic::roundTrips));
   }
 
-  static void addRoutes(Scrape scrape, NodeStatus status) {
-    Map<String, AkkaStatus.Route> routes = status.routes();
+  static void addRoutes(Scrape scrape, NodeMonitor monitor) {
+    Map<String, AkkaStatus.Route> routes = monitor.routes();
     Map<Labels, Long> routed = new HashMap<>();
     Map<Labels, Long> sent = new HashMap<>();
-    for (Map.Entry<String, PeerTraffic> each : status.load().peers().entrySet()) {
+    for (Map.Entry<String, PeerTraffic> each : monitor.peers().entrySet()) {
       Labels peer = Labels.of("peer", each.getKey());
       AkkaStatus.Route route = routes.get(each.getKey());
       routed.put(peer, route != null && route.usesAkka() ? 1L : 0L);

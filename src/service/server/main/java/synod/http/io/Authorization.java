@@ -36,7 +36,7 @@ public final class Authorization {
   public Authorization(SharedResources shared) {
     authenticator = shared.authenticator();
     this.shared = shared;
-    security = shared.services().config().security();
+    security = shared.nodeApi().config().security();
     origins = shared.origins();
   }
 
@@ -85,8 +85,8 @@ public final class Authorization {
     if (decision == Caller.Decision.NOT_KNOWN) {
       String advice =
           needed == Requirement.BACKUP
-                  && shared.services().config().has(Role.GATEWAY)
-                  && !shared.services().state().access().isOutdated()
+                  && shared.nodeApi().config().has(Role.GATEWAY)
+                  && !shared.nodeApi().monitor().access().isOutdated()
               ? ". It cannot know whether users are enabled, so a backup needs a token with the permission backup (docs/security.md)"
               : "";
       return new Problem(Problem.Type.UNAVAILABLE, shared.refusal() + advice);

@@ -17,8 +17,9 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.health.NodeMonitor;
 import synod.node.request.Requests;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.paxos.Role;
 import synod.server.EventLoop;
 import synod.server.LastSliceSink;
@@ -49,7 +50,7 @@ public final class Reads {
   private final EventLoop loop;
   private final Requests requests;
   private final ViewReader reader;
-  private final NodeFacts facts;
+  private final NodeMonitor monitor;
   private final MemoryBudget budget;
   private final RequestOptions options;
   private int earlyReads;
@@ -59,7 +60,7 @@ public final class Reads {
     loop = shared.loop();
     requests = shared.requests();
     reader = shared.reader();
-    facts = shared.services().state().facts();
+    monitor = shared.nodeApi().monitor();
     budget = shared.answers();
   }
 
@@ -151,7 +152,7 @@ public final class Reads {
   private CompletionStage<Outcome> awaitView(
       HttpRequest request, Principal client, Operation.Read read, Duration timeout) {
     if (!(read instanceof Operation.StaleRead stale)
-        || facts.view().revision() >= stale.minRevision()) {
+        || monitor.summary().revision() >= stale.minRevision()) {
       return requests.awaitView(client, read, timeout);
     }
     if (earlyReads >= MAX_EARLY_READS) {
@@ -171,7 +172,7 @@ public final class Reads {
   /** Waits for the revision outside the gateway. One write can wake all reads that wait. */
   private CompletionStage<Outcome> awaitRevision(
       HttpRequest request, Principal client, Operation.StaleRead read, Duration timeout) {
-    CompletableFuture<Boolean> reached = facts.waiters().reached(read.minRevision());
+    CompletableFuture<Boolean> reached = monitor.waiters().reached(read.minRevision());
     request.onDisconnect(() -> reached.complete(false));
     request.setWaiting(true);
     return reached
@@ -191,7 +192,7 @@ public final class Reads {
   }
 
   private boolean isServing() {
-    NodeFacts.View view = facts.view();
+    NodeSummary view = monitor.summary();
     return view.isUp(Role.GATEWAY) && view.isUp(Role.LEARNER);
   }
 

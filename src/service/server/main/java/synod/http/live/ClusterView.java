@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -18,13 +17,12 @@ import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.http.io.Json;
 import synod.log.Log;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
+import synod.node.admin.LiveView;
 import synod.node.health.AkkaStatus;
 import synod.node.health.ClusterHealth;
-import synod.node.message.LiveView;
-import synod.node.message.RelayMessage;
 import synod.node.peer.channel.PeerTraffic;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
 import synod.paxos.proposer.Proposer;
 
 /**
@@ -63,7 +61,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
    */
   private static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1300);
 
-  private final NodeServices services;
+  private final NodeApi nodeApi;
   private final EventCollector collector;
   private final ClusterFeed feed = new ClusterFeed(PACE_NANOS);
   private final Function<byte[], CompletionStage<byte[]>> orders;
@@ -74,7 +72,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private final Set<String> silent = new HashSet<>();
   private final Set<String> unreadable = new HashSet<>();
   private final List<StreamEvent> progress = new ArrayList<>();
-  private NodeFacts.@Nullable View lastStatus;
+  private @Nullable NodeSummary lastStatus;
   private Map<String, AkkaStatus.Route> lastRoutes = Map.of();
   private Optional<ClusterHealth> lastHealth = Optional.empty();
   private long lastStatusAt;
@@ -90,11 +88,11 @@ public final class ClusterView implements LiveView, AutoCloseable {
   /**
    * @param orders executes requests from other nodes
    */
-  public ClusterView(NodeServices services, Function<byte[], CompletionStage<byte[]>> orders) {
-    this.services = services;
+  public ClusterView(NodeApi nodeApi, Function<byte[], CompletionStage<byte[]>> orders) {
+    this.nodeApi = nodeApi;
     this.orders = orders;
-    collector = new EventCollector(services.events());
-    services.relay().tell(new RelayMessage.Open(this));
+    collector = new EventCollector(nodeApi.monitor().events());
+    nodeApi.admin().openLiveView(this);
   }
 
   ClusterFeed feed() {
@@ -112,7 +110,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     if (!watching) {
       watching = true;
       feed.restart();
-      services.relay().tell(new RelayMessage.WatchingHere(true));
+      nodeApi.admin().watchLiveView(true);
     }
   }
 
@@ -133,9 +131,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
    * @return a stage that fails if there is no reply within {@code millis}
    */
   public CompletionStage<byte[]> ask(String node, byte[] request, long millis) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    services.relay().tell(new RelayMessage.Ask(node, request, answer));
-    return answer.orTimeout(millis, TimeUnit.MILLISECONDS);
+    return nodeApi.admin().askLiveView(node, request).orTimeout(millis, TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -144,7 +140,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     if (here && !watchedHere) {
       heard.clear();
       silent.clear();
-      services.members().get().nodes().forEach(node -> heard.put(node.name(), now));
+      nodeApi.monitor().members().nodes().forEach(node -> heard.put(node.name(), now));
     }
     watchedHere = here;
     lastStatus = null;
@@ -155,11 +151,11 @@ public final class ClusterView implements LiveView, AutoCloseable {
 
   @Override
   public void askedForProgress(long moment) {
-    NodeFacts.View view = services.status().view();
+    NodeSummary view = nodeApi.monitor().summary();
     ObjectNode json = EventJson.head("progress", name());
     json.putPOJO("slots", StatusJson.Slots.of(view)).put("revision", view.revision());
     ObjectNode heartbeats = json.putObject("heartbeats");
-    Map<String, PeerTraffic> peers = services.status().load().peers();
+    Map<String, PeerTraffic> peers = nodeApi.monitor().peers();
     ArrayNode connected = json.putArray("connected");
     peers.forEach(
         (peer, traffic) -> {
@@ -175,9 +171,9 @@ public final class ClusterView implements LiveView, AutoCloseable {
   public byte[] report() {
     List<StreamEvent> news = collector.drain();
     long now = System.nanoTime();
-    NodeFacts.View view = services.status().view();
-    Map<String, AkkaStatus.Route> routes = services.status().routes();
-    Optional<ClusterHealth> health = services.status().health();
+    NodeSummary view = nodeApi.monitor().summary();
+    Map<String, AkkaStatus.Route> routes = nodeApi.monitor().routes();
+    Optional<ClusterHealth> health = nodeApi.monitor().health();
     if (lastStatus == null
         || !view.isLikeButForProgress(lastStatus)
         || !routes.equals(lastRoutes)
@@ -189,7 +185,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
       lastStatusAt = now;
       news.add(status());
     }
-    services.status().load().electionTimer().map(this::timer).ifPresent(news::add);
+    nodeApi.monitor().proposerLoad().electionTimer().map(this::timer).ifPresent(news::add);
     news.addAll(progress);
     news.addAll(collector.load().news(name()));
     progress.clear();
@@ -241,7 +237,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     synchronized (this) {
       if (watching && readers == 0 && now - idleSince > LINGER_NANOS) {
         watching = false;
-        services.relay().tell(new RelayMessage.WatchingHere(false));
+        nodeApi.admin().watchLiveView(false);
       }
     }
   }
@@ -258,11 +254,11 @@ public final class ClusterView implements LiveView, AutoCloseable {
   }
 
   private String name() {
-    return services.config().self().name();
+    return nodeApi.config().self().name();
   }
 
   private StreamEvent status() {
-    ObjectNode status = Json.mapper().valueToTree(StatusJson.of(services, List.of()));
+    ObjectNode status = Json.mapper().valueToTree(StatusJson.of(nodeApi, List.of()));
     // Omit these fields; clients request them once from /v1/status.
     status.remove(List.of("config", "recentSlots"));
     ObjectNode json = EventJson.head("status", name());

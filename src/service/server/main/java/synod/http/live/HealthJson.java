@@ -2,7 +2,7 @@ package synod.http.live;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.health.ClusterHealth;
 
 /**
@@ -23,11 +23,11 @@ public record HealthJson(
     List<ClusterHealth.Finding> findings,
     List<ClusterHealth.Finding> notices) {
 
-  public static HealthJson of(NodeServices services, ClusterHealth health) {
+  public static HealthJson of(NodeApi nodeApi, ClusterHealth health) {
     return new HealthJson(
         health.verdict().label(),
         health.summary(),
-        services.config().self().name(),
+        nodeApi.config().self().name(),
         health.leader(),
         health.acceptors(),
         health.voting(),

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CompletionStage;
-import synod.http.io.Actors;
+import synod.http.io.AdminAnswers;
 import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -15,29 +15,26 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
-import synod.node.NodeServices;
-import synod.node.message.LearnerMessage;
+import synod.node.NodeApi;
+import synod.node.admin.ReplicaDigest;
 
 /** Reports the state of this node: {@code /v1/status} and {@code /v1/digest}. */
 public final class StatusHandler {
-  private final NodeServices services;
+  private final NodeApi nodeApi;
   private final Authorization authorization;
   private final RecentSlots recent;
   private final RequestOptions options;
 
   public StatusHandler(
-      NodeServices services,
-      Authorization authorization,
-      RecentSlots recent,
-      RequestOptions options) {
-    this.services = services;
+      NodeApi nodeApi, Authorization authorization, RecentSlots recent, RequestOptions options) {
+    this.nodeApi = nodeApi;
     this.authorization = authorization;
     this.recent = recent;
     this.options = options;
   }
 
   public CompletionStage<HttpResponse> status(HttpRequest request, RequestTarget target) {
-    ObjectNode status = Json.mapper().valueToTree(StatusJson.of(services, recent.latest()));
+    ObjectNode status = Json.mapper().valueToTree(StatusJson.of(nodeApi, recent.latest()));
     ArrayNode permissions = status.putArray("permissions");
     authorization.permissions(request).forEach(each -> permissions.add(each.label()));
     return Json.response(200, status).now();
@@ -48,7 +45,7 @@ public final class StatusHandler {
    * @param sha256 the checksum in hexadecimal
    */
   record Digest(long slot, long revision, String sha256) {
-    static Digest of(LearnerMessage.StateDigest digest) {
+    static Digest of(ReplicaDigest digest) {
       return new Digest(
           digest.slot(), digest.revision(), HexFormat.of().formatHex(digest.sha256()));
     }
@@ -59,13 +56,12 @@ public final class StatusHandler {
    * same checksum.
    */
   public CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
-    if (services.config().self().isWitness()) {
+    if (nodeApi.config().self().isWitness()) {
       throw new Problem(
-          Problem.Type.UNAVAILABLE, requireNonNull(services.requests().whyNotServing()));
+          Problem.Type.UNAVAILABLE, requireNonNull(nodeApi.requests().whyNotServing()));
     }
     Duration timeout = options.longTimeout(request, target);
-    return Actors.<LearnerMessage, LearnerMessage.StateDigest>ask(
-            services, "learner", services.learner(), timeout, LearnerMessage.DigestQuery::new)
+    return AdminAnswers.of("learner", nodeApi.admin().digest(timeout))
         .thenApply(digest -> Json.response(200, Digest.of(digest)));
   }
 }

@@ -12,15 +12,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.membership.Member;
 import synod.membership.Members;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 import synod.node.config.NodeConfig;
 import synod.node.health.AkkaStatus;
-import synod.node.health.NodeStatus;
+import synod.node.health.NodeMonitor;
 import synod.node.health.NotReady;
 import synod.node.maintenance.CredentialRenewal;
-import synod.node.state.NodeFacts;
-import synod.node.state.NodeFacts.RoleView;
+import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaView;
+import synod.node.state.RoleStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
@@ -144,16 +144,17 @@ public record StatusJson(
       @Nullable String address,
       List<String> joinedThrough,
       SortedMap<String, AkkaStatus.Route> routes) {
-    static Transport of(NodeStatus status) {
-      return status
+    static Transport of(NodeMonitor monitor) {
+      return monitor
           .akka()
-          .map(akka -> new Transport("akka", akka.address(), akka.joinedThrough(), status.routes()))
-          .orElseGet(() -> new Transport("direct", null, List.of(), status.routes()));
+          .map(
+              akka -> new Transport("akka", akka.address(), akka.joinedThrough(), monitor.routes()))
+          .orElseGet(() -> new Transport("direct", null, List.of(), monitor.routes()));
     }
   }
 
   record Slots(long accepted, long chosen, long applied) {
-    static Slots of(NodeFacts.View view) {
+    static Slots of(NodeSummary view) {
       return new Slots(
           view.progress().acceptedSlot(), view.progress().chosenSlot(), view.appliedSlot());
     }
@@ -171,7 +172,7 @@ public record StatusJson(
       long stops,
       long failures,
       String detail) {
-    static RoleJson of(RoleView role, long nowMillis) {
+    static RoleJson of(RoleStatus role, long nowMillis) {
       boolean away = role.downUntilMillis() > 0;
       return new RoleJson(
           lower(role.state()),
@@ -211,12 +212,12 @@ public record StatusJson(
 
   public record QuorumsJson(int phase1, int phase2) {}
 
-  static StatusJson of(NodeServices services, List<RecentSlots.SlotJson> recentSlots) {
-    NodeStatus status = services.status();
-    NodeConfig config = services.config();
+  static StatusJson of(NodeApi nodeApi, List<RecentSlots.SlotJson> recentSlots) {
+    NodeMonitor monitor = nodeApi.monitor();
+    NodeConfig config = nodeApi.config();
     long nowMillis = System.currentTimeMillis();
-    NodeFacts.View view = status.view();
-    ReplicaView replica = status.replica();
+    NodeSummary view = monitor.summary();
+    ReplicaView replica = monitor.replica();
     Map<String, RoleJson> roles = new LinkedHashMap<>();
     for (Role role : Role.values()) {
       if (view.roles().containsKey(role)) {
@@ -239,24 +240,24 @@ public record StatusJson(
             StatusJson.class.getPackage().getImplementationVersion(),
             replica.programVersion(),
             replica.clusterVersion(),
-            new TreeMap<>(status.announcedVersions())),
+            new TreeMap<>(monitor.announcedVersions())),
         new TreeSet<>(replica.differing()),
         view.leadership().elections(),
         view.lowSpace(),
-        status.overQuota(),
-        Disk.of(status.diskUse(), status.replica().dataBytes(), config.limits().quotaBytes()),
+        monitor.admission().overQuota(),
+        Disk.of(monitor.disk().use(), monitor.replica().dataBytes(), config.limits().quotaBytes()),
         config
             .security()
             .certificateExpiry()
             .map(end -> Certificate.of(end, nowMillis))
             .orElse(null),
-        status.health().map(health -> HealthJson.of(services, health)).orElse(null),
+        monitor.health().map(health -> HealthJson.of(nodeApi, health)).orElse(null),
         recentSlots,
         roles,
-        status.reachability().up(),
-        status.reachability().unreachable(),
-        Transport.of(status),
-        configuration(config, services.members().get()));
+        monitor.reachability().up(),
+        monitor.reachability().unreachable(),
+        Transport.of(monitor),
+        configuration(config, nodeApi.monitor().members()));
   }
 
   private static Config configuration(NodeConfig config, Members members) {

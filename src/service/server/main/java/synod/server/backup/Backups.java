@@ -71,8 +71,8 @@ public final class Backups {
               "this node is already sending " + running + " backups; try again later"));
     }
     running++;
-    long heap = resources.services().config().admission().heap();
-    String cluster = requireNonNullElse(resources.services().status().view().clusterId(), "");
+    long heap = resources.nodeApi().config().admission().heap();
+    String cluster = requireNonNullElse(resources.nodeApi().monitor().summary().clusterId(), "");
     return resources
         .reader()
         .send(

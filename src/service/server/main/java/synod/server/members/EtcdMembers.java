@@ -8,7 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipView;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
 
 /** Describes nodes in etcd's terms, which both the etcd API and the metrics use. Thread-safe. */
 public final class EtcdMembers {
@@ -44,16 +44,16 @@ public final class EtcdMembers {
    * Whether this node is a learner in etcd's sense: it has no vote, or its vote belongs to a lost
    * disk.
    */
-  public static boolean isLearner(NodeServices services) {
-    MemberState state = services.status().view().membership();
+  public static boolean isLearner(NodeApi nodeApi) {
+    MemberState state = nodeApi.monitor().summary().membership();
     return state instanceof MemberState.Replicating
-        || hasLostDisk(services)
-        || services.members().get().isAbsent(services.config().self().name());
+        || hasLostDisk(nodeApi)
+        || nodeApi.monitor().members().isAbsent(nodeApi.config().self().name());
   }
 
   /** Whether this node is an acceptor whose vote belongs to another disk. */
-  public static boolean hasLostDisk(NodeServices services) {
-    MembershipView view = services.state().membership().view();
+  public static boolean hasLostDisk(NodeApi nodeApi) {
+    MembershipView view = nodeApi.monitor().membership();
     Members members = view.members();
     return members != null && members.hasLostDisk(view.name(), view.stored().disk());
   }

@@ -17,8 +17,8 @@ import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.NodeServices;
-import synod.node.state.NodeState;
+import synod.node.NodeApi;
+import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 import synod.server.SharedResources;
 import synod.store.MemberAttributes;
@@ -54,9 +54,9 @@ public final class PublishedMembers {
   }
 
   /** Reads this node's replica. Does not block. */
-  public static PublishedMembers read(NodeServices services) {
+  public static PublishedMembers read(NodeApi nodeApi) {
     return new PublishedMembers(
-        services.views().attributes(), services.status().view().clusterId());
+        nodeApi.views().attributes(), nodeApi.monitor().summary().clusterId());
   }
 
   public Optional<Attributes> of(String node) {
@@ -114,23 +114,23 @@ public final class PublishedMembers {
    * the local replica. Thread-safe.
    */
   public static void publish(SharedResources resources, Attributes attributes) {
-    if (!resources.services().config().has(Role.GATEWAY)) {
+    if (!resources.nodeApi().config().has(Role.GATEWAY)) {
       return;
     }
-    NodeState state = resources.services().state();
-    state
-        .facts()
+    NodeMonitor monitor = resources.nodeApi().monitor();
+    monitor
         .waiters()
-        .until(() -> state.facts().view().ready() && state.access().hasBeenCurrent())
+        .until(() -> monitor.summary().ready() && monitor.access().hasBeenCurrent())
         .thenRunAsync(() -> submitIfMissing(resources, attributes), resources.loop()::next);
   }
 
   private static void submitIfMissing(SharedResources resources, Attributes attributes) {
-    NodeServices services = resources.services();
-    String self = services.config().self().name();
-    PublishedMembers present = read(services);
+    NodeApi nodeApi = resources.nodeApi();
+    String self = nodeApi.config().self().name();
+    PublishedMembers present = read(nodeApi);
     if (!present.of(self).equals(Optional.of(attributes))) {
-      List<String> removed = services.members().get().former().stream().map(Member::name).toList();
+      List<String> removed =
+          nodeApi.monitor().members().former().stream().map(Member::name).toList();
       Command publish = present.with(self, attributes, removed);
       resources
           .requests()

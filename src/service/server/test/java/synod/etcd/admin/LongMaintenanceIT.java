@@ -34,7 +34,10 @@ class LongMaintenanceIT {
   }
 
   private void sweeping(boolean isSweeping) {
-    node.state.replica().update(new ReplicaView(1, 1, 0, 0, 0, isSweeping, 0, false, Set.of()));
+    node.facts
+        .learner
+        .replica()
+        .publish(new ReplicaView(1, 1, 0, 0, 0, isSweeping, 0, false, Set.of()));
   }
 
   /** Starts a call, and returns when the node has begun to handle it. */
@@ -64,18 +67,18 @@ class LongMaintenanceIT {
   void theWaitEndsWithoutALeader() throws Exception {
     CompletableFuture<ServerFixture.Answer> answer = start("maintenance/defragment", "{}");
 
-    node.state.facts().update(view -> view.withLearner(view.leader(), false, 0, 0, 0));
+    node.facts.learned(false, 0, 0, 0);
 
     assertThat(answer.get().text()).contains("the deletion continues while there is a leader");
   }
 
   @Test
   void disarmingListsTheAlarmsThatHaveCleared() throws Exception {
-    node.state.space().overQuota(new TreeSet<>(List.of("n1")));
+    node.facts.overQuota(new TreeSet<>(List.of("n1")));
     CompletableFuture<ServerFixture.Answer> answer =
         start("maintenance/alarm", "{\"action\":\"DEACTIVATE\",\"alarm\":\"NOSPACE\"}");
 
-    node.state.space().overQuota(new TreeSet<>());
+    node.facts.overQuota(new TreeSet<>());
     sweeping(false);
 
     assertThat(answer.get().json().findValuesAsText("alarm")).containsExactly("NOSPACE");

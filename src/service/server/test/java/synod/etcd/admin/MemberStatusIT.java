@@ -18,6 +18,7 @@ import synod.membership.MemberState;
 import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.node.NodeControls;
+import synod.node.TestViews;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 import synod.testsupport.GrpcProbe;
@@ -64,7 +65,7 @@ class MemberStatusIT {
     assertThat(status()).contains("version").doesNotContain("isLearner", "errors");
 
     MemberState dataLost = new MemberState.CatchingUp("this acceptor has lost its data");
-    NodeControls.membership(node.state, ServerFixture.config(0), dataLost, "new disk");
+    NodeControls.membership(node.facts, dataLost, "new disk");
 
     assertThat(status()).contains("\"isLearner\":true", "has lost its data");
   }
@@ -73,36 +74,34 @@ class MemberStatusIT {
   void theTermNeverDecreases() throws Exception {
     assertThat(status()).contains("\"raftTerm\":\"3\"", "\"raft_term\":\"3\"");
 
-    NodeControls.update(node.state, view -> NodeControls.serving(view, new Ballot(1, 2, "n2", 1)));
+    node.facts.update(view -> TestViews.serving(view, new Ballot(1, 2, "n2", 1)));
     assertThat(status())
         .as("a later epoch with a lower round")
         .contains("\"raftTerm\":\"1000002\"");
 
-    NodeControls.update(node.state, view -> NodeControls.serving(view, Ballot.NONE));
+    node.facts.update(view -> TestViews.serving(view, Ballot.NONE));
     assertThat(status()).contains("\"raft_term\":\"1000002\"");
   }
 
   @Test
   void aMemberWithoutALeaderReportsAnError() throws Exception {
-    node.state.facts().update(view -> view.withLearner(view.leader(), false, 0, 0, 0));
+    node.facts.learned(false, 0, 0, 0);
     assertThat(status()).contains("\"errors\":[\"etcdserver: no leader\"]");
   }
 
   @Test
   void aMemberThatHasFailedSaysWhy() throws Exception {
-    node.state.access().confirmCurrent(false);
+    node.facts.confirmByRead(false);
     assertThat(statusCode()).isEqualTo(Status.Code.UNAVAILABLE);
 
-    node.state
-        .facts()
-        .update(view -> view.withRole(Role.LEARNER, role -> role.failedPermanently("EIO")));
+    node.facts.role(Role.LEARNER, role -> role.failedPermanently("EIO"));
 
     String why = "this node cannot serve requests: the learner has failed: EIO";
     assertThat(status()).contains(why);
     assertThat(post("/v3/kv/put", "{\"key\":\"aw==\"}")).contains(why);
     assertThat(statusCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
 
-    node.state.access().confirmCurrent(true);
+    node.facts.confirmByRead(true);
     assertThat(status()).contains("\"errors\":[\"the learner failed: EIO\"]");
   }
 }

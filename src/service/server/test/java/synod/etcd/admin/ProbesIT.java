@@ -53,7 +53,7 @@ class ProbesIT {
 
   @Test
   void aNodeWithoutSpaceIsLive() throws Exception {
-    node.state.space().overQuota(new TreeSet<>(Set.of("n1")));
+    node.facts.overQuota(new TreeSet<>(Set.of("n1")));
 
     assertThat(probe("/livez")).startsWith("200 ");
     assertThat(probe(OLD_LIVENESS)).startsWith("200 ");
@@ -62,9 +62,7 @@ class ProbesIT {
 
   @Test
   void aNodeWithAFailedRoleIsNotLive() throws Exception {
-    node.state
-        .facts()
-        .update(view -> view.withRole(Role.ACCEPTOR, role -> role.failedPermanently("EIO")));
+    node.facts.role(Role.ACCEPTOR, role -> role.failedPermanently("EIO"));
 
     assertThat(probe("/livez")).startsWith("503 ").contains("the acceptor failed: EIO");
     assertThat(probe(OLD_LIVENESS)).startsWith("503 ");

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.http.OneNode;
+import synod.node.TestFacts;
 import synod.node.state.LogTime;
 
 /** Responses and metrics report what etcd reports under the same names. */
@@ -53,20 +54,9 @@ class ReportedFieldsIT {
     long ttl;
     // An entry of the node's own may replace the time, in which case the TTL says nothing.
     do {
-      idle =
-          node.services()
-              .state()
-              .replica()
-              .logTime()
-              .updateAndGet(
-                  time ->
-                      new LogTime(
-                          time.millis(),
-                          time.nextLeaseEnd(),
-                          time.leases(),
-                          time.seenAt() - Duration.ofSeconds(3).toNanos()));
+      idle = TestFacts.ageLogTime(node.api(), Duration.ofSeconds(3));
       ttl = post("lease/timetolive", "{'ID':7}").path("TTL").asLong();
-    } while (node.services().state().replica().logTime().get() != idle);
+    } while (node.api().monitor().logTime() != idle);
 
     assertThat(ttl).isBetween(1L, 97L);
   }

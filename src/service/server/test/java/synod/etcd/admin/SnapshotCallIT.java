@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
-import synod.node.NodeServices;
+import synod.node.NodeApi;
+import synod.node.TestFacts;
 import synod.node.message.ChaosMessage;
 import synod.paxos.Role;
 
@@ -19,13 +20,15 @@ class SnapshotCallIT {
   void aMemberWithoutALeaderSendsItsOwnData(@TempDir Path directory) throws Exception {
     OneNode node = new OneNode(directory, "synod.timing.request-timeout = 2 s");
     try {
-      NodeServices services = node.services();
-      services
+      NodeApi nodeApi = node.api();
+      TestFacts.actors(nodeApi)
           .chaos()
           .tell(
               new ChaosMessage.Kill(
-                  Role.PROPOSER, Duration.ofMinutes(1), services.system().ignoreRef()));
-      ServerFixture.await(() -> !node.services().status().view().leadership().isHeard());
+                  Role.PROPOSER,
+                  Duration.ofMinutes(1),
+                  TestFacts.actors(nodeApi).system().ignoreRef()));
+      ServerFixture.await(() -> !node.api().monitor().summary().leadership().isHeard());
       assertThat(node.send("POST", "/v3/maintenance/snapshot", "{}").body())
           .contains("\"blob\"")
           .doesNotContain("no leader");

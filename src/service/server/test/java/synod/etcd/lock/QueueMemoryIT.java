@@ -134,7 +134,7 @@ class QueueMemoryIT {
   }
 
   private LockService locks() {
-    MemberIds ids = new MemberIds(resources.services().status());
+    MemberIds ids = new MemberIds(resources.nodeApi().monitor());
     ViewResponses views = new ViewResponses(resources);
     KvService keys = new KvService(resources, views, ids);
     CallHandler<WatchRequest> watch =

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
-import synod.node.message.LeaderMessage.Result;
+import synod.node.admin.LeaderTransfer.Result;
 
 class LeaderHttpIT {
   private static final ServerFixture SERVER = new ServerFixture();

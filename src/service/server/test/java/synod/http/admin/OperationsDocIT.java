@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.http.io.Json;
+import synod.node.TestFacts;
 import synod.node.peer.channel.PeerTraffic;
 import synod.testsupport.Repository;
 
@@ -55,7 +56,7 @@ class OperationsDocIT {
             .POST(HttpRequest.BodyPublishers.ofString("{}"))
             .build(),
         HttpResponse.BodyHandlers.discarding());
-    node.services().status().load().peers(Map.of("n2", new PeerTraffic()));
+    TestFacts.showPeers(node.api(), Map.of("n2", new PeerTraffic()));
     ServerFixture.await(
         () -> {
           reference = new MetricsReference(node.send("GET", "/metrics", "").body());

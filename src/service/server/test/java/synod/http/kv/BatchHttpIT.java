@@ -269,7 +269,7 @@ class BatchHttpIT {
 
   @Test
   void theLongestBatchOfImmediateRefusalsIsAnsweredInFull() {
-    NodeControls.update(server.state, NodeControls::removed);
+    server.facts.update(NodeControls::removed);
     Request late = new Request(1, new Operation.StaleRead(new Query.ListLeases(0, 1), 0), null, 1);
     assertThat(outcomes(Collections.nCopies(ClientCodec.MAX_REQUESTS, late)))
         .hasSize(ClientCodec.MAX_REQUESTS);

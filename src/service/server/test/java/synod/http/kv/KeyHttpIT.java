@@ -30,7 +30,7 @@ import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.NodeControls;
+import synod.node.TestViews;
 import synod.paxos.Ballot;
 
 /**
@@ -310,14 +310,13 @@ class KeyHttpIT {
 
   @Test
   void anUnknownOutcomeExplainsWhyTheNodeIsNotReady() {
-    NodeControls.update(server.state, NodeControls::unheard);
+    server.facts.loseLeader();
     try {
       server.gateway.answer = request -> new Outcome.Unknown("who knows");
       assertThat(server.put("/v1/kv/outcome", "x").detail())
           .isEqualTo("who knows: no leader with a quorum is heard");
     } finally {
-      NodeControls.update(
-          server.state, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
+      server.facts.update(view -> TestViews.serving(view, new Ballot(3, "n2", -1)));
     }
   }
 

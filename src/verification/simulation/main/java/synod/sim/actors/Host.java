@@ -15,7 +15,8 @@ import synod.model.request.Request;
 import synod.node.VirtualNode;
 import synod.node.health.NodeEvent;
 import synod.node.message.MembersMessage;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeSummary;
+import synod.node.state.RoleState;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -81,11 +82,7 @@ final class Host extends Computer {
     transport = new SimulatedTransport(this);
     machine = new Machine(this, sim.config(this), transport);
     transport.connectTo(view());
-    node()
-        .state()
-        .stopReasons()
-        .whenDiscarded()
-        .thenAccept(discard -> later(0, () -> moveAside(discard)));
+    node().whenDiscarded().thenAccept(discard -> later(0, () -> moveAside(discard)));
   }
 
   private void moveAside(MembershipEffect.Discard discard) {
@@ -111,8 +108,8 @@ final class Host extends Computer {
     return machine.node();
   }
 
-  private NodeFacts.View facts() {
-    return node().state().facts().view();
+  private NodeSummary facts() {
+    return node().monitor().summary();
   }
 
   @Override
@@ -138,7 +135,7 @@ final class Host extends Computer {
 
   @Override
   public MembershipView view() {
-    return node().state().membership().view();
+    return node().monitor().membership();
   }
 
   @Override
@@ -148,19 +145,19 @@ final class Host extends Computer {
 
   @Override
   public LeaderHistory leaderHistory() {
-    return isUp() ? node().state().membership().leaderHistory() : null;
+    return isUp() ? node().position().leaderHistory() : null;
   }
 
   @Override
   public long epoch() {
-    return isUp() ? node().state().membership().reached().number() : epoch;
+    return isUp() ? node().position().reached().number() : epoch;
   }
 
   /** Reports to the rules if the process has entered an epoch. */
   void noticeEpoch() {
     if (epoch() > epoch) {
       epoch = epoch();
-      sim.watch().entered(this, node().state().membership().reached());
+      sim.watch().entered(this, node().position().reached());
     }
   }
 
@@ -245,7 +242,7 @@ final class Host extends Computer {
       return;
     }
     for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
-      if (roles.contains(role) && facts().roles().get(role).state() != NodeFacts.RoleState.FAILED) {
+      if (roles.contains(role) && facts().roles().get(role).state() != RoleState.FAILED) {
         sim.watch()
             .broken(
                 new SimulationFailure(

@@ -8,8 +8,8 @@ import java.util.List;
 import synod.bytes.ByteReader;
 import synod.membership.NodeRecord;
 import synod.membership.PeerReport;
-import synod.node.message.NodeCondition;
 import synod.node.peer.ActorMessageCodec;
+import synod.node.state.NodeCondition;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testsupport.FuzzTarget;
 

@@ -1,4 +1,4 @@
-package synod.node.message;
+package synod.node.state;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package synod.node.message;
+package synod.node.admin;
 
 import java.util.concurrent.CompletionStage;
 

@@ -1,0 +1,318 @@
+package synod.node;
+
+import akka.actor.typed.Behavior;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.membership.Membership;
+import synod.membership.MembershipView;
+import synod.node.config.NodeConfig;
+import synod.node.health.AkkaStatus;
+import synod.node.health.BackupStatus;
+import synod.node.health.LimitUse;
+import synod.node.health.NodeEvents;
+import synod.node.health.NodeMonitor;
+import synod.node.maintenance.HousekeepingActor;
+import synod.node.membership.MembershipActor;
+import synod.node.membership.MembershipPublishers;
+import synod.node.message.AcceptorMessage;
+import synod.node.message.GatewayMessage;
+import synod.node.message.LearnerMessage;
+import synod.node.message.MembersMessage;
+import synod.node.message.ProposerMessage;
+import synod.node.peer.AkkaClusterActor;
+import synod.node.peer.AkkaRoutes;
+import synod.node.request.RequestInputs;
+import synod.node.request.Requests;
+import synod.node.role.AcceptorActor;
+import synod.node.role.GatewayActor;
+import synod.node.role.LearnerActor;
+import synod.node.role.LearnerPublishers;
+import synod.node.role.ProposerActor;
+import synod.node.role.RoleEnvironment;
+import synod.node.role.WitnessActor;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.state.AcceptorStatus;
+import synod.node.state.AccessKnowledge;
+import synod.node.state.DiskStatus;
+import synod.node.state.FactWaiters;
+import synod.node.state.GatewayLoad;
+import synod.node.state.LearnerStatus;
+import synod.node.state.LogPosition;
+import synod.node.state.NodeSummary;
+import synod.node.state.ProposerLoad;
+import synod.node.state.ProposerStatus;
+import synod.node.state.Publisher;
+import synod.node.state.ReportTrigger;
+import synod.node.state.RequestQueue;
+import synod.node.state.RoleStatus;
+import synod.paxos.Role;
+import synod.paxos.acceptor.AcceptorLog;
+import synod.storage.NodeStorage;
+import synod.storage.file.StorageFailure;
+import synod.store.Epoch;
+import synod.store.ReadViews;
+import synod.store.StoredPosition;
+import synod.store.WitnessState;
+import synod.store.backend.OrderedStore;
+
+/**
+ * Creates a node's facts, and decides who owns and who reads each of them. Every actor is created
+ * here, and receives the {@link Publisher} of its own facts and read access to those that it needs.
+ * Only code that assembles a node uses this class: an actor never sees it.
+ */
+public final class NodeWiring {
+  private final NodeConfig config;
+
+  // The roles
+  final Publisher<AcceptorStatus> acceptor = new Publisher<>(AcceptorStatus.INITIAL);
+  final Publisher<ProposerStatus> proposer = new Publisher<>(ProposerStatus.INITIAL);
+  final Publisher<ProposerLoad> proposerLoad = new Publisher<>(ProposerLoad.NONE);
+  final LearnerPublishers learner = new LearnerPublishers();
+  final Publisher<GatewayLoad> gatewayLoad = new Publisher<>(GatewayLoad.NONE);
+
+  /** Published by the roles' lifecycles. */
+  final Publisher<Map<Role, RoleStatus>> roles;
+
+  // The other actors
+  final MembershipPublishers membership;
+  final Publisher<DiskStatus> disk = new Publisher<>(DiskStatus.UNKNOWN);
+  final Publisher<Boolean> exceedsQuota = new Publisher<>(false);
+  final Publisher<Optional<AkkaStatus>> akka = new Publisher<>(Optional.empty());
+
+  /** Published by the entrance for requests. */
+  final Publisher<Boolean> isConfirmedByRead = new Publisher<>(false);
+
+  final Publisher<BackupStatus> backups = new Publisher<>(BackupStatus.NONE);
+
+  // The node itself
+  final Publisher<Boolean> isStopping = new Publisher<>(false);
+  final Publisher<Optional<String>> storageDamage = new Publisher<>(Optional.empty());
+  final Publisher<ProcessProbes> probes = new Publisher<>(ProcessProbes.NONE);
+
+  // Shared objects, which are not facts
+  final ReadViews views = new ReadViews();
+  final NodeEvents events = new NodeEvents();
+  final RequestQueue queue = new RequestQueue(() -> summary().isUp(Role.GATEWAY));
+  final FactWaiters waiters = new FactWaiters(() -> learner.status().get().revision());
+  final AccessKnowledge access;
+  private final ReportTrigger report = new ReportTrigger();
+  private final NodeMonitor monitor;
+
+  /** The parts of the summary that were last announced to the other members. Guarded by this. */
+  private Announced announced;
+
+  private record Announced(
+      NodeSummary.Leadership leadership, Map<Role, RoleStatus> roles, boolean lowSpace) {
+    Announced(NodeSummary summary) {
+      this(summary.leadership(), summary.roles(), summary.lowSpace());
+    }
+  }
+
+  /** Creates the facts of a node whose roles have not started yet. */
+  public NodeWiring(NodeConfig config) {
+    this.config = config;
+    roles =
+        new Publisher<>(
+            Arrays.stream(Role.values())
+                .filter(config::runs)
+                .collect(Collectors.toUnmodifiableMap(role -> role, role -> RoleStatus.INITIAL)));
+    membership = new MembershipPublishers(config);
+    access =
+        new AccessKnowledge(
+            learner.users().fact(), views, isConfirmedByRead.fact(), membership.users().fact());
+    monitor = new WiredMonitor(config, this, new LimitUse(System::nanoTime));
+    announced = new Announced(summary());
+    wakeWaiters();
+    triggerReports();
+  }
+
+  /** Reads the acceptor first: see {@link MembershipActor}, which depends on that order. */
+  NodeSummary summary() {
+    AcceptorStatus accepted = acceptor.get();
+    return NodeSummary.of(
+        membership.view().get(),
+        roles.get(),
+        accepted,
+        proposer.get(),
+        learner.status().get(),
+        disk.get().refusesAccepts(),
+        isStopping.get());
+  }
+
+  public NodeMonitor monitor() {
+    return monitor;
+  }
+
+  // What follows from a change
+
+  private void wakeWaiters() {
+    Stream.of(
+            acceptor,
+            proposer,
+            learner.status(),
+            roles,
+            isStopping,
+            isConfirmedByRead,
+            learner.users(),
+            membership.users(),
+            akka)
+        .forEach(publisher -> onChange(publisher, value -> value, waiters::wake));
+    onChange(disk, DiskStatus::refusesAccepts, waiters::wake);
+    onChange(
+        membership.view(),
+        view -> List.of(view.state(), view.stored().isFormed(), view.stored().clusterId()),
+        waiters::wake);
+  }
+
+  private void triggerReports() {
+    Stream.of(proposer, learner.status(), roles, disk)
+        .forEach(publisher -> publisher.fact().listen((before, after) -> announceSummary()));
+    onChange(learner.position(), position -> position.reached().number(), report::fire);
+    onChange(learner.position(), position -> position.leaderHistory() == null, report::fire);
+    onChange(learner.position(), LogPosition::damage, report::fire);
+    onChange(storageDamage, damage -> damage, report::fire);
+    onChange(exceedsQuota, exceeds -> exceeds, report::fire);
+    onChange(akka, status -> status.map(AkkaStatus::condition), report::fire);
+  }
+
+  private static <T> void onChange(Publisher<T> publisher, Function<T, ?> part, Runnable action) {
+    publisher
+        .fact()
+        .listen(
+            (before, after) -> {
+              if (!part.apply(before).equals(part.apply(after))) {
+                action.run();
+              }
+            });
+  }
+
+  private void announceSummary() {
+    boolean hasChanged;
+    synchronized (this) {
+      Announced now = new Announced(summary());
+      hasChanged = !now.equals(announced);
+      announced = now;
+    }
+    if (hasChanged) {
+      report.fire();
+    }
+  }
+
+  // The start of a process
+
+  /** Creates the context of a new process. See {@link NodeContext} for the parameters. */
+  public NodeContext context(
+      NodeStorage storage,
+      LongSupplier nanoClock,
+      LongSupplier wallClock,
+      RandomGenerator random,
+      int formatVersion) {
+    return new NodeContext(
+        config,
+        storage,
+        nanoClock,
+        wallClock,
+        random,
+        formatVersion,
+        membership.view().fact(),
+        views,
+        events);
+  }
+
+  public LocalRoles localRoles(NodeContext node) {
+    return new LocalRoles(node, roles);
+  }
+
+  /** Publishes what the disk holds, on behalf of the owners, which have not started yet. */
+  void showStorage(NodeStorage storage) {
+    // The first response needs the use of the disk.
+    disk.publish(new DiskStatus(storage.diskUse(), false, storage.whyNoRepair()));
+    // The acceptor needs its epoch even if the learner cannot start.
+    OrderedStore state = storage.state();
+    Epoch epoch =
+        config.self().isWitness() ? new WitnessState(state).reachedEpoch() : Epoch.load(state);
+    if (epoch.number() > 0) {
+      state.flush();
+      learner.position().update(position -> position.reaching(epoch));
+    }
+    // The acceptor of a fenced node never starts, but its votes decide whether the data may be
+    // given up.
+    AcceptorLog log = storage.acceptorLog();
+    acceptor.publish(new AcceptorStatus(log.promised(), log.trimmedBelow(), log.lastSlot()));
+    // Response headers and watches need the revision even before the learner has started.
+    learner.status().publish(LearnerStatus.stored(StoredPosition.read(state).revision()));
+  }
+
+  /** Publishes the first view of the members, before any actor starts. */
+  public void showMembers(MembershipView view) {
+    membership.view().publish(view);
+  }
+
+  /** The acceptor keeps voting: it fails as soon as it needs a write that it can no longer read. */
+  void onDamage(LocalRoles local, String reason) {
+    views.closePermanently();
+    local.replicaLost(StorageFailure.damage("this replica must not serve: " + reason));
+    storageDamage.publish(Optional.of(reason));
+  }
+
+  // The owners
+
+  public Behavior<AcceptorMessage> acceptorActor(RoleEnvironment env) {
+    return AcceptorActor.create(env, acceptor, disk.fact());
+  }
+
+  public Behavior<ProposerMessage> proposerActor(RoleEnvironment env) {
+    return ProposerActor.create(env, proposer, proposerLoad, learner.logTime().fact());
+  }
+
+  public Behavior<LearnerMessage> learnerActor(RoleEnvironment env) {
+    return config.self().isWitness()
+        ? WitnessActor.create(env, learner)
+        : LearnerActor.create(env, learner, disk.fact());
+  }
+
+  public Behavior<GatewayMessage> gatewayActor(RoleEnvironment env) {
+    return GatewayActor.create(env, gatewayLoad, queue, membership.limits().fact());
+  }
+
+  Behavior<MembersMessage> membershipActor(RoleEnvironment env, Membership core) {
+    return MembershipActor.create(
+        env, core, membership, learner.position().fact(), monitor, report);
+  }
+
+  public Behavior<HousekeepingActor.Message> housekeepingActor(
+      RoleEnvironment env, Requests requests) {
+    return HousekeepingActor.create(
+        env, requests, exceedsQuota, monitor, learner.replica().fact(), report::fire);
+  }
+
+  Behavior<AkkaClusterActor.Command> akkaClusterActor(
+      NodeContext node, LocalRoles local, AkkaRoutes routes) {
+    return AkkaClusterActor.create(node, local, routes, akka, this::summary);
+  }
+
+  /** See the constructor of {@link Requests} for the parameters. */
+  public Requests requests(
+      LongSupplier nanoClock, Executor readers, Requests.ClusterAnswers cluster) {
+    RequestInputs inputs =
+        new RequestInputs(
+            config,
+            queue,
+            views,
+            this::summary,
+            access,
+            membership.limits().fact(),
+            learner.replica().fact(),
+            learner.size().fact());
+    return new Requests(inputs, isConfirmedByRead, events, nanoClock, readers, cluster);
+  }
+}

@@ -1,0 +1,26 @@
+package synod.node;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import synod.membership.Address;
+import synod.node.peer.channel.PeerTraffic;
+
+/**
+ * Measures the parts of a real process that are not actors, and so cannot publish while they are
+ * stuck. All components are thread-safe.
+ *
+ * @param peers a live view of the traffic with each known peer, by name
+ * @param refusals a live view of why the nodes at some addresses refuse this node
+ */
+record ProcessProbes(
+    Supplier<String> whyStuck,
+    Supplier<List<String>> hangingFiles,
+    IntSupplier writesQueued,
+    Map<String, PeerTraffic> peers,
+    Map<Address, String> refusals) {
+  /** The probes of a node that has not started, or that runs in a simulation. */
+  static final ProcessProbes NONE =
+      new ProcessProbes(() -> "", List::of, () -> 0, Map.of(), Map.of());
+}

@@ -1,0 +1,14 @@
+package synod.node.state;
+
+import synod.storage.file.DiskUse;
+
+/**
+ * What the node's guardian publishes about the data directory. It measures once a second.
+ *
+ * @param refusesAccepts whether the acceptor has been told that the disk is nearly full
+ * @param whyNoRepair why the data cannot be moved aside for a repair; empty if it can
+ */
+public record DiskStatus(DiskUse use, boolean refusesAccepts, String whyNoRepair) {
+  /** The status until the node's storage has been opened. */
+  public static final DiskStatus UNKNOWN = new DiskStatus(DiskUse.UNKNOWN, false, "");
+}

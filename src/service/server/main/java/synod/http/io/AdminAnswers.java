@@ -1,0 +1,21 @@
+package synod.http.io;
+
+import java.util.concurrent.CompletionStage;
+
+/** Converts the failures of a {@link synod.node.admin.NodeAdmin} into problems for HTTP clients. */
+public final class AdminAnswers {
+  private AdminAnswers() {}
+
+  /**
+   * Returns a stage that fails with a {@link Problem} if the node does not answer in time.
+   *
+   * @param who the name of the asked part of the node, for the error message
+   */
+  public static <T> CompletionStage<T> of(String who, CompletionStage<T> answer) {
+    return answer.exceptionally(
+        failure -> {
+          throw new Problem(
+              Problem.Type.UNAVAILABLE, "the " + who + " of this node did not answer in time");
+        });
+  }
+}
