@@ -45,12 +45,13 @@ final class Bootstrap {
     MemberState state = Formation.state(known);
     if (state.kind() != MemberState.Kind.FORMING || Formation.founders(known).isEmpty()) {
       return result(
-          Status.REFUSED, known.name() + " is joining an existing cluster: " + state.problem());
+          Status.REFUSED,
+          known.name() + " is joining an existing cluster: " + state.problem().orElseThrow());
     }
     List<Member> present = present(known);
-    String obstacle = obstacle(known, present);
-    if (!obstacle.isEmpty()) {
-      return result(Status.REFUSED, obstacle);
+    Optional<String> obstacle = obstacle(known, present);
+    if (obstacle.isPresent()) {
+      return result(Status.REFUSED, obstacle.get());
     }
     String founder = Members.founder(present).name();
     if (!founder.equals(known.name())) {
@@ -131,14 +132,14 @@ final class Bootstrap {
   }
 
   /** Returns why the present acceptors cannot form a cluster; empty if they can. */
-  private static String obstacle(StepInputs known, List<Member> present) {
+  private static Optional<String> obstacle(StepInputs known, List<Member> present) {
     List<String> names = present.stream().map(Member::name).toList();
     for (Member node : present) {
       String origin = known.stored().origin();
       Members agreed = known.stored().members();
       if (!node.name().equals(known.name())) {
-        String objection = Formation.objection(known, node);
-        if (!objection.isEmpty()) {
+        Optional<String> objection = Formation.objection(known, node);
+        if (objection.isPresent()) {
           return objection;
         }
         PeerReport report = known.freshAt(node.address()).orElseThrow().report;
@@ -146,39 +147,43 @@ final class Bootstrap {
         agreed = report.members();
       }
       if (!origin.isEmpty()) {
-        return node.name()
-            + " was restored from a backup, so the cluster has run before. Restore and start all members";
+        return Optional.of(
+            node.name()
+                + " was restored from a backup, so the cluster has run before. Restore and start all members");
       } else if (agreed != null
           && known.settings().lists(agreed.founder())
           && !names.contains(agreed.founder().name())) {
         String founder = agreed.founder().name();
-        return node.name()
-            + " has agreed to a cluster that "
-            + founder
-            + " may have formed. Start "
-            + founder;
+        return Optional.of(
+            node.name()
+                + " has agreed to a cluster that "
+                + founder
+                + " may have formed. Start "
+                + founder);
       }
     }
     if (present.size() < needed(known)) {
-      return "a new cluster needs "
-          + needed(known)
-          + " acceptors, but "
-          + known.name()
-          + " reaches only "
-          + names
-          + ". Start more of them";
+      return Optional.of(
+          "a new cluster needs "
+              + needed(known)
+              + " acceptors, but "
+              + known.name()
+              + " reaches only "
+              + names
+              + ". Start more of them");
     }
     List<String> voters = voters(present);
     List<String> absent =
         voters(Formation.acceptors(known)).stream().filter(name -> !names.contains(name)).toList();
     if (voters.size() == 1 && !absent.isEmpty()) {
-      return voters.get(0)
-          + " is the only voter that answers. A witness stores no keys, so the loss of that one disk"
-          + " would lose the cluster's data. Start "
-          + String.join(" or ", absent);
+      return Optional.of(
+          voters.get(0)
+              + " is the only voter that answers. A witness stores no keys, so the loss of that one disk"
+              + " would lose the cluster's data. Start "
+              + String.join(" or ", absent));
     }
     return present.stream().anyMatch(node -> node.has(Role.PROPOSER))
-        ? ""
-        : "none of " + names + " has a proposer. Start a voter that has one";
+        ? Optional.empty()
+        : Optional.of("none of " + names + " has a proposer. Start a voter that has one");
   }
 }

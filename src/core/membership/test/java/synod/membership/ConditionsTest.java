@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -97,7 +98,9 @@ class ConditionsTest {
     core =
         new Membership(
             settings(List.of(N1)), NodeRecord.empty("empty"), 1, now, () -> "new", () -> "next");
-    local = new LocalState(Epoch.FIRST, RoleProgress.NONE, 0, 0, "", "", new byte[0]);
+    local =
+        new LocalState(
+            Epoch.FIRST, RoleProgress.NONE, 0, 0, Optional.empty(), Optional.empty(), new byte[0]);
 
     receive(healthy(N2));
     core.disconnected(N2.address());
@@ -135,7 +138,13 @@ class ConditionsTest {
     core = new Membership(settings(listed), stored, 1, now, () -> "new", () -> "next");
     local =
         new LocalState(
-            members.toEpoch(), progress(leaderEpoch, SLOT, true), 0, 0, "", "", new byte[0]);
+            members.toEpoch(),
+            progress(leaderEpoch, SLOT, true),
+            0,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            new byte[0]);
   }
 
   private void receive(PeerReport report) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
@@ -33,7 +34,8 @@ class PeerEvidenceTest {
               "n3", new Members.Vote("n3", 3)));
 
   private final LocalState local =
-      new LocalState(Epoch.FIRST, progress(AUTHOR, 10), 0, 0, "", "", new byte[0]);
+      new LocalState(
+          Epoch.FIRST, progress(AUTHOR, 10), 0, 0, Optional.empty(), Optional.empty(), new byte[0]);
   private final Membership core =
       new Membership(
           settings(),
@@ -61,7 +63,7 @@ class PeerEvidenceTest {
     receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10));
     receive(N3, MemberState.Kind.VOTING, full);
 
-    assertThat(core.view().state().problem())
+    assertThat(core.view().state().problem().orElseThrow())
         .contains("waits for n3 without a deadline. Make sure that n3 can vote");
   }
 
@@ -70,7 +72,8 @@ class PeerEvidenceTest {
     receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10), "n3");
     receive(N3, MemberState.Kind.VOTING, progress(AUTHOR, 10), "n2");
 
-    assertThat(core.view().state().problem()).contains("waits for n2, n3 without a deadline");
+    assertThat(core.view().state().problem().orElseThrow())
+        .contains("waits for n2, n3 without a deadline");
   }
 
   /** The clock of a suspended machine may stop, so n3 reports its old leader for a silence. */

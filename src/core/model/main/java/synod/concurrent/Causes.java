@@ -11,8 +11,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 import synod.io.HostLookups;
 
 /** Finds the causes of failures. */
@@ -45,30 +45,28 @@ public final class Causes {
     if (failure instanceof FileSystemException file && file.getReason() != null) {
       return String.valueOf(message);
     }
-    String reason = impliedReason(failure);
-    if (reason == null) {
-      return Objects.requireNonNullElse(message, failure.getClass().getName());
-    }
-    return message == null ? reason : message + ": " + reason;
+    return impliedReason(failure)
+        .map(reason -> message == null ? reason : message + ": " + reason)
+        .orElse(Objects.requireNonNullElse(message, failure.getClass().getName()));
   }
 
-  private static @Nullable String impliedReason(Throwable failure) {
+  private static Optional<String> impliedReason(Throwable failure) {
     if (failure instanceof AccessDeniedException) {
-      return "permission denied";
+      return Optional.of("permission denied");
     } else if (failure instanceof NoSuchFileException) {
-      return "no such file or directory";
+      return Optional.of("no such file or directory");
     } else if (failure instanceof FileAlreadyExistsException) {
-      return "a file of that name exists";
+      return Optional.of("a file of that name exists");
     } else if (failure instanceof NotDirectoryException) {
-      return "not a directory";
+      return Optional.of("not a directory");
     } else if (failure instanceof DirectoryNotEmptyException) {
-      return "the directory is not empty";
+      return Optional.of("the directory is not empty");
     } else if (failure instanceof CharacterCodingException) {
-      return "the text is not UTF-8";
+      return Optional.of("the text is not UTF-8");
     } else if (failure instanceof EOFException && failure.getMessage() == null) {
-      return "it ends too early";
+      return Optional.of("it ends too early");
     }
-    return isUnknownHost(failure) ? "unknown host" : null;
+    return isUnknownHost(failure) ? Optional.of("unknown host") : Optional.empty();
   }
 
   /** Returns why a connection could not be opened, as in "can't be reached (unknown host)". */

@@ -3,6 +3,7 @@ package synod.store;
 import static java.util.Objects.requireNonNull;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
@@ -147,9 +148,9 @@ final class CommandExecutor implements Command.Visitor<Result> {
     if (!holds(put.condition(), present)) {
       return conditionFailed(present);
     }
-    Result refusal = leaseRefusal(present == null ? 0 : present.lease(), put.lease());
-    if (refusal != null) {
-      return refusal;
+    Optional<Result> refusal = leaseRefusal(present == null ? 0 : present.lease(), put.lease());
+    if (refusal.isPresent()) {
+      return refusal.get();
     }
     long keyVersion = keys.put(put.key(), put.value(), put.lease());
     keys.endRevision();
@@ -237,9 +238,9 @@ final class CommandExecutor implements Command.Visitor<Result> {
   @Override
   public Result renewLeases(Command.RenewLeases renewal) {
     for (long id : isRestricted() ? renewal.ids() : List.<Long>of()) {
-      Result refusal = leases.isOpen(id) ? writeRefusal(id) : null;
-      if (refusal != null) {
-        return refusal;
+      Optional<Result> refusal = leases.isOpen(id) ? writeRefusal(id) : Optional.empty();
+      if (refusal.isPresent()) {
+        return refusal.get();
       }
     }
     return leases.renew(renewal.ids());
@@ -250,9 +251,9 @@ final class CommandExecutor implements Command.Visitor<Result> {
     if (!leases.isOpen(revocation.id())) {
       return new Result.LeaseNotFound();
     }
-    Result refusal = writeRefusal(revocation.id());
-    if (refusal != null) {
-      return refusal;
+    Optional<Result> refusal = writeRefusal(revocation.id());
+    if (refusal.isPresent()) {
+      return refusal.get();
     }
     endLease(revocation.id());
     return new Result.LeaseRevoked(keys.revision());
@@ -260,24 +261,26 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   /**
    * Checks whether a key may move between two leases (0 means no lease). Returns the error result,
-   * or null if the move is allowed.
+   * or empty if the move is allowed.
    */
-  private @Nullable Result leaseRefusal(long from, long to) {
+  private Optional<Result> leaseRefusal(long from, long to) {
     if (to != 0 && !leases.isOpen(to)) {
-      return new Result.LeaseNotFound();
+      return Optional.of(new Result.LeaseNotFound());
     }
-    return to == 0 || to == from ? null : writeRefusal(to);
+    return to == 0 || to == from ? Optional.empty() : writeRefusal(to);
   }
 
   /**
-   * Returns an error result if the sender may not write all keys of a lease; otherwise null. A
-   * client that may not revoke a lease must not renew it or attach keys to it either.
+   * Returns an error result if the sender may not write all keys of a lease. A client that may not
+   * revoke a lease must not renew it or attach keys to it either.
    */
-  private @Nullable Result writeRefusal(long lease) {
+  private Optional<Result> writeRefusal(long lease) {
     AccessControl.Verdict verdict =
         access.judgeAll(
             principal, leases.keys(lease, key -> requireNonNull(keys.get(key)).key()), true);
-    return verdict == AccessControl.Verdict.ALLOWED ? null : new Result.NotPermitted(verdict);
+    return verdict == AccessControl.Verdict.ALLOWED
+        ? Optional.empty()
+        : Optional.of(new Result.NotPermitted(verdict));
   }
 
   /**

@@ -1,6 +1,7 @@
 package synod.node;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.membership.Members;
@@ -43,9 +44,9 @@ public record Finalization(Status status, int format, String problem) {
    * @param timeout the timeout of the write, which follows the poll
    */
   public static CompletionStage<Finalization> run(NodeApi node, Duration timeout) {
-    String notServing = node.requests().whyNotServing();
-    if (notServing != null) {
-      return CompletableFuture.completedFuture(failed(Status.UNAVAILABLE, notServing));
+    Optional<String> notServing = node.requests().whyNotServing();
+    if (notServing.isPresent()) {
+      return CompletableFuture.completedFuture(failed(Status.UNAVAILABLE, notServing.get()));
     }
     return node.admin()
         .poll()

@@ -15,6 +15,7 @@ import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.membership.Membership;
@@ -262,7 +263,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         .lookup(NodeDispatchers.STORAGE)
         .execute(
             () -> {
-              String whyNoRepair = node.storage().whyNoRepair();
+              Optional<String> whyNoRepair = node.storage().whyNoRepair();
               wiring.disk.update(
                   last -> new DiskStatus(last.use(), last.refusesAccepts(), whyNoRepair));
               self.tell(new SpaceChecked(node.storage().diskUse()));

@@ -2,6 +2,7 @@ package synod.node;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import synod.membership.Address;
@@ -15,12 +16,12 @@ import synod.node.peer.channel.PeerTraffic;
  * @param refusals a live view of why the nodes at some addresses refuse this node
  */
 record ProcessProbes(
-    Supplier<String> whyStuck,
+    Supplier<Optional<String>> whyStuck,
     Supplier<List<String>> hangingFiles,
     IntSupplier writesQueued,
     Map<String, PeerTraffic> peers,
     Map<Address, String> refusals) {
   /** The probes of a node that has not started, or that runs in a simulation. */
   static final ProcessProbes NONE =
-      new ProcessProbes(() -> "", List::of, () -> 0, Map.of(), Map.of());
+      new ProcessProbes(Optional::empty, List::of, () -> 0, Map.of(), Map.of());
 }

@@ -141,7 +141,7 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
   }
 
   @Override
-  public String whyStuck() {
+  public Optional<String> whyStuck() {
     return wiring.probes.get().whyStuck().get();
   }
 

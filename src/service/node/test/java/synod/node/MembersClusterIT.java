@@ -117,7 +117,8 @@ class MembersClusterIT {
       TestCluster.await(
           () -> cluster.state("n3") == MemberState.Kind.CATCHING_UP, "n3 has no vote");
       TestCluster.await(
-          () -> cluster.status("n3").membership().problem().contains("member replace n3"),
+          () ->
+              cluster.status("n3").membership().problem().orElse("").contains("member replace n3"),
           "n3 names the command");
       TestCluster.await(() -> cluster.status("n3").isUp(Role.GATEWAY), "n3 serves clients");
       assertThat(cluster.get("n3", "a")).isEqualTo("before");

@@ -105,7 +105,13 @@ class SelfRepairClusterIT {
       TestCluster.delete(cluster.dataDirectory("n5"));
       cluster.start("n5");
       TestCluster.await(
-          () -> cluster.status("n5").membership().problem().contains("an operator has removed"),
+          () ->
+              cluster
+                  .status("n5")
+                  .membership()
+                  .problem()
+                  .orElse("")
+                  .contains("an operator has removed"),
           "n5 learns that it was removed");
       put(cluster, "n3", "c");
       assertThat(cluster.members("n3").listedSince()).isEqualTo(epoch);
@@ -151,6 +157,7 @@ class SelfRepairClusterIT {
                   .status("n1")
                   .membership()
                   .problem()
+                  .orElse("")
                   .contains("Recover from the loss of a majority"),
           "n1 names the recovery");
       assertThat(cluster.state("n1")).isEqualTo(MemberState.Kind.APPLYING);
@@ -244,7 +251,13 @@ class SelfRepairClusterIT {
       put(cluster, leader, "a");
       assertThat(cluster.members(leader).node("n4")).isEmpty();
       TestCluster.await(
-          () -> cluster.status("n4").membership().problem().contains("majority of the members"),
+          () ->
+              cluster
+                  .status("n4")
+                  .membership()
+                  .problem()
+                  .orElse("")
+                  .contains("majority of the members"),
           "n4 says what it needs");
 
       cluster.listOnly(leader.equals("n1") ? "n2" : "n1", 4);

@@ -102,7 +102,8 @@ final class Methods {
         // Clients use this check to choose their endpoints, so a witness never passes it.
         (request, call) ->
             completedFuture(
-                health(monitor.summary().ready() && resources.requests().whyNotServing() == null)));
+                health(
+                    monitor.summary().ready() && resources.requests().whyNotServing().isEmpty())));
     return table;
   }
 

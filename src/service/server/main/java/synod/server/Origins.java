@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -103,21 +104,22 @@ public final class Origins {
    * @param headers returns a header of the request, or null
    * @param checksHost whether to check the host name of a request without an origin. Browsers omit
    *     the origin only from GET and HEAD, so this is needed only where a GET reveals data
-   * @return the reason for refusing the request, which names the setting to change; null if there
+   * @return the reason for refusing the request, which names the setting to change; empty if there
    *     is none
    */
-  public @Nullable String whyForeign(
+  public Optional<String> whyForeign(
       Caller caller, Function<CharSequence, @Nullable String> headers, boolean checksHost) {
     String origin = headers.apply(HttpHeaderNames.ORIGIN);
     if ((origin == null ? !checksHost : allows(origin)) || !caller.isAnonymous()) {
-      return null;
+      return Optional.empty();
     }
     String authority = Objects.requireNonNullElse(headers.apply(HttpHeaderNames.HOST), "");
     if (origin != null && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(authority)) {
-      return "pages from "
-          + origin
-          + " may not use this node: without tokens (docs/security.md) only the cluster's own"
-          + " pages and those in synod.security.cors-origins (or --cors) may";
+      return Optional.of(
+          "pages from "
+              + origin
+              + " may not use this node: without tokens (docs/security.md) only the cluster's own"
+              + " pages and those in synod.security.cors-origins (or --cors) may");
     }
     String host = PORT.matcher(authority).replaceFirst("").toLowerCase(Locale.ROOT);
     // A host name without a dot cannot be registered as a public domain.
@@ -128,11 +130,12 @@ public final class Origins {
             || known().names.contains(host)
             || known().names.contains("*");
     return isOurs
-        ? null
-        : "this node isn't known as "
-            + host
-            + "; if it should be, add the name to "
-            + NAMES
-            + " (or to --host-whitelist), or give it tokens (docs/security.md)";
+        ? Optional.empty()
+        : Optional.of(
+            "this node isn't known as "
+                + host
+                + "; if it should be, add the name to "
+                + NAMES
+                + " (or to --host-whitelist), or give it tokens (docs/security.md)");
   }
 }

@@ -54,10 +54,8 @@ public final class Readiness {
 
   /** Returns the reason why the node is not ready, or empty if the node is ready. */
   public CompletionStage<Optional<String>> whyNot() {
-    String known = NotReady.reason(monitor.summary());
-    return known == null
-        ? whyNotServed(FRESH)
-        : CompletableFuture.completedFuture(Optional.of(known));
+    Optional<String> known = NotReady.reason(monitor.summary());
+    return known.isEmpty() ? whyNotServed(FRESH) : CompletableFuture.completedFuture(known);
   }
 
   /** Returns whether the read in flight is served. Starts a read if none is in flight. */
@@ -68,7 +66,7 @@ public final class Readiness {
   private synchronized CompletionStage<Optional<String>> whyNotServed(Duration maxAge) {
     NodeSummary view = monitor.summary();
     if (!view.roles().containsKey(Role.GATEWAY)) {
-      return CompletableFuture.completedFuture(Optional.ofNullable(NotReady.reason(view)));
+      return CompletableFuture.completedFuture(NotReady.reason(view));
     }
     long now = nanoTime.getAsLong();
     if (latest == null || (latest.isDone() && now - startedAt >= maxAge.toNanos())) {

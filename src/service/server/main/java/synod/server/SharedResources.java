@@ -77,8 +77,8 @@ public record SharedResources(
 
   /** Returns the error for a client whose request this node cannot serve or cannot authorize. */
   public String refusal() {
-    String obstacle = requests().whyNotServing();
-    String refusal = obstacle != null ? obstacle : NotReady.refusal(nodeApi().monitor().summary());
+    String refusal =
+        requests().whyNotServing().orElseGet(() -> NotReady.refusal(nodeApi().monitor().summary()));
     return nodeApi.config().has(Role.GATEWAY) && nodeApi.monitor().access().isOutdated()
         ? refusal
             + ". This node has missed a change of the users, so ask another member, or present a"

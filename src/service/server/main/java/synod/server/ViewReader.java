@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -69,7 +70,7 @@ public final class ViewReader {
 
   private final EventLoop loop;
   private final ReadViews views;
-  private final Supplier<@Nullable String> whyNotServing;
+  private final Supplier<Optional<String>> whyNotServing;
   private final ReaderThreads threads;
   private final LongReads longReads;
   private final MemoryBudget budget;
@@ -94,12 +95,12 @@ public final class ViewReader {
   private record Waiter(SliceSink<?> receiver, CompletableFuture<Void> place) {}
 
   /**
-   * @param whyNotServing returns the reason why reads must end now, or null if they may continue
+   * @param whyNotServing returns the reason why reads must end now; empty if they may continue
    */
   public ViewReader(
       EventLoop loop,
       ReadViews views,
-      Supplier<@Nullable String> whyNotServing,
+      Supplier<Optional<String>> whyNotServing,
       ReaderThreads threads,
       MemoryBudget budget,
       long viewBytes) {
@@ -305,12 +306,14 @@ public final class ViewReader {
       stepping.remove(transfer);
     }
     // The response to a write is always delivered, because the write has been applied.
-    String obstacle =
-        transfer.pin == null || transfer.receiver.isSalvage() ? null : whyNotServing.get();
+    Optional<String> obstacle =
+        transfer.pin == null || transfer.receiver.isSalvage()
+            ? Optional.empty()
+            : whyNotServing.get();
     if (transfer.failure != null || transfer.receiver.isOver()) {
       end(transfer, transfer.failure);
-    } else if (obstacle != null) {
-      end(transfer, new ViewLostException(obstacle));
+    } else if (obstacle.isPresent()) {
+      end(transfer, new ViewLostException(obstacle.get()));
     } else if (transfer.isComplete) {
       release(transfer);
       transfer.deliver().whenComplete((taken, failure) -> end(transfer, failure));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -60,7 +61,7 @@ class ViewReaderTest {
       new ViewReader(
           loop,
           views,
-          () -> whyNotServing,
+          () -> Optional.ofNullable(whyNotServing),
           new ReaderThreads(threads, threads),
           new MemoryBudget(loop, 1 << 20),
           40_000);

@@ -40,13 +40,14 @@ public final class DamagedData {
   private DamagedData() {}
 
   /** Returns why no further data may be moved aside in a data directory; empty if it may. */
-  public static String whyFull(Path directory) {
+  public static Optional<String> whyFull(Path directory) {
     return free(directory).isPresent()
-        ? ""
-        : "This disk has been repaired before, and probably keeps failing. Replace it, or delete the directories "
-            + directory.resolve(PREFIX)
-            + "*"
-            + " to allow another repair";
+        ? Optional.empty()
+        : Optional.of(
+            "This disk has been repaired before, and probably keeps failing. Replace it, or delete the directories "
+                + directory.resolve(PREFIX)
+                + "*"
+                + " to allow another repair");
   }
 
   private static Optional<Path> free(Path directory) {
@@ -82,7 +83,8 @@ public final class DamagedData {
       Path directory, String cluster, String node, NodeRecord next, Consumer<String> step) {
     try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
       Path aside =
-          free(directory).orElseThrow(() -> new StorageRefusedException(whyFull(directory)));
+          free(directory)
+              .orElseThrow(() -> new StorageRefusedException(whyFull(directory).orElseThrow()));
       step.accept("record");
       Identity.create(nextIdentity(aside), cluster, node, next);
       finish(directory, step);

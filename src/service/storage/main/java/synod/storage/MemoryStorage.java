@@ -1,6 +1,7 @@
 package synod.storage;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import synod.membership.NodeRecord;
 import synod.paxos.DurableRecord;
@@ -53,8 +54,8 @@ public class MemoryStorage implements NodeStorage {
   }
 
   @Override
-  public String whyNoRepair() {
-    return "";
+  public Optional<String> whyNoRepair() {
+    return Optional.empty();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package synod.storage;
 
 import java.util.List;
+import java.util.Optional;
 import synod.membership.NodeRecord;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
@@ -22,7 +23,7 @@ public interface NodeStorage {
   void save(NodeRecord membership);
 
   /** Returns why the data cannot be moved aside for a repair; empty if it can. Blocks. */
-  String whyNoRepair();
+  Optional<String> whyNoRepair();
 
   /** The acceptor's log. Only the acceptor may read it, and only after a {@link #barrier}. */
   AcceptorLog acceptorLog();

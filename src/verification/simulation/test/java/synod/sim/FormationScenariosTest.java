@@ -92,11 +92,12 @@ class FormationScenariosTest {
     script.isolate(b);
     script.isolate(c);
     script.pass(TRYING);
-    assertThat(a.view().state().problem()).contains("2 acceptors are up, including two voters");
+    assertThat(a.view().state().problem().orElse(""))
+        .contains("2 acceptors are up, including two voters");
 
     script.reconnect(c);
     script.pass(TRYING);
-    assertThat(a.view().state().problem()).doesNotContain("bootstrap");
+    assertThat(a.view().state().problem().orElse("")).doesNotContain("bootstrap");
     BootstrapResult refusal = script.bootstrap(a);
     assertThat(refusal.status()).isEqualTo(Status.REFUSED);
     assertThat(refusal.detail()).contains("a is the only voter").endsWith("Start b");

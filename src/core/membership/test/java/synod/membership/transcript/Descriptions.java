@@ -57,7 +57,7 @@ final class Descriptions {
 
   static String status(MembershipView view) {
     MemberState state = view.state();
-    return state.kind().isSettled() ? "is ready" : "is not ready: " + state.problem();
+    return state.kind().isSettled() ? "is ready" : "is not ready: " + state.problem().orElseThrow();
   }
 
   static String answer(Enum<?> status, String detail) {

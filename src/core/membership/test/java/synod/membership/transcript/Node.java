@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import synod.membership.Address;
 import synod.membership.ChangeRequest;
@@ -299,8 +300,10 @@ final class Node {
                 : progress,
             applied,
             roles.announced,
-            has(Fault.DAMAGE) ? "a checksum is wrong" : "",
-            has(Fault.IMMOVABLE_DATA) ? "The data directory is read-only" : "",
+            has(Fault.DAMAGE) ? Optional.of("a checksum is wrong") : Optional.empty(),
+            has(Fault.IMMOVABLE_DATA)
+                ? Optional.of("The data directory is read-only")
+                : Optional.empty(),
             NO_CONDITION);
     return lastLocal;
   }

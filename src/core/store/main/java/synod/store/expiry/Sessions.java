@@ -127,19 +127,18 @@ public final class Sessions {
   }
 
   /**
-   * Returns an error result if access control does not allow the given client to open a session;
-   * otherwise null.
+   * Returns an error result if access control does not allow the given client to open a session.
    */
-  public @Nullable Result refusal(Principal client, AccessControl access) {
+  public Optional<Result> refusal(Principal client, AccessControl access) {
     AccessControl.Verdict verdict = access.judge(client);
     if (verdict != AccessControl.Verdict.ALLOWED) {
-      return new Result.NotPermitted(verdict);
+      return Optional.of(new Result.NotPermitted(verdict));
     }
     int ofUser = held.getOrDefault(List.of("", client.user()), 0);
     return access.isUnrestricted(client)
             || access.mayHoldMore(client, ofUser, MAX_OPEN - RESERVED - open.size())
-        ? null
-        : new Result.TooManySessions();
+        ? Optional.empty()
+        : Optional.of(new Result.TooManySessions());
   }
 
   /**

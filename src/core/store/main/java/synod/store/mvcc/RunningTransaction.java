@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 
@@ -18,8 +18,8 @@ public final class RunningTransaction {
 
   /** Decides whether the sender may move a key from one lease to another (0 for none). */
   public interface LeaseCheck {
-    /** Returns the error result, or null if the key may move to the new lease. */
-    @Nullable Result refusal(long from, long to);
+    /** Returns the error result; empty if the key may move to the new lease. */
+    Optional<Result> refusal(long from, long to);
   }
 
   public RunningTransaction(Keys keys, LeaseCheck leaseCheck) {
@@ -33,22 +33,22 @@ public final class RunningTransaction {
       return new Result.TooExpensive();
     }
     for (Transaction.Step step : path.steps()) {
-      Result refusal = step instanceof Transaction.Put put ? refusal(put) : null;
-      if (refusal != null) {
-        return refusal;
+      Optional<Result> refusal =
+          step instanceof Transaction.Put put ? refusal(put) : Optional.empty();
+      if (refusal.isPresent()) {
+        return refusal.get();
       }
     }
-    Result refusal = path.unreadable();
-    return refusal != null ? refusal : takeSteps(path);
+    return path.unreadable().orElseGet(() -> takeSteps(path));
   }
 
-  private @Nullable Result refusal(Transaction.Put put) {
+  private Optional<Result> refusal(Transaction.Put put) {
     if (!put.keepsValue() && put.lease() == 0) {
-      return null;
+      return Optional.empty();
     }
     KeyVersion present = keys.get(put.key());
     if (present == null && (put.keepsValue() || put.keepsLease())) {
-      return new Result.NotFound();
+      return Optional.of(new Result.NotFound());
     }
     return leaseCheck.refusal(present == null ? 0 : present.lease(), lease(put));
   }

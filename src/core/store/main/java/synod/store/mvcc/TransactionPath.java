@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +81,9 @@ public final class TransactionPath {
 
   /** Returns the result of a read-only transaction. */
   public Result readOnlyResult() {
-    Result refusal = isTooExpensive() ? new Result.TooExpensive() : unreadable();
-    return refusal != null ? refusal : result(keys.revision(), 0, List.of());
+    return isTooExpensive()
+        ? new Result.TooExpensive()
+        : unreadable().orElseGet(() -> result(keys.revision(), 0, List.of()));
   }
 
   Result result(long revision, int changes, List<Integer> deleted) {
@@ -89,18 +91,18 @@ public final class TransactionPath {
   }
 
   /**
-   * Returns the error result for the first step that reads a compacted or future revision; null if
+   * Returns the error result for the first step that reads a compacted or future revision; empty if
    * there is no such step.
    */
-  @Nullable Result unreadable() {
+  Optional<Result> unreadable() {
     for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Read read
           && read.revision() != 0
           && (read.revision() <= keys.compacted() || read.revision() > keys.revision())) {
-        return new Result.Unreadable(read.revision(), keys.revision());
+        return Optional.of(new Result.Unreadable(read.revision(), keys.revision()));
       }
     }
-    return null;
+    return Optional.empty();
   }
 
   /** Selects the branches. Returns false if that needs another step. */

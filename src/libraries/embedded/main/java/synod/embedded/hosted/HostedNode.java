@@ -1,6 +1,5 @@
 package synod.embedded.hosted;
 
-import static java.util.Objects.requireNonNullElse;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -60,18 +59,16 @@ final class HostedNode implements NodeHandle {
     if (node.hasEnded()) {
       return Optional.of("the replica has stopped");
     } else if (!node.isReady()) {
-      return Optional.of(
-          requireNonNullElse(NotReady.reason(view), "the replica has not caught up"));
+      return Optional.of(NotReady.reason(view).orElse("the replica has not caught up"));
     }
-    return Optional.of(node.api().monitor().whyStuck()).filter(reason -> !reason.isEmpty());
+    return node.api().monitor().whyStuck();
   }
 
   private Optional<String> failure(NodeSummary view) {
     if (isStopRequested || isRepairing()) {
       return Optional.empty();
     }
-    return Optional.of(NotReady.failure(view))
-        .filter(reason -> !reason.isEmpty())
+    return NotReady.failure(view)
         .or(
             () ->
                 Optional.of("it ended after a fatal error; see the log")

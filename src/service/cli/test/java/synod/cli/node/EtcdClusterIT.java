@@ -86,7 +86,7 @@ class EtcdClusterIT {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (true) {
       MemberState state = node.api().monitor().summary().membership();
-      if (state.kind() == kind && state.problem().contains(problem)) {
+      if (state.kind() == kind && state.problem().orElse("").contains(problem)) {
         return;
       }
       assertThat(System.nanoTime() - deadline).as("%s", state).isNegative();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Optional;
 import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.node.state.NodeCondition;
@@ -30,10 +31,9 @@ public final class NodeConditions {
         config.has(Role.GATEWAY)
             && monitor.access().isKnown()
             && view.membership().kind().isSettled();
-    String stuck = monitor.whyStuck();
     return new NodeCondition(
-        NotReady.failure(view),
-        stuck.isEmpty() ? trouble(view) : stuck,
+        NotReady.failure(view).orElse(""),
+        monitor.whyStuck().or(() -> trouble(view)).orElse(""),
         new NodeCondition.Space(
             disk.low() || disk.nearlyFull(),
             monitor.exceedsQuota(),
@@ -70,15 +70,15 @@ public final class NodeConditions {
   }
 
   /** A role that is down may be the cause of an outage, so it takes precedence over the outage. */
-  private static String trouble(NodeSummary view) {
-    String reason = requireNonNullElse(NotReady.reason(view), "");
-    if (!reason.isEmpty() && !NotReady.isOutage(reason)) {
+  private static Optional<String> trouble(NodeSummary view) {
+    Optional<String> reason = NotReady.reason(view);
+    if (reason.isPresent() && !NotReady.isOutage(reason.get())) {
       return reason;
     }
     return Arrays.stream(Role.values())
         .filter(role -> view.roles().containsKey(role) && !view.isUp(role))
         .map(role -> NotReady.describe(role, view.role(role)))
         .findFirst()
-        .orElse(reason);
+        .or(() -> reason);
   }
 }

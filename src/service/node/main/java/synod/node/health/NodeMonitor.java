@@ -102,7 +102,7 @@ public interface NodeMonitor {
    * Says which of the node's threads is stuck; empty if none is. The {@link #summary} does not
    * change while the roles' thread is stuck, so it cannot show this.
    */
-  String whyStuck();
+  Optional<String> whyStuck();
 
   /** Returns the files outside the data directory that do not answer this process. */
   List<String> hangingFiles();
@@ -110,9 +110,8 @@ public interface NodeMonitor {
   // Conclusions
 
   /** Returns why only a restart can make the node serve; empty if the node is live. */
-  default String whyNotLive() {
-    String stuck = whyStuck();
-    return stuck.isEmpty() ? NotReady.failure(summary()) : stuck;
+  default Optional<String> whyNotLive() {
+    return whyStuck().or(() -> NotReady.failure(summary()));
   }
 
   /**

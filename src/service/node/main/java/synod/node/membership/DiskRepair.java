@@ -107,7 +107,8 @@ public final class DiskRepair {
             .map(Member::address)
             .distinct()
             .toList();
-    String obstacle = DamagedData.whyFull(config.dataDirectory());
+    Optional<String> whyFull = DamagedData.whyFull(config.dataDirectory());
+    String obstacle;
     if (peers.isEmpty()) {
       obstacle =
           stored.isPresent()
@@ -118,7 +119,9 @@ public final class DiskRepair {
     } else if (stored.map(NodeRecord::fork).isPresent()) {
       obstacle =
           "The data may hold writes that the cluster has lost. To give them up, move the directory aside and start again";
-    } else if (obstacle.isEmpty()) {
+    } else if (whyFull.isPresent()) {
+      obstacle = whyFull.get();
+    } else {
       Optional<NodeRecord> next = ask(config, peers, stored.map(NodeRecord::clusterId).orElse(""));
       if (next.isPresent()) {
         return next.get();

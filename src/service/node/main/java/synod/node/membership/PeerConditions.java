@@ -64,8 +64,8 @@ final class PeerConditions {
         .forEach(report -> conditions.put(report.name(), NodeCondition.of(report)));
     SortedSet<String> refusing = refusingPuts(members.quorums(), conditions);
     Optional<LogReserve> reserve = logReserve(members, votingDisks(members, view, conditions));
-    String reason =
-        reserve.map(LogReserve::reason).orElseGet(() -> whyNoPuts(refusing, conditions));
+    Optional<String> reason =
+        reserve.map(LogReserve::reason).or(() -> whyNoPuts(refusing, conditions));
     AdmissionLimits before = limits.get();
     MemberHeaps heaps = before.heaps();
     for (Map.Entry<String, NodeCondition> member : conditions.entrySet()) {
@@ -79,7 +79,7 @@ final class PeerConditions {
         new AdmissionLimits(
             reason, isNew ? refusing : before.overQuota(), reserve, results, heaps));
     if (isNew) {
-      node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing, reason));
+      node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing, reason.orElse("")));
     }
     logFullIndex(heaps);
   }
@@ -178,7 +178,8 @@ final class PeerConditions {
   }
 
   /** Names the limit that each of the {@link #refusingPuts} nodes has reached, and the remedy. */
-  static String whyNoPuts(SortedSet<String> refusing, Map<String, NodeCondition> conditions) {
+  static Optional<String> whyNoPuts(
+      SortedSet<String> refusing, Map<String, NodeCondition> conditions) {
     List<String> overQuota = new ArrayList<>();
     List<String> full = new ArrayList<>();
     conditions.forEach(
@@ -202,7 +203,7 @@ final class PeerConditions {
               + " has less than twice synod.limits.low-space-bytes free: delete keys and compact"
               + " the history, or free or add disk space");
     }
-    return String.join("; ", reasons);
+    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
   }
 
   private void logFullIndex(MemberHeaps heaps) {

@@ -138,21 +138,22 @@ public final class Requests {
   }
 
   /**
-   * Returns why this node must not serve data now, or null if it may. This is the only place that
+   * Returns why this node must not serve data now; empty if it may. This is the only place that
    * decides it. Every request passes this check, and code that streams from read views repeats the
    * check before each slice, so it must be cheap.
    */
-  public @Nullable String whyNotServing() {
+  public Optional<String> whyNotServing() {
     if (!config.has(Role.GATEWAY)) {
-      return config.self().isWitness()
-          ? "this node is a witness, which stores no keys; send the request to another member"
-          : "this node runs no gateway; send the request to another member";
+      return Optional.of(
+          config.self().isWitness()
+              ? "this node is a witness, which stores no keys; send the request to another member"
+              : "this node runs no gateway; send the request to another member");
     }
     // The replica of such a node is no longer updated, and neither are its users and roles.
     MemberState membership = inputs.summary().get().membership();
     return membership.kind().isIsolated() || membership instanceof MemberState.Removed
         ? membership.problem()
-        : null;
+        : Optional.empty();
   }
 
   /**
@@ -300,9 +301,9 @@ public final class Requests {
   /** Submits an operation whose principal the caller has already set. */
   private CompletionStage<Outcome> enter(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
-    String obstacle = whyNotServing();
-    if (obstacle != null) {
-      return refused(obstacle);
+    Optional<String> obstacle = whyNotServing();
+    if (obstacle.isPresent()) {
+      return refused(obstacle.get());
     }
     if (operation instanceof Operation.Read read && read.query() instanceof Query.OfCluster query) {
       return cluster.answer(query, timeout).thenApplyAsync(outcome -> outcome, answers);
@@ -402,7 +403,7 @@ public final class Requests {
       NodeSummary view = inputs.summary().get();
       String why =
           !view.membership().kind().hasCluster() && view.live()
-              ? view.membership().problem()
+              ? view.membership().problem().orElseThrow()
               : "the gateway of this node is down; nothing was sent";
       ended.accept(new Outcome.Refused(Reason.UNAVAILABLE, why));
     }

@@ -19,7 +19,7 @@ import synod.node.config.NodeConfig;
  *     results sooner
  */
 public record AdmissionLimits(
-    String whyNoPuts,
+    Optional<String> whyNoPuts,
     SortedSet<String> overQuota,
     Optional<LogReserve> logReserve,
     long resultLimit,
@@ -34,6 +34,6 @@ public record AdmissionLimits(
         MemberHeaps.UNKNOWN.reported(
             config.self().name(), config.admission().heap(), List.of(config.self()));
     return new AdmissionLimits(
-        "", Collections.emptySortedSet(), Optional.empty(), Long.MAX_VALUE, heaps);
+        Optional.empty(), Collections.emptySortedSet(), Optional.empty(), Long.MAX_VALUE, heaps);
   }
 }

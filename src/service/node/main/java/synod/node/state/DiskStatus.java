@@ -1,5 +1,6 @@
 package synod.node.state;
 
+import java.util.Optional;
 import synod.storage.file.DiskUse;
 
 /**
@@ -8,7 +9,7 @@ import synod.storage.file.DiskUse;
  * @param refusesAccepts whether the acceptor has been told that the disk is nearly full
  * @param whyNoRepair why the data cannot be moved aside for a repair; empty if it can
  */
-public record DiskStatus(DiskUse use, boolean refusesAccepts, String whyNoRepair) {
+public record DiskStatus(DiskUse use, boolean refusesAccepts, Optional<String> whyNoRepair) {
   /** The status until the node's storage has been opened. */
-  public static final DiskStatus UNKNOWN = new DiskStatus(DiskUse.UNKNOWN, false, "");
+  public static final DiskStatus UNKNOWN = new DiskStatus(DiskUse.UNKNOWN, false, Optional.empty());
 }

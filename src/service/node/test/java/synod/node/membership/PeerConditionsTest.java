@@ -59,7 +59,7 @@ class PeerConditionsTest {
     report("n2", false, true);
     report("n3", true, false);
 
-    assertThat(PeerConditions.whyNoPuts(refusing(), conditions))
+    assertThat(PeerConditions.whyNoPuts(refusing(), conditions).orElseThrow())
         .containsSubsequence(
             "the disk quota of n2 is used up",
             "raise synod.storage.quota",

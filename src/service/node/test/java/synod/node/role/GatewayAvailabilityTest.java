@@ -251,7 +251,8 @@ class GatewayAvailabilityTest {
     TestMembers.publish(facts, new MemberState.Removed(VotingRight.NONE, false), TestMembers.DISK);
 
     assertThat(read())
-        .isCompletedWithValue(new Outcome.Refused(Reason.UNAVAILABLE, requests.whyNotServing()));
+        .isCompletedWithValue(
+            new Outcome.Refused(Reason.UNAVAILABLE, requests.whyNotServing().orElseThrow()));
     assertThat(readers).isEmpty();
   }
 

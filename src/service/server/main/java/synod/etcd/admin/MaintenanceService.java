@@ -107,9 +107,9 @@ public final class MaintenanceService {
       errors.add(EtcdError.NO_LEADER.getMessage());
     }
     if (!view.live()) {
-      errors.add(NotReady.failure(view));
+      NotReady.failure(view).ifPresent(errors::add);
     } else if (!view.membership().kind().isSettled()) {
-      errors.add(view.membership().problem());
+      view.membership().problem().ifPresent(errors::add);
     }
     return errors;
   }

@@ -79,7 +79,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
     if (read instanceof Outcome.Refused refused
         && refused.reason() == Reason.UNAVAILABLE
         && !view.leadership().isHeard()
-        && resources.requests().whyNotServing() == null) {
+        && resources.requests().whyNotServing().isEmpty()) {
       LOG.warn(
           "there is no leader, so the snapshot for {} may lack writes after revision {}",
           call.client(),

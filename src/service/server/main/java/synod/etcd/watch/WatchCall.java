@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -130,9 +131,9 @@ public final class WatchCall implements CallHandler<WatchRequest> {
     if (answers.isOver() || isClosed()) {
       return DONE;
     }
-    String problem = problem(request);
-    if (problem != null) {
-      return refuse(problem, revision);
+    Optional<String> problem = problem(request);
+    if (problem.isPresent()) {
+      return refuse(problem.get(), revision);
     }
     long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
     long from = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
@@ -156,29 +157,28 @@ public final class WatchCall implements CallHandler<WatchRequest> {
     return send(answer(ALL, revision).setCreated(true).setCanceled(true).setCancelReason(reason));
   }
 
-  private @Nullable String problem(WatchCreateRequest request) {
+  private Optional<String> problem(WatchCreateRequest request) {
     if (request.getStartRevision() < 0) {
-      return EtcdError.COMPACTED.getMessage();
+      return Optional.of(EtcdError.COMPACTED.getMessage());
     }
     KeyRange range = WatchFilter.of(request).range();
     if (range.isEmpty()) {
-      return "mvcc: watcher range is empty";
+      return Optional.of("mvcc: watcher range is empty");
     }
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
-      return "mvcc: duplicate watch ID provided on the WatchStream";
+      return Optional.of("mvcc: duplicate watch ID provided on the WatchStream");
     }
-    EtcdError error = whyForbidden(range);
-    if (error == null) {
-      return null;
-    }
-    answers.refused(error);
-    return error.asCancelReason();
+    Optional<EtcdError> error = whyForbidden(range);
+    error.ifPresent(answers::refused);
+    return error.map(EtcdError::asCancelReason);
   }
 
-  /** Returns an error if the client is not currently allowed to read the range, otherwise null. */
-  private @Nullable EtcdError whyForbidden(KeyRange range) {
+  /** Returns an error if the client is not currently allowed to read the range. */
+  private Optional<EtcdError> whyForbidden(KeyRange range) {
     AccessControl.Verdict verdict = access.get().judge(answers.principal(), range, false);
-    return verdict == AccessControl.Verdict.ALLOWED ? null : EtcdError.of(verdict);
+    return verdict == AccessControl.Verdict.ALLOWED
+        ? Optional.empty()
+        : Optional.of(EtcdError.of(verdict));
   }
 
   /**
@@ -243,9 +243,9 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    * @return the watches that were skipped because the client is too slow
    */
   List<Watcher> offer(List<Watcher> alike, Events events, long revision) {
-    EtcdError reason = whyForbidden(alike.get(0).range());
-    if (reason != null) {
-      alike.forEach(watcher -> endForbidden(watcher, reason));
+    Optional<EtcdError> reason = whyForbidden(alike.get(0).range());
+    if (reason.isPresent()) {
+      alike.forEach(watcher -> endForbidden(watcher, reason.get()));
       return List.of();
     }
     List<Watcher> together = new ArrayList<>(alike.size());
@@ -303,9 +303,9 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    */
   CompletionStage<Void> catchUp(
       Watcher watcher, Events events, long revision, MemoryBudget.@Nullable Reservation reserved) {
-    EtcdError reason = whyForbidden(watcher.range());
-    if (reason != null) {
-      endForbidden(watcher, reason);
+    Optional<EtcdError> reason = whyForbidden(watcher.range());
+    if (reason.isPresent()) {
+      endForbidden(watcher, reason.get());
       if (reserved != null) {
         reserved.release();
       }
@@ -320,9 +320,9 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    * @return whether the revision was sent
    */
   CompletionStage<Boolean> sendLarge(Watcher watcher, ChangeSource source) {
-    EtcdError reason = whyForbidden(watcher.range());
-    if (reason != null) {
-      endForbidden(watcher, reason);
+    Optional<EtcdError> reason = whyForbidden(watcher.range());
+    if (reason.isPresent()) {
+      endForbidden(watcher, reason.get());
       return CompletableFuture.completedFuture(false);
     }
     watcher.setActive(true);

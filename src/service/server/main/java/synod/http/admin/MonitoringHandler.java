@@ -44,9 +44,9 @@ public final class MonitoringHandler {
   }
 
   public CompletionStage<HttpResponse> live(HttpRequest request, RequestTarget target) {
-    String fault = nodeApi.monitor().whyNotLive();
-    if (!fault.isEmpty()) {
-      throw new Problem(Problem.Type.NOT_LIVE, fault);
+    Optional<String> fault = nodeApi.monitor().whyNotLive();
+    if (fault.isPresent()) {
+      throw new Problem(Problem.Type.NOT_LIVE, fault.get());
     }
     return Json.response(200, Map.of("live", true)).now();
   }

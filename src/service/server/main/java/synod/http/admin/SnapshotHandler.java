@@ -71,7 +71,7 @@ public final class SnapshotHandler {
   private CompletionStage<Long> awaitState(Operation read, Duration timeout) {
     if (read instanceof Operation.StaleRead stale
         && !nodeApi.monitor().access().hasBeenCurrent()
-        && shared.requests().whyNotServing() == null
+        && shared.requests().whyNotServing().isEmpty()
         && nodeApi.monitor().summary().revision() >= stale.minRevision()) {
       return CompletableFuture.completedFuture(0L);
     }

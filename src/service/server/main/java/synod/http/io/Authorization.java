@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import synod.node.config.NodeConfig;
@@ -67,9 +68,10 @@ public final class Authorization {
   }
 
   private void refuseForeignPages(HttpRequest request, boolean checksHost) {
-    String reason = origins.whyForeign(request.caller(), request.exchange()::header, checksHost);
-    if (reason != null) {
-      throw new Problem(Problem.Type.FORBIDDEN, reason);
+    Optional<String> reason =
+        origins.whyForeign(request.caller(), request.exchange()::header, checksHost);
+    if (reason.isPresent()) {
+      throw new Problem(Problem.Type.FORBIDDEN, reason.get());
     }
   }
 

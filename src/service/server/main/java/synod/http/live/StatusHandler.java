@@ -1,6 +1,5 @@
 package synod.http.live;
 
-import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -57,8 +56,7 @@ public final class StatusHandler {
    */
   public CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
     if (nodeApi.config().self().isWitness()) {
-      throw new Problem(
-          Problem.Type.UNAVAILABLE, requireNonNull(nodeApi.requests().whyNotServing()));
+      throw new Problem(Problem.Type.UNAVAILABLE, nodeApi.requests().whyNotServing().orElseThrow());
     }
     Duration timeout = options.longTimeout(request, target);
     return AdminAnswers.of("learner", nodeApi.admin().digest(timeout))

@@ -229,7 +229,7 @@ public record StatusJson(
         new Cluster(config.clusterName(), view.clusterId(), view.membership().kind().label()),
         view.live(),
         view.ready(),
-        NotReady.reason(view),
+        NotReady.reason(view).orElse(null),
         BallotJson.of(view.leader()),
         view.leading(),
         BallotJson.of(view.promised()),

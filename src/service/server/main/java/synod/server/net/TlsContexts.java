@@ -12,9 +12,9 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.io.OwnCertificate;
 import synod.log.Log;
@@ -66,13 +66,12 @@ final class TlsContexts {
     OwnCertificate own = settings.own();
     Object trustVersion = settings.trustVersion();
     ClientTls.Policy policy = settings.policy();
-    String obstacle = whyNotBoringSsl(own);
-    if (obstacle != null) {
-      LOG.info("TLS for clients uses the JDK, which is slower than BoringSSL: {}", obstacle);
-    }
+    Optional<String> obstacle = whyNotBoringSsl(own);
+    obstacle.ifPresent(
+        why -> LOG.info("TLS for clients uses the JDK, which is slower than BoringSSL: {}", why));
     SslContextBuilder builder =
         SslContextBuilder.forServer(own.key(), own.chain())
-            .sslProvider(obstacle == null ? SslProvider.OPENSSL : SslProvider.JDK)
+            .sslProvider(obstacle.isEmpty() ? SslProvider.OPENSSL : SslProvider.JDK)
             // The key passes through a key store, and the default type would encrypt it slowly.
             .keyStoreType("JKS")
             .trustManager(settings)
@@ -102,23 +101,23 @@ final class TlsContexts {
     }
   }
 
-  private @Nullable String whyNotBoringSsl(OwnCertificate own) {
+  private Optional<String> whyNotBoringSsl(OwnCertificate own) {
     if (!OpenSsl.isAvailable()) {
-      return "its library is not loaded (" + OpenSsl.unavailabilityCause() + ")";
+      return Optional.of("its library is not loaded (" + OpenSsl.unavailabilityCause() + ")");
     }
     List<String> suites = settings.policy().cipherSuites();
     boolean restrictsTls13 =
         settings.policy().protocols().contains("TLSv1.3") && !suites.containsAll(TLS_13_SUITES);
     if (!suites.isEmpty()
         && (restrictsTls13 || !suites.stream().allMatch(OpenSsl::isCipherSuiteAvailable))) {
-      return "it does not support this list of cipher suites";
+      return Optional.of("it does not support this list of cipher suites");
     }
     // The CAs are the only evidence of the kinds of keys that clients have.
     return Stream.concat(own.chain().stream(), Stream.of(settings.getAcceptedIssuers()))
             .map(X509Certificate::getPublicKey)
             .allMatch(TlsContexts::isCommon)
-        ? null
-        : "it supports only RSA, P-256 and P-384 keys";
+        ? Optional.empty()
+        : Optional.of("it supports only RSA, P-256 and P-384 keys");
   }
 
   private static boolean isCommon(PublicKey key) {

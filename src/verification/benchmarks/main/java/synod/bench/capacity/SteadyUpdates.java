@@ -69,7 +69,7 @@ final class SteadyUpdates implements AutoCloseable {
     loop.addOverdue(nanos, System.nanoTime());
     long failures = outcomes.failures() - failuresBefore;
     failuresBefore += failures;
-    return new Latencies(nanos, failures, outcomes.lastFailure());
+    return new Latencies(nanos, failures, outcomes.lastFailure().orElse(""));
   }
 
   @Override

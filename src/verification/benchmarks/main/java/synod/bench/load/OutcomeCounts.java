@@ -1,5 +1,6 @@
 package synod.bench.load;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
@@ -16,7 +17,7 @@ public final class OutcomeCounts implements Driver.Reply {
   private final Recorder nanos = new Recorder(1, LONGEST_NANOS, SIGNIFICANT_DIGITS);
   private final LongAdder failures = new LongAdder();
   private final LongAdder succeeded = new LongAdder();
-  private final AtomicReference<String> lastFailure = new AtomicReference<>("");
+  private final AtomicReference<String> lastFailure = new AtomicReference<>();
   private final Runnable onSuccess;
 
   public OutcomeCounts() {
@@ -63,8 +64,8 @@ public final class OutcomeCounts implements Driver.Reply {
     return failures.sum();
   }
 
-  /** Returns a description of the most recent failure, or an empty string if there was none. */
-  public String lastFailure() {
-    return lastFailure.get();
+  /** Returns a description of the most recent failure; empty if there was none. */
+  public Optional<String> lastFailure() {
+    return Optional.ofNullable(lastFailure.get());
   }
 }

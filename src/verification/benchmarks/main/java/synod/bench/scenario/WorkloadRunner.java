@@ -168,9 +168,7 @@ final class WorkloadRunner implements AutoCloseable {
   private LostException lost(String what) {
     StringBuilder message = new StringBuilder(target.name()).append(' ').append(what);
     target.servers().problem().ifPresent(problem -> message.append("; ").append(problem));
-    if (!outcomes.lastFailure().isEmpty()) {
-      message.append("; the last failure: ").append(outcomes.lastFailure());
-    }
+    outcomes.lastFailure().ifPresent(why -> message.append("; the last failure: ").append(why));
     return new LostException(message.toString());
   }
 

@@ -56,7 +56,7 @@ class GeneratorIT {
 
     assertThat(driver.sent().get(1)).isEqualTo(driver.sent().get(0));
     assertThat(outcomes.failures()).isEqualTo(1);
-    assertThat(outcomes.lastFailure()).isEqualTo("no leader");
+    assertThat(outcomes.lastFailure()).hasValue("no leader");
   }
 
   @Test

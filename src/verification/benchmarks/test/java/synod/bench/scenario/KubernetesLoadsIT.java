@@ -38,7 +38,7 @@ class KubernetesLoadsIT {
         assertThat(run(writer, load, workload).lastFailure()).as(load.label()).isEmpty();
       }
       assertThat(run(stranger, KubernetesLoad.PAGES, workload).lastFailure())
-          .isEqualTo("found 501 objects instead of 0");
+          .hasValue("found 501 objects instead of 0");
       // This client doesn't know the objects' revisions, so each of its updates first hits a
       // conflict.
       assertThat(run(stranger, KubernetesLoad.UPDATE, workload).lastFailure()).isEmpty();

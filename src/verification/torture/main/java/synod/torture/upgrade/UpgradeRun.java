@@ -35,7 +35,7 @@ final class UpgradeRun {
   /** Something to wait for. */
   private interface Condition {
     /** Returns why the condition does not hold yet; empty if it holds. */
-    String obstacle() throws IOException;
+    Optional<String> obstacle() throws IOException;
   }
 
   private final NodeStart launcher;
@@ -131,7 +131,9 @@ final class UpgradeRun {
       await(() -> post("/v1/leader?node=" + node.name(), Map.of()));
       load.write(node, 10, 1);
       long goal = load.succeeded() + OPERATIONS_PER_STEP;
-      await(() -> load.succeeded() >= goal ? unhealthy() : "the clients make no progress");
+      await(
+          () ->
+              load.succeeded() >= goal ? unhealthy() : Optional.of("the clients make no progress"));
     }
   }
 
@@ -156,8 +158,8 @@ final class UpgradeRun {
           () -> {
             JsonNode version = NodeStatuses.status(node, http).path("version");
             return version.path("cluster").equals(version.path("program"))
-                ? ""
-                : node.name() + " has " + version;
+                ? Optional.empty()
+                : Optional.of(node.name() + " has " + version);
           });
       load.write(node, 10, 0);
     }
@@ -172,27 +174,27 @@ final class UpgradeRun {
   }
 
   /** Returns the first problem that any node sees, other than the mix of versions. */
-  private String unhealthy() throws IOException {
+  private Optional<String> unhealthy() throws IOException {
     List<Node> nodes = cluster.nodes();
     for (Node node : nodes) {
       HttpAnswer ready = http.get(node.url() + "/health/ready");
       if (!ready.isOk()) {
-        return node.name() + " is not ready: " + ready.text();
+        return Optional.of(node.name() + " is not ready: " + ready.text());
       }
       JsonNode status = NodeStatuses.status(node, http);
       for (JsonNode finding : status.at("/health/findings")) {
         if (!isDueToUpgrade(finding)) {
-          return finding.path("problem").asText();
+          return Optional.of(finding.path("problem").asText());
         }
       }
       JsonNode routes = status.at("/transport/routes");
       if (status.at("/health/voting").asInt() < nodes.size()) {
-        return "not all members vote, according to " + node.name();
+        return Optional.of("not all members vote, according to " + node.name());
       } else if (launcher == NodeStart.NODE && !areExpected(node, routes)) {
-        return node.name() + " has unexpected routes: " + routes;
+        return Optional.of(node.name() + " has unexpected routes: " + routes);
       }
     }
-    return "";
+    return Optional.empty();
   }
 
   /** Release 1.1.0 reports that it has no route to a later release. */
@@ -220,22 +222,24 @@ final class UpgradeRun {
     return true;
   }
 
-  private String countSnapshot(Node node) throws IOException {
+  private Optional<String> countSnapshot(Node node) throws IOException {
     String metrics = http.get(node.url() + "/metrics").requireOk().text();
     snapshots += SNAPSHOT_INSTALLED.matcher(metrics).find() ? 1 : 0;
-    return "";
+    return Optional.empty();
   }
 
-  private String post(String path, Map<String, Object> body) throws IOException {
+  private Optional<String> post(String path, Map<String, Object> body) throws IOException {
     HttpRequest.Builder request =
         Http.request("POST", cluster.nodes().get(0).url() + path, body.isEmpty() ? null : body);
     HttpAnswer answer = http.ask(request);
-    return answer.isOk() ? "" : "POST " + path + " failed: " + answer.text();
+    return answer.isOk()
+        ? Optional.empty()
+        : Optional.of("POST " + path + " failed: " + answer.text());
   }
 
   /** Waits for a condition, but fails as soon as a node shows a fault. */
   private void await(Condition condition) {
-    AtomicReference<String> obstacle = new AtomicReference<>("");
+    AtomicReference<Optional<String>> obstacle = new AtomicReference<>();
     boolean holds =
         Poll.until(
             TIMEOUT,
@@ -244,12 +248,13 @@ final class UpgradeRun {
               try {
                 obstacle.set(condition.obstacle());
               } catch (IOException e) {
-                obstacle.set("a node does not answer: " + Causes.message(e));
+                obstacle.set(Optional.of("a node does not answer: " + Causes.message(e)));
               }
-              return "".equals(obstacle.get());
+              return obstacle.get().isEmpty();
             });
     if (!holds) {
-      throw new CommandFailedException("after " + TIMEOUT.toSeconds() + " s, " + obstacle.get());
+      throw new CommandFailedException(
+          "after " + TIMEOUT.toSeconds() + " s, " + obstacle.get().orElseThrow());
     }
   }
 

@@ -1,5 +1,6 @@
 package synod.node.peer.channel;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -17,12 +18,11 @@ public record NodeLoops(NodeLoop roles, NodeLoop clients) {
   }
 
   /** Says which loop is {@linkplain NodeLoop#isStuck stuck}; empty if neither is. */
-  public String whyStuck() {
+  public Optional<String> whyStuck() {
     return Stream.of(roles, clients)
         .filter(NodeLoop::isStuck)
         .map(loop -> "the thread " + loop.name() + " is stuck")
-        .findFirst()
-        .orElse("");
+        .findFirst();
   }
 
   /** Stops both loops after their queued tasks have run. Does not block. */
