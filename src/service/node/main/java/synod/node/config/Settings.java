@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import synod.concurrent.Causes;
 import synod.membership.Hosts;
+import synod.text.EditDistance;
 
 /**
  * Reads settings one by one and collects all problems instead of stopping at the first. An invalid
@@ -201,28 +202,10 @@ final class Settings {
 
   private String suggestion(String path) {
     return asked.stream()
-        .min(Comparator.comparingInt(known -> distance(known, path)))
-        .filter(known -> distance(known, path) <= 3)
+        .min(Comparator.comparingInt(known -> EditDistance.between(known, path)))
+        .filter(known -> EditDistance.between(known, path) <= 3)
         .map(known -> "; did you mean " + prefix + known + "?")
         .orElse("");
-  }
-
-  /** The edit distance (Levenshtein) between two words. */
-  private static int distance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int same = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(same, 1 + Math.min(row[j], row[j - 1]));
-      }
-    }
-    return row[b.length()];
   }
 
   /** Reads a value of some type from a configuration. */
