@@ -20,7 +20,7 @@ import synod.bench.cluster.Machine;
 import synod.bench.cluster.RunDirectory;
 import synod.bench.report.MeasurementReport;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Durations;
+import synod.text.Durations;
 
 /**
  * Base class of the benchmarks. Validates the options, provides a directory for the servers, and

@@ -21,7 +21,7 @@ import synod.bench.cluster.Servers;
 import synod.bench.report.FigureReport;
 import synod.bench.scenario.FailoverRun;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Durations;
+import synod.cli.io.DurationConverter;
 
 /**
  * {@code synod bench failover}: measures how long a cluster is unavailable for writes after its
@@ -61,7 +61,7 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
   @Option(
       names = "--warm-up",
       paramLabel = "TIME",
-      converter = Durations.class,
+      converter = DurationConverter.class,
       defaultValue = "5s",
       description = "Duration of the load before the first trial (${DEFAULT-VALUE}).")
   private Duration warmUp;

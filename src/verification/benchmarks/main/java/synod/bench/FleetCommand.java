@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import synod.bench.cluster.Servers;
 import synod.bench.fleet.FleetRun;
 import synod.bench.report.FigureReport;
-import synod.cli.io.Durations;
+import synod.cli.io.DurationConverter;
 
 /** {@code synod bench fleet}: measures how a fleet of agents survives a restart of its member. */
 @Command(
@@ -45,7 +45,7 @@ final class FleetCommand extends BenchmarkCommand<FigureReport> {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      converter = Durations.class,
+      converter = DurationConverter.class,
       defaultValue = "30s",
       description = "TTL of each agent's lease, in whole seconds (${DEFAULT-VALUE}).")
   private Duration ttl;

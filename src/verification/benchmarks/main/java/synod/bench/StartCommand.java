@@ -12,7 +12,7 @@ import synod.bench.load.Load;
 import synod.bench.report.FigureReport;
 import synod.bench.scenario.Rounds;
 import synod.bench.scenario.StartRun;
-import synod.cli.io.Durations;
+import synod.cli.io.DurationConverter;
 
 /** {@code synod bench start}: measures the start of new clusters and their first minute. */
 @Command(
@@ -29,7 +29,7 @@ final class StartCommand extends BenchmarkCommand<FigureReport> {
   @Option(
       names = "--cold",
       paramLabel = "TIME",
-      converter = Durations.class,
+      converter = DurationConverter.class,
       defaultValue = "60s",
       description = "Duration of the load on a new cluster (${DEFAULT-VALUE}).")
   private Duration cold;

@@ -7,7 +7,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import picocli.CommandLine.Option;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Durations;
+import synod.cli.io.DurationConverter;
 import synod.cli.workload.WorkloadOptions;
 import synod.torture.machine.FaultKind;
 import synod.torture.machine.Shell;
@@ -23,7 +23,7 @@ final class TortureOptions extends WorkloadOptions {
 
   @Option(
       names = "--duration",
-      converter = Durations.class,
+      converter = DurationConverter.class,
       defaultValue = "5m",
       description =
           "How long to inject faults, such as 90s or 10m (${DEFAULT-VALUE}); every kind occurs at least once.")

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import synod.text.Durations;
 
 /** One command of a transcript: a name, words, and options of the form {@code KEY=VALUE}. */
 final class CommandLine {
@@ -62,9 +63,8 @@ final class CommandLine {
 
   /** Parses a duration such as {@code 100ms} or {@code 2.5s}. */
   static Duration duration(String text) {
-    return text.endsWith("ms")
-        ? Duration.ofMillis(Long.parseLong(text.replace("ms", "")))
-        : Duration.parse("PT" + text);
+    return Durations.parse(text)
+        .orElseThrow(() -> new IllegalArgumentException(text + " is not a duration"));
   }
 
   /** Parses the sizes of the two quorums, such as {@code 3/2}. */

@@ -8,11 +8,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.TypeConversionException;
-import synod.cli.io.Durations;
+import synod.cli.io.DurationConverter;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.UsageException;
 import synod.concurrent.Causes;
 import synod.paxos.Role;
+import synod.text.Durations;
 
 /**
  * Parses the arguments of the chaos commands into request bodies: {@code acceptors every 5s},
@@ -82,7 +83,7 @@ final class ChaosWords {
 
   private static Duration time(String text) {
     try {
-      return new Durations().convert(text);
+      return new DurationConverter().convert(text);
     } catch (TypeConversionException e) {
       throw new UsageException(Causes.message(e));
     }

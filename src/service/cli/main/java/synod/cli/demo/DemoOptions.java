@@ -2,7 +2,7 @@ package synod.cli.demo;
 
 import java.time.Duration;
 import picocli.CommandLine.Option;
-import synod.cli.io.Durations;
+import synod.cli.io.DurationConverter;
 import synod.cli.workload.WorkloadOptions;
 
 /** The options of the demo's workload. */
@@ -10,7 +10,7 @@ final class DemoOptions extends WorkloadOptions {
   @Option(
       names = "--duration",
       defaultValue = "10s",
-      converter = Durations.class,
+      converter = DurationConverter.class,
       description = "Minimum duration of the workload, such as 90s or 2m (${DEFAULT-VALUE}).")
   private Duration duration;
 

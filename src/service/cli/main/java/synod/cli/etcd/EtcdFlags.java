@@ -1,6 +1,5 @@
 package synod.cli.etcd;
 
-import static java.util.Objects.requireNonNull;
 
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import synod.cli.etcd.FlagTable.Flag;
 import synod.cli.etcd.FlagTable.Support;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Spelling;
+import synod.text.Durations;
 
 /**
  * The flags that were given to {@code etcd}, keyed by name without the leading dashes. The command
@@ -28,13 +28,6 @@ import synod.cli.io.Spelling;
 public final class EtcdFlags {
   private static final Pattern FLAG =
       Pattern.compile("--?([a-z0-9][a-z0-9.-]*)(?:=(.*))?", Pattern.DOTALL);
-
-  /** One part of a Go duration such as 1h30m or 0.5h. */
-  private static final Pattern DURATION_PART =
-      Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
-
-  private static final Map<String, Double> NANOS =
-      Map.of("ns", 1.0, "us", 1e3, "µs", 1e3, "ms", 1e6, "s", 1e9, "m", 60e9, "h", 3_600e9);
 
   private static final String ENVIRONMENT = "ETCD_";
 
@@ -195,15 +188,8 @@ public final class EtcdFlags {
   }
 
   static Duration duration(String name, String text) {
-    Matcher part = DURATION_PART.matcher(text);
-    double nanos = 0;
-    for (int at = 0; at < text.length() && !text.equals("0"); at = part.end()) {
-      if (!part.region(at, text.length()).lookingAt()) {
-        throw invalid(name, text, "must be like 500ms, 10m or 1h30m");
-      }
-      nanos += Double.parseDouble(part.group(1)) * requireNonNull(NANOS.get(part.group(2)));
-    }
-    return Duration.ofNanos((long) nanos);
+    return Durations.parse(text)
+        .orElseThrow(() -> invalid(name, text, "must be like 500ms, 10m or 1h30m"));
   }
 
   /** Returns the elements of a comma-separated flag. */

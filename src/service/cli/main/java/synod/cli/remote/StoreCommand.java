@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CancelledException;
-import synod.cli.io.Durations;
+import synod.cli.io.DurationConverter;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
@@ -41,7 +41,7 @@ public abstract class StoreCommand implements Callable<Integer> {
       order = 60,
       paramLabel = "TIME",
       defaultValue = "5s",
-      converter = Durations.class,
+      converter = DurationConverter.class,
       description = "Request timeout, such as 500ms or 10s (${DEFAULT-VALUE}).")
   private Duration timeout;
 

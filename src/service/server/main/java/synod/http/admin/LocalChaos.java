@@ -22,6 +22,7 @@ import synod.node.NodeApi;
 import synod.node.admin.ChaosResult;
 import synod.node.config.NodeConfig;
 import synod.paxos.Role;
+import synod.text.Durations;
 
 /** Passes chaos commands from HTTP clients and from other nodes to this node's chaos scheduler. */
 public final class LocalChaos {
@@ -79,9 +80,9 @@ public final class LocalChaos {
   private static Schedule schedule(NodeConfig.Chaos chaos) {
     return new Schedule(
         chaos.roles().stream().sorted().map(Role::label).toList(),
-        text(chaos.meanTimeBetweenFailures()),
-        text(chaos.downtimeMin()),
-        text(chaos.downtimeMax()));
+        Durations.text(chaos.meanTimeBetweenFailures()),
+        Durations.text(chaos.downtimeMin()),
+        Durations.text(chaos.downtimeMax()));
   }
 
   private CompletionStage<Done> configure(Schedule given) {
@@ -102,7 +103,11 @@ public final class LocalChaos {
     Duration max = duration("downtimeMax", given.downtimeMax(), usual.downtimeMax());
     if (min.compareTo(max) > 0) {
       throw Problem.invalid(
-          "field downtimeMin (" + text(min) + ") is above downtimeMax (" + text(max) + ")");
+          "field downtimeMin ("
+              + Durations.text(min)
+              + ") is above downtimeMax ("
+              + Durations.text(max)
+              + ")");
     }
     return done(nodeApi.admin().scheduleChaos(roles, meanTime, min, max));
   }
@@ -151,12 +156,5 @@ public final class LocalChaos {
       throw Problem.invalid("field " + field + " must be at least 1ms, not " + text);
     }
     return duration;
-  }
-
-  /** Formats a duration in a form that requests accept. */
-  private static String text(Duration duration) {
-    return duration.toMillis() % 1000 == 0
-        ? duration.toSeconds() + "s"
-        : duration.toMillis() + "ms";
   }
 }
