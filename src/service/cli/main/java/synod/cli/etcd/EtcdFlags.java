@@ -1,6 +1,5 @@
 package synod.cli.etcd;
 
-
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;

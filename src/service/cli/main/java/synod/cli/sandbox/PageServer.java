@@ -9,13 +9,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.concurrent.Causes;
+import synod.server.QueryString;
 
 /**
  * Serves the live page's scripts and styles and one {@code /data} resource on a free loopback port.
@@ -100,12 +99,8 @@ public final class PageServer implements AutoCloseable {
 
   private static Map<String, String> query(HttpExchange exchange) {
     Map<String, String> query = new HashMap<>();
-    for (String pair : Objects.toString(exchange.getRequestURI().getRawQuery(), "").split("&")) {
-      String[] parts = pair.split("=", 2);
-      if (parts.length == 2) {
-        query.put(parts[0], URLDecoder.decode(parts[1], UTF_8));
-      }
-    }
+    QueryString.decode(exchange.getRequestURI().toString())
+        .forEach((name, values) -> query.put(name, values.get(values.size() - 1)));
     return query;
   }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import synod.server.QueryString;
 
 /**
  * A request's target: the path, percent-encoded as sent, and the query parameters, decoded to bytes
@@ -30,10 +31,7 @@ public final class RequestTarget {
    * @throws Problem if a query parameter is repeated
    */
   public static RequestTarget of(HttpRequest request, String wildcard) {
-    String raw = request.target();
-    int query = raw.indexOf('?');
-    return new RequestTarget(
-        path(request), wildcard, query < 0 ? Map.of() : parse(raw.substring(query + 1)));
+    return new RequestTarget(path(request), wildcard, parse(request.target()));
   }
 
   /** The decoded path segment that the {@code *} of the route matched, such as a lease ID. */
@@ -144,18 +142,12 @@ public final class RequestTarget {
     return text == null ? null : Parameters.duration("query parameter " + name, text);
   }
 
-  private static Map<String, String> parse(String query) {
+  private static Map<String, String> parse(String target) {
     Map<String, String> parameters = new LinkedHashMap<>();
-    for (String pair : query.split("&")) {
-      if (!pair.isEmpty()) {
-        int equals = pair.indexOf('=');
-        String name =
-            PercentEncoding.text(
-                PercentEncoding.decodeQuery(equals < 0 ? pair : pair.substring(0, equals)));
-        if (parameters.put(name == null ? pair : name, equals < 0 ? "" : pair.substring(equals + 1))
-            != null) {
-          throw Problem.invalid("query parameter " + name + " is given twice");
-        }
+    for (QueryString.Parameter parameter : QueryString.split(target)) {
+      String name = PercentEncoding.text(PercentEncoding.decodeQuery(parameter.name()));
+      if (parameters.put(name == null ? parameter.pair() : name, parameter.value()) != null) {
+        throw Problem.invalid("query parameter " + name + " is given twice");
       }
     }
     return parameters;
