@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
+import synod.concurrent.Poll;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
@@ -232,17 +232,8 @@ public final class SynodCluster implements AutoCloseable {
    * @param failure the exception's message if there is still no result
    */
   static <T> T await(Supplier<Optional<T>> result, String failure) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      Optional<T> found = result.get();
-      if (found.isPresent()) {
-        return found.get();
-      }
-      if (System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException(failure);
-      }
-      LockSupport.parkNanos(1_000_000);
-    }
+    return Poll.repeat(TIMEOUT, Duration.ofMillis(1), result::get, Optional::isPresent)
+        .orElseThrow(() -> new IllegalStateException(failure));
   }
 
   private void startAll() {

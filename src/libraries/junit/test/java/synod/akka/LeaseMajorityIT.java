@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.concurrent.Poll;
 import synod.junit.SynodExtension;
 
 /** An Akka cluster whose split brain resolver and singleton both use Synod leases. */
@@ -144,11 +145,9 @@ class LeaseMajorityIT {
     return members;
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).isNegative();
-      Thread.sleep(10);
-    }
+  private static void await(BooleanSupplier condition) {
+    boolean holds =
+        Poll.until(Duration.ofMinutes(1), Duration.ofMillis(10), condition::getAsBoolean);
+    assertThat(holds).as("the condition holds in time").isTrue();
   }
 }

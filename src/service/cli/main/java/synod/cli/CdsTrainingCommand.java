@@ -137,14 +137,13 @@ final class CdsTrainingCommand implements Runnable {
   static void awaitServing(List<LocalNode> nodes, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     for (LocalNode node : nodes) {
-      Optional<String> reason;
-      while ((reason = node.whyNotServing()).isPresent()) {
-        if (System.nanoTime() - deadline > 0) {
-          throw new CommandFailedException(
-              "the rehearsal failed: %s did not serve within %d s (%s)"
-                  .formatted(node.name(), timeout.toSeconds(), reason.get()));
-        }
-        CancellableWaits.pause(POLL);
+      Duration left = Duration.ofNanos(deadline - System.nanoTime());
+      Optional<String> reason =
+          CancellableWaits.repeat(left, POLL, node::whyNotServing, Optional::isEmpty);
+      if (reason.isPresent()) {
+        throw new CommandFailedException(
+            "the rehearsal failed: %s did not serve within %d s (%s)"
+                .formatted(node.name(), timeout.toSeconds(), reason.get()));
       }
       // Request the status, so that the classes for status reporting are loaded.
       node.status();

@@ -16,12 +16,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jline.reader.Candidate;
@@ -37,6 +37,7 @@ import picocli.CommandLine;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.remote.ClusterAccess;
+import synod.concurrent.Poll;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -356,11 +357,9 @@ class ConsoleIT {
   }
 
   private void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).describedAs(printed() + err).isLessThan(deadline);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
+    boolean holds =
+        Poll.until(Duration.ofSeconds(30), Duration.ofMillis(20), condition::getAsBoolean);
+    assertThat(holds).as(printed() + err).isTrue();
   }
 
   private static void awaitUninterruptibly(CountDownLatch latch) {

@@ -17,6 +17,7 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
+import synod.concurrent.Poll;
 
 /**
  * A headless Chromium, as packaged by Debian, with a new profile. When run as root, Chromium raises
@@ -161,12 +162,8 @@ public final class Browser implements AutoCloseable {
 
   /** Waits until a condition holds. */
   public void await(String name, BooleanSupplier condition, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        throw new AssertionError("waited in vain for " + name + "; the page shows " + page());
-      }
-      java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
+    if (!Poll.until(timeout, Duration.ofMillis(20), condition::getAsBoolean)) {
+      throw new AssertionError("waited in vain for " + name + "; the page shows " + page());
     }
   }
 

@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scala.Option;
+import synod.concurrent.Poll;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.Member;
@@ -399,13 +400,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public static void await(BooleanSupplier condition, String what) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        throw new AssertionError("waited in vain: " + what);
-      }
-      Thread.onSpinWait();
-      java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
+    if (!Poll.until(TIMEOUT, Duration.ofMillis(5), condition::getAsBoolean)) {
+      throw new AssertionError("waited in vain: " + what);
     }
   }
 

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +40,7 @@ import synod.client.SynodClient;
 import synod.client.Watch;
 import synod.client.WatchQuery;
 import synod.client.exception.RefusedException;
+import synod.concurrent.Poll;
 import synod.embedded.SynodReplica;
 import synod.model.ClusterMember;
 import synod.node.config.FreePorts;
@@ -224,10 +224,7 @@ class EmbeddedClusterIT {
   }
 
   private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as("the condition holds in time").isNegative();
-      LockSupport.parkNanos(5_000_000);
-    }
+    boolean holds = Poll.until(TIMEOUT, Duration.ofMillis(5), condition::getAsBoolean);
+    assertThat(holds).as("the condition holds in time").isTrue();
   }
 }

@@ -26,7 +26,6 @@ import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
-import synod.cli.io.Poll;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
 import synod.cli.workload.Failover;
@@ -35,6 +34,7 @@ import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.StoreClient;
+import synod.concurrent.Poll;
 import synod.paxos.Quorums;
 
 /**
@@ -189,7 +189,7 @@ final class DemoRun {
       observer.accept(statuses);
       showProgress(now);
       chaos.proceed(now, statuses);
-      Poll.pause(Poll.INTERVAL_MILLIS);
+      Poll.pause(Poll.INTERVAL.toMillis());
     }
     endNanos = System.nanoTime();
     for (Future<?> client : working) {

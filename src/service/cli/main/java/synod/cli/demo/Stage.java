@@ -93,14 +93,18 @@ final class Stage {
 
   /** Waits for a condition; {@code what} completes the words "waiting for". */
   void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    for (observe(); !condition.getAsBoolean(); observe()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new CommandFailedException(
-            "gave up after %d s waiting for %s%s"
-                .formatted(TIMEOUT.toSeconds(), what, CancellableWaits.overloadRemark()));
-      }
-      CancellableWaits.pause(POLL);
+    boolean holds =
+        CancellableWaits.until(
+            TIMEOUT,
+            POLL,
+            () -> {
+              observe();
+              return condition.getAsBoolean();
+            });
+    if (!holds) {
+      throw new CommandFailedException(
+          "gave up after %d s waiting for %s%s"
+              .formatted(TIMEOUT.toSeconds(), what, CancellableWaits.overloadRemark()));
     }
   }
 

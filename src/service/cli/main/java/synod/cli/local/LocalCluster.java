@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.concurrent.Causes;
+import synod.concurrent.Poll;
 import synod.membership.Member;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
@@ -369,9 +371,42 @@ public final class LocalCluster {
       Duration timeout,
       Consumer<String> progress,
       Function<LocalNode, Optional<String>> whyNot) {
-    long deadline = System.nanoTime() + timeout.toNanos();
     List<LocalNode> pending = new ArrayList<>(awaited);
-    String said = "";
+    AtomicReference<String> said = new AtomicReference<>("");
+    Poll.Attempt<Optional<String>, RuntimeException> ask =
+        () -> {
+          Optional<String> reason = askPending(awaited, pending, whyNot);
+          // The rest of a reason is advice, which does not apply while the nodes are starting.
+          reason
+              .map(why -> waitingFor(pending.get(0), why.split("[.;] ", 2)[0]))
+              .filter(brief -> !brief.equals(said.getAndSet(brief)))
+              .ifPresent(progress);
+          return reason;
+        };
+    Optional<String> reason = CancellableWaits.repeat(timeout, POLL, ask, Optional::isEmpty);
+    if (reason.isPresent()) {
+      throw new CommandFailedException(
+          "gave up after "
+              + timeout.toSeconds()
+              + " s "
+              + waitingFor(pending.get(0), reason.get())
+              + CancellableWaits.overloadRemark()
+              + logTail(pending.get(0)));
+    }
+  }
+
+  private static String waitingFor(LocalNode node, String reason) {
+    return "waiting for " + node.name() + " (" + reason + ")";
+  }
+
+  /**
+   * Removes the nodes that have succeeded from {@code pending}, and returns the reason of the first
+   * remaining node; empty if none remains.
+   */
+  private static Optional<String> askPending(
+      List<LocalNode> awaited,
+      List<LocalNode> pending,
+      Function<LocalNode, Optional<String>> whyNot) {
     while (!pending.isEmpty()) {
       awaited.forEach(LocalCluster::requireAlive);
       // Requests slow down nodes that are still starting, so the others are asked only after the
@@ -385,28 +420,11 @@ public final class LocalCluster {
               .filter(i -> reasons.get(i).isEmpty())
               .mapToObj(asked::get)
               .toList());
-      Optional<String> reason = reasons.get(0);
-      if (reason.isEmpty()) {
-        continue;
+      if (reasons.get(0).isPresent()) {
+        return reasons.get(0);
       }
-      String waiting = "waiting for " + node.name() + " (" + reason.get() + ")";
-      if (System.nanoTime() - deadline > 0) {
-        throw new CommandFailedException(
-            "gave up after "
-                + timeout.toSeconds()
-                + " s "
-                + waiting
-                + CancellableWaits.overloadRemark()
-                + logTail(node));
-      }
-      // The rest of a reason is advice, which does not apply while the nodes are starting.
-      String brief = "waiting for " + node.name() + " (" + reason.get().split("[.;] ", 2)[0] + ")";
-      if (!brief.equals(said)) {
-        progress.accept(brief);
-        said = brief;
-      }
-      CancellableWaits.pause(POLL);
     }
+    return Optional.empty();
   }
 
   private static <T> List<T> askTogether(List<LocalNode> asked, Function<LocalNode, T> question) {

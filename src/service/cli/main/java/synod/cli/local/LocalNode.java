@@ -349,14 +349,7 @@ public final class LocalNode implements HttpNode {
   }
 
   private static boolean await(BooleanSupplier condition, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        return false;
-      }
-      CancellableWaits.pause(POLL);
-    }
-    return true;
+    return CancellableWaits.until(timeout, POLL, condition);
   }
 
   private interface Signal {

@@ -42,12 +42,9 @@ public final class PutCheck {
     HttpAnswer answer;
     try {
       Http http = new Http(TIMEOUT, access.token().map(token -> () -> token), access.trust());
-      long deadline = System.nanoTime() + TIMEOUT.toNanos();
-      answer = http.ask(put(url));
-      while (MAY_PASS.contains(answer.status()) && System.nanoTime() - deadline < 0) {
-        CancellableWaits.pause(PAUSE);
-        answer = http.ask(put(url));
-      }
+      answer =
+          CancellableWaits.repeat(
+              TIMEOUT, PAUSE, () -> http.ask(put(url)), last -> !MAY_PASS.contains(last.status()));
     } catch (SSLException e) {
       return unchecked(Causes.message(e));
     } catch (IOException e) {

@@ -13,15 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
+import synod.concurrent.Poll;
 import synod.paxos.Quorums;
 
 /** A snapshot of the status of all nodes. Nodes that do not respond are omitted. */
@@ -41,11 +40,9 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
    */
   public static NodeStatuses await(
       List<? extends HttpNode> nodes, Http http, Predicate<NodeStatuses> healthy) {
-    AtomicReference<NodeStatuses> last = new AtomicReference<>();
-    boolean isHealthy =
-        Poll.until(HEALTH_TIMEOUT, () -> healthy.test(last.updateAndGet(old -> read(nodes, http))));
-    NodeStatuses statuses = requireNonNull(last.get());
-    if (!isHealthy) {
+    NodeStatuses statuses =
+        Poll.repeat(HEALTH_TIMEOUT, Poll.INTERVAL, () -> read(nodes, http), healthy);
+    if (!healthy.test(statuses)) {
       throw new CommandFailedException(
           "the cluster didn't become healthy within %d s; down: %s, answering: %s"
               .formatted(

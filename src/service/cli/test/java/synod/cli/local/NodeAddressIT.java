@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
-import synod.cli.io.CancellableWaits;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
+import synod.concurrent.Poll;
 import synod.endpoint.ClientEndpoint;
 import synod.membership.Member;
 import synod.node.Synod;
@@ -127,13 +127,9 @@ class NodeAddressIT {
   }
 
   private static void await(Condition condition, LocalCluster cluster) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.holds()) {
-      assertThat(System.nanoTime())
-          .as(() -> log(cluster, "n1") + "\n" + log(cluster, "n2"))
-          .isLessThan(deadline);
-      CancellableWaits.pause(Duration.ofMillis(50));
-    }
+    assertThat(Poll.until(TIMEOUT, Duration.ofMillis(50), condition::holds))
+        .as(() -> log(cluster, "n1") + "\n" + log(cluster, "n2"))
+        .isTrue();
   }
 
   private static String log(LocalCluster cluster, String node) {

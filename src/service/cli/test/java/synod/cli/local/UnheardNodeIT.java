@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.cli.io.CancellableWaits;
+import synod.concurrent.Poll;
 import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
@@ -109,10 +109,7 @@ class UnheardNodeIT {
   }
 
   private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).isLessThan(deadline);
-      CancellableWaits.pause(Duration.ofMillis(20));
-    }
+    boolean holds = Poll.until(TIMEOUT, Duration.ofMillis(20), condition::getAsBoolean);
+    assertThat(holds).as("the condition holds in time").isTrue();
   }
 }

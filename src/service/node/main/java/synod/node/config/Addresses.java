@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import synod.concurrent.Causes;
+import synod.concurrent.Poll;
 import synod.log.Log;
 import synod.membership.Hosts;
 import synod.membership.Member;
@@ -118,21 +118,18 @@ public final class Addresses {
    * Waits until the host name resolves. Right after boot, a machine's own name may not resolve yet.
    */
   private static void awaitName(Member self, String setting) {
-    long deadline = System.nanoTime() + DNS_TIMEOUT.toNanos();
-    for (boolean logged = false; !isKnown(self.host()); logged = true) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new StartException(
-            self.name()
-                + " can't listen on "
-                + self.host()
-                + ": the host name does not resolve; "
-                + setting
-                + " can set another address, such as 0.0.0.0");
-      }
-      if (!logged) {
-        LOG.warn("waiting for its host name {} to resolve before it starts", self.host());
-      }
-      LockSupport.parkNanos(DNS_POLL.toNanos());
+    if (isKnown(self.host())) {
+      return;
+    }
+    LOG.warn("waiting for its host name {} to resolve before it starts", self.host());
+    if (!Poll.until(DNS_TIMEOUT, DNS_POLL, () -> isKnown(self.host()))) {
+      throw new StartException(
+          self.name()
+              + " can't listen on "
+              + self.host()
+              + ": the host name does not resolve; "
+              + setting
+              + " can set another address, such as 0.0.0.0");
     }
   }
 

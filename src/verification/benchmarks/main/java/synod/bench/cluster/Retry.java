@@ -2,6 +2,8 @@ package synod.bench.cluster;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.concurrent.Causes;
@@ -28,22 +30,25 @@ public final class Retry {
    * @throws CommandFailedException with the message {@code otherwise} if the timeout elapses
    */
   public static <T> T until(Duration timeout, String otherwise, Attempt<T> attempt) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (true) {
-      String failure = "";
-      try {
-        T result = attempt.run();
-        if (result != null) {
-          return result;
-        }
-      } catch (IOException e) {
-        failure = ": " + Causes.message(e);
-      }
-      if (System.nanoTime() - deadline > 0) {
-        throw new CommandFailedException(
-            otherwise + failure + " (after " + timeout.toSeconds() + " s)");
-      }
-      CancellableWaits.pause(INTERVAL);
+    AtomicReference<String> failure = new AtomicReference<>("");
+    T result =
+        CancellableWaits.repeat(
+            timeout,
+            INTERVAL,
+            () -> {
+              try {
+                failure.set("");
+                return attempt.run();
+              } catch (IOException e) {
+                failure.set(": " + Causes.message(e));
+                return null;
+              }
+            },
+            Objects::nonNull);
+    if (result == null) {
+      throw new CommandFailedException(
+          otherwise + failure.get() + " (after " + timeout.toSeconds() + " s)");
     }
+    return result;
   }
 }

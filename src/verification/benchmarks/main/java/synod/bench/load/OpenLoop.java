@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
+import synod.concurrent.Poll;
 
 /**
  * An open-loop load generator, which starts operations at a fixed rate whether or not earlier
@@ -75,13 +76,15 @@ public final class OpenLoop implements Generator {
   public boolean awaitIdle(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     pacer.join(Math.max(1, timeout.toMillis()));
-    while (idle.remainingCapacity() > 0) {
-      if (System.nanoTime() - deadline > 0) {
-        return false;
-      }
-      TimeUnit.MILLISECONDS.sleep(1);
-    }
-    return true;
+    return Poll.until(
+        Duration.ofNanos(deadline - System.nanoTime()),
+        Duration.ofMillis(1),
+        () -> {
+          if (Thread.interrupted()) {
+            throw new InterruptedException();
+          }
+          return idle.remainingCapacity() == 0;
+        });
   }
 
   @Override

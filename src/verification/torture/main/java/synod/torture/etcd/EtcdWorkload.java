@@ -24,12 +24,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Poll;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
 import synod.cli.workload.RunReport;
+import synod.concurrent.Poll;
 import synod.torture.load.TortureLoad;
 
 /**
@@ -309,7 +310,7 @@ public final class EtcdWorkload implements TortureLoad {
   public void readEverywhere() {
     try (RecordingClient client = new RecordingClient("final", context, seeds, LONG_TIMEOUT)) {
       RangeRequest all = listFrom(RandomRequests.PREFIX).build();
-      Poll.require(
+      CancellableWaits.require(
           END_TIMEOUT,
           () -> "all leases expire",
           () -> {
@@ -318,7 +319,7 @@ public final class EtcdWorkload implements TortureLoad {
             return keys != null && keys.getKvsList().stream().allMatch(kv -> kv.getLease() == 0);
           });
       for (InetSocketAddress node : context.nodes()) {
-        Poll.require(
+        CancellableWaits.require(
             END_TIMEOUT,
             () -> node + " lists all keys",
             () -> client.call(node, KVGrpc.getRangeMethod(), all) != null);
@@ -336,7 +337,7 @@ public final class EtcdWorkload implements TortureLoad {
   public void finish() throws IOException, InterruptedException {
     try (log) {
       try {
-        Poll.require(
+        CancellableWaits.require(
             END_TIMEOUT,
             () -> "a watch reaches revision " + revision,
             () -> referencePosition.get() > revision.get());

@@ -31,8 +31,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import synod.cli.io.Poll;
 import synod.concurrent.Causes;
+import synod.concurrent.Poll;
 import synod.torture.machine.Lab;
 
 /**
@@ -189,7 +189,7 @@ final class RecordingClient implements AutoCloseable {
 
   private void avoid(InetSocketAddress node) {
     avoidedUntil.put(node, now() + AVOID_NANOS);
-    Poll.pause(Poll.INTERVAL_MILLIS);
+    Poll.pause(Poll.INTERVAL.toMillis());
   }
 
   private InetSocketAddress nextNode() {

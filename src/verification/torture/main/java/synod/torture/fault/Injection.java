@@ -11,19 +11,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
-import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
 import synod.cli.workload.NodeStatuses;
 import synod.concurrent.Causes;
+import synod.concurrent.Poll;
 import synod.torture.machine.Lab;
 
 /**
@@ -110,22 +112,26 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
 
   private static <T> T ask(
       String what, List<LocalNode> nodes, Duration timeout, Question<T> question) {
-    long start = System.nanoTime();
-    String last = "";
-    for (int i = 0; System.nanoTime() - start < timeout.toNanos(); i++) {
-      LocalNode node = nodes.get(i % nodes.size());
-      try {
-        T answer = question.ask(node);
-        if (answer != null) {
-          return answer;
-        }
-      } catch (IOException e) {
-        last = "; " + node.name() + ": " + Causes.message(e);
-      }
-      Poll.pause(Poll.INTERVAL_MILLIS);
-    }
-    throw new CommandFailedException(
-        "not within %d s: %s%s".formatted(timeout.toSeconds(), what, last));
+    AtomicInteger attempts = new AtomicInteger();
+    AtomicReference<String> last = new AtomicReference<>("");
+    Optional<T> answer =
+        Poll.repeat(
+            timeout,
+            Poll.INTERVAL,
+            () -> {
+              LocalNode node = nodes.get(attempts.getAndIncrement() % nodes.size());
+              try {
+                return Optional.ofNullable(question.ask(node));
+              } catch (IOException e) {
+                last.set("; " + node.name() + ": " + Causes.message(e));
+                return Optional.empty();
+              }
+            },
+            Optional::isPresent);
+    return answer.orElseThrow(
+        () ->
+            new CommandFailedException(
+                "not within %d s: %s%s".formatted(timeout.toSeconds(), what, last.get())));
   }
 
   /**
@@ -217,7 +223,7 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
 
   /** Waits until a starting node either answers or exits, and returns whether it runs. */
   boolean awaitStart(LocalNode node) {
-    Poll.require(
+    CancellableWaits.require(
         Lab.RECOVERY_TIMEOUT,
         () -> node.name() + " answers or exits",
         () -> !node.isAlive() || state(node).isPresent());

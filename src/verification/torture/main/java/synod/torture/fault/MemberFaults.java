@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
+import synod.concurrent.Poll;
 import synod.torture.fault.Fault.Effect;
 import synod.torture.machine.Lab;
 

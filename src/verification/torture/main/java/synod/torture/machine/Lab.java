@@ -15,19 +15,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
-import synod.cli.io.Poll;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.client.config.ClientSettings;
 import synod.concurrent.Causes;
+import synod.concurrent.Poll;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.node.config.Ports;
@@ -154,17 +155,24 @@ public final class Lab implements AutoCloseable {
   public void dismiss(List<String> names) {
     List<LocalNode> staying =
         nodes().stream().filter(node -> !names.contains(node.name())).toList();
-    long start = System.nanoTime();
-    for (int attempt = 0; ; attempt++) {
-      try {
-        MemberEdits.remove(http(), staying.get(attempt % staying.size()), names);
-        break;
-      } catch (IOException e) {
-        if (System.nanoTime() - start > RECOVERY_TIMEOUT.toNanos()) {
-          throw new CommandFailedException(names + " can't be removed: " + Causes.message(e), e);
-        }
-        Poll.pause(Poll.INTERVAL_MILLIS);
-      }
+    AtomicInteger attempts = new AtomicInteger();
+    Optional<IOException> failure =
+        Poll.repeat(
+            RECOVERY_TIMEOUT,
+            Poll.INTERVAL,
+            () -> {
+              try {
+                MemberEdits.remove(
+                    http(), staying.get(attempts.getAndIncrement() % staying.size()), names);
+                return Optional.empty();
+              } catch (IOException e) {
+                return Optional.of(e);
+              }
+            },
+            Optional::isEmpty);
+    if (failure.isPresent()) {
+      throw new CommandFailedException(
+          names + " can't be removed: " + Causes.message(failure.get()), failure.get());
     }
     list(staying.stream().map(LocalNode::config).toList());
   }

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 import synod.concurrent.Causes;
+import synod.concurrent.Poll;
 
 /**
  * A virtual network on this machine. Each node has a network namespace with its own address,
@@ -41,7 +42,7 @@ public final class Network implements AutoCloseable {
   private static final int TRIES = 50;
   private static final int CLOSED_PORT = 9;
   private static final int CONNECT_MILLIS = 200;
-  private static final long REACHED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Duration REACHED_WITHIN = Duration.ofSeconds(10);
   private static final Pattern COUNTER = Pattern.compile("^\\[(\\d+):\\d+] -A INPUT (.*)");
 
   private static final String SOME = "-m statistic --mode random --probability ";
@@ -148,12 +149,9 @@ public final class Network implements AutoCloseable {
 
   /** Waits until the host can reach a node: new interfaces may take a moment to carry packets. */
   private void awaitReached(String node) {
-    long deadline = System.nanoTime() + REACHED_WITHIN_NANOS;
-    while (!isReached(node)) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new CommandFailedException(
-            "the network namespace of " + node + " is not reachable at " + address(node));
-      }
+    if (!Poll.until(REACHED_WITHIN, Duration.ZERO, () -> isReached(node))) {
+      throw new CommandFailedException(
+          "the network namespace of " + node + " is not reachable at " + address(node));
     }
   }
 

@@ -8,18 +8,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
-import synod.cli.io.Poll;
 import synod.cli.workload.NodeStatuses;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.WorkloadOptions;
 import synod.client.exception.SynodException;
 import synod.concurrent.Causes;
+import synod.concurrent.Poll;
 import synod.torture.upgrade.MixedCluster.Node;
 
 /** The life of one cluster, from its first member on the old build to the finalized upgrade. */
@@ -239,22 +238,21 @@ final class UpgradeRun {
 
   /** Waits for a condition, but fails as soon as a node shows a fault. */
   private void await(Condition condition) {
-    AtomicReference<Optional<String>> obstacle = new AtomicReference<>();
-    boolean holds =
-        Poll.until(
+    Optional<String> obstacle =
+        Poll.repeat(
             TIMEOUT,
+            Poll.INTERVAL,
             () -> {
               requireNoFault();
               try {
-                obstacle.set(condition.obstacle());
+                return condition.obstacle();
               } catch (IOException e) {
-                obstacle.set(Optional.of("a node does not answer: " + Causes.message(e)));
+                return Optional.of("a node does not answer: " + Causes.message(e));
               }
-              return obstacle.get().isEmpty();
-            });
-    if (!holds) {
-      throw new CommandFailedException(
-          "after " + TIMEOUT.toSeconds() + " s, " + obstacle.get().orElseThrow());
+            },
+            Optional::isEmpty);
+    if (obstacle.isPresent()) {
+      throw new CommandFailedException("after " + TIMEOUT.toSeconds() + " s, " + obstacle.get());
     }
   }
 

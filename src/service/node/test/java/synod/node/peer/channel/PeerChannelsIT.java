@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
@@ -27,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 import synod.bytes.ByteWriter;
+import synod.concurrent.Poll;
 import synod.membership.Address;
 import synod.node.security.AllowedNames;
 import synod.node.security.Tls;
@@ -525,10 +525,8 @@ class PeerChannelsIT {
   }
 
   private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("waited in vain").isLessThan(deadline);
-      LockSupport.parkNanos(2_000_000);
-    }
+    boolean holds =
+        Poll.until(Duration.ofSeconds(20), Duration.ofMillis(2), condition::getAsBoolean);
+    assertThat(holds).as("the condition holds in time").isTrue();
   }
 }
