@@ -111,7 +111,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   /**
    * Whether a command is certain not to read the store. None of these commands affects the answer
-   * for a later command.
+   * for a later command. False is always safe, so a new command need not be listed here.
    */
   boolean needsNoReads(Command sent) {
     // An ordinary user's permission for a lease is checked against the lease's stored keys.

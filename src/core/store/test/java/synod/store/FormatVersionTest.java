@@ -54,8 +54,9 @@ class FormatVersionTest {
     assertThatThrownBy(() -> replica.apply(entry))
         .isInstanceOf(CodecException.class)
         .hasMessage(
-            "the log needs format version 2; this program knows versions up to 1: run a newer one"
-                + " on this node");
+            "the log needs format version %d; this program knows versions up to %d: run a newer one"
+                + " on this node",
+            NEXT, FormatVersion.LATEST);
     assertThatThrownBy(() -> replica.apply(entry)).isInstanceOf(IllegalStateException.class);
 
     upgrade();
@@ -69,7 +70,7 @@ class FormatVersionTest {
     client.apply(new Command.RaiseVersion(NEXT, 0));
     assertThatThrownBy(replica::restart)
         .isInstanceOf(CodecException.class)
-        .hasMessageContaining("this program knows versions up to 1");
+        .hasMessageContaining("this program knows versions up to " + FormatVersion.LATEST);
   }
 
   private void upgrade() {

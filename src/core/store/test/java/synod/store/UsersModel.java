@@ -60,15 +60,9 @@ final class UsersModel {
   }
 
   private boolean mayDo(User user, Command command) {
-    if (command instanceof Command.Put put) {
+    if (command instanceof Command.KeyWrite write) {
       return mayPut(
-          user, put.key(), put.wantPrevious() || put.condition() != Command.Condition.NONE);
-    }
-    if (command instanceof Command.Delete delete) {
-      return mayPut(
-          user,
-          delete.key(),
-          delete.wantPrevious() || delete.condition() != Command.Condition.NONE);
+          user, write.key(), write.wantPrevious() || write.condition() != Command.Condition.NONE);
     }
     return !(command instanceof Command.Transact transact) || mayDo(user, transact.transaction());
   }

@@ -30,6 +30,9 @@ record KeyChanges(Map<String, String> puts, Set<String> deletes) {
       String key = new String(delete.key(), UTF_8);
       puts.remove(key);
       deletes.add(key);
+    } else if (command instanceof Command.KeyWrite) {
+      throw new IllegalArgumentException(
+          "the test kit sends only puts and deletes: " + command.kind());
     }
   }
 

@@ -281,7 +281,8 @@ public final class NodeWiring {
   }
 
   public Behavior<GatewayMessage> gatewayActor(RoleEnvironment env) {
-    return GatewayActor.create(env, gatewayLoad, queue, membership.limits().fact());
+    return GatewayActor.create(
+        env, gatewayLoad, queue, membership.limits().fact(), learner.replica().fact());
   }
 
   Behavior<MembersMessage> membershipActor(RoleEnvironment env, Membership core) {

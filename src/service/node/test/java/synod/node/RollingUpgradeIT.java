@@ -39,7 +39,8 @@ class RollingUpgradeIT {
       cluster.start("n3");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves after the rollback");
       write(cluster, "n3", "b");
-      assertThat(finish(cluster).problem()).contains("the voter n3 supports format 1, but not 2");
+      assertThat(finish(cluster).problem())
+          .contains("the voter n3 supports format " + FormatVersion.LATEST + ", but not " + NEXT);
 
       cluster.stop("n3");
       cluster.start("n3", NEXT);
@@ -58,7 +59,11 @@ class RollingUpgradeIT {
           () -> !cluster.status("n3").live() && cluster.status("n3").isUp(Role.GATEWAY),
           "n3 stops its learner, and has a gateway");
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
-          .contains("format version " + NEXT + "; this program knows versions up to 1");
+          .contains(
+              "format version "
+                  + NEXT
+                  + "; this program knows versions up to "
+                  + FormatVersion.LATEST);
       assertThat(cluster.ask("n3", new Operation.StaleRead(new Query.Get(new byte[] {1}), 0)))
           .isInstanceOfSatisfying(
               Outcome.Refused.class,

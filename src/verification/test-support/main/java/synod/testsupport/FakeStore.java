@@ -48,6 +48,9 @@ public final class FakeStore implements Function<Request, Outcome> {
       KeyValue old = keys.remove(text(delete.key()));
       return old == null ? new Result.NotFound() : new Result.Applied(++revision, 0, null);
     }
+    if (command instanceof Command.KeyWrite) {
+      throw new UnsupportedOperationException("add " + command.kind() + " to FakeStore");
+    }
     return new Result.Done();
   }
 

@@ -21,20 +21,20 @@ record AccessCheck(AccessControl access, AccessControl.User user)
    * A conditional write also requires read permission, because its outcome reveals information
    * about the key.
    */
-  private boolean mayWrite(byte[] key, Command.Condition condition, boolean wantPrevious) {
-    KeyRange range = KeyRange.of(key);
-    boolean reads = wantPrevious || !(condition instanceof Command.Condition.None);
+  private boolean mayWrite(Command.KeyWrite write) {
+    KeyRange range = KeyRange.of(write.key());
+    boolean reads = write.wantPrevious() || !(write.condition() instanceof Command.Condition.None);
     return mayWrite(range) && (!reads || mayRead(range));
   }
 
   @Override
   public Boolean put(Command.Put put) {
-    return mayWrite(put.key(), put.condition(), put.wantPrevious());
+    return mayWrite(put);
   }
 
   @Override
   public Boolean delete(Command.Delete delete) {
-    return mayWrite(delete.key(), delete.condition(), delete.wantPrevious());
+    return mayWrite(delete);
   }
 
   /** Check both branches, as etcd does, because the choice of branch also reveals information. */

@@ -241,9 +241,7 @@ public final class AccessControl {
    */
   private static boolean concernsKeys(Command command) {
     return !(command instanceof Command.Internal
-        || command instanceof Command.OpenSession
-        || command instanceof Command.KeepAlive
-        || command instanceof Command.CloseSession);
+        || command.kind().effect() == CommandKind.Effect.SESSION);
   }
 
   /**

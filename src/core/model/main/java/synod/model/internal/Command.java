@@ -6,14 +6,32 @@ import java.util.Objects;
 /**
  * A command to the replicated state machine. Key and value arrays are shared, not copied, and must
  * not be modified. {@link KvLimits} defines the valid sizes and ranges.
+ *
+ * <p>A command declares its properties here and in {@link CommandKind}, and other code asks for
+ * these properties instead of listing commands. {@link KeyWrite} and {@link Keyless} derive the
+ * properties for the two common shapes of a command.
  */
 public sealed interface Command {
+
+  CommandKind kind();
 
   /**
    * An upper bound, in bytes, on the size of the command's large fields, such as keys and values.
    */
-  default int payloadBytes() {
-    return 0;
+  int payloadBytes();
+
+  /** The number of steps, comparisons or leases that the command lists; 0 if it has no list. */
+  int parts();
+
+  /** The keys that the command may create or overwrite, in any branch of a transaction. */
+  List<byte[]> keysToPut();
+
+  /**
+   * Whether the command may add data to the store, so that the quota applies. The command's log
+   * entry does not count, because the log is eventually trimmed.
+   */
+  default boolean addsData() {
+    return kind().effect() == CommandKind.Effect.ADDS;
   }
 
   /** Whether the command requests the key's previous value in {@link Result.Applied#previous}. */
@@ -27,11 +45,31 @@ public sealed interface Command {
   }
 
   /** Calls the visitor's method for this kind of command. */
-  <R> R accept(Visitor<R> visitor);
+  default <R> R accept(Visitor<R> visitor) {
+    return switch (kind()) {
+      case PUT -> visitor.put((Put) this);
+      case DELETE -> visitor.delete((Delete) this);
+      case TRANSACT -> visitor.transact((Transact) this);
+      case OPEN_SESSION -> visitor.openSession((OpenSession) this);
+      case KEEP_ALIVE -> visitor.keepAlive();
+      case CLOSE_SESSION -> visitor.closeSession();
+      case COMPACT -> visitor.compact((Compact) this);
+      case GRANT_LEASE -> visitor.grantLease((GrantLease) this);
+      case RENEW_LEASES -> visitor.renewLeases((RenewLeases) this);
+      case REVOKE_LEASE -> visitor.revokeLease((RevokeLease) this);
+      case RAISE_VERSION -> visitor.raiseVersion((RaiseVersion) this);
+      case REPORT_STATE -> visitor.reportState((ReportState) this);
+      case TICK -> visitor.tick();
+      case SET_ACCESS -> visitor.setAccess((SetAccess) this);
+      case AUTHORIZED -> visitor.authorized((Authorized) this);
+      case CONFIGURE -> visitor.configure((Configure) this);
+      case PUBLISH -> visitor.publish((Publish) this);
+    };
+  }
 
   /**
-   * A visitor with one method per command type. Code that depends on the type uses a visitor, so
-   * that the compiler reports every place that must handle a new type.
+   * A visitor with one method per command type. Code that differs for every type uses a visitor, so
+   * that the compiler reports it when a type is added.
    */
   interface Visitor<R> {
     R put(Put put);
@@ -69,6 +107,52 @@ public sealed interface Command {
     R configure(Configure change);
   }
 
+  /** A command that changes one key. Size limits, quotas and logs treat all of them alike. */
+  sealed interface KeyWrite extends Command {
+    byte[] key();
+
+    /** The bytes that the command writes; empty if it carries none. */
+    byte[] value();
+
+    Condition condition();
+
+    @Override
+    boolean wantPrevious();
+
+    @Override
+    default int payloadBytes() {
+      return key().length + value().length;
+    }
+
+    @Override
+    default int parts() {
+      return 0;
+    }
+
+    @Override
+    default List<byte[]> keysToPut() {
+      return addsData() ? List.of(key()) : List.of();
+    }
+  }
+
+  /** A command that names no keys, so the configurable {@link RequestLimits} do not apply. */
+  sealed interface Keyless extends Command {
+    @Override
+    default int payloadBytes() {
+      return 0;
+    }
+
+    @Override
+    default int parts() {
+      return 0;
+    }
+
+    @Override
+    default List<byte[]> keysToPut() {
+      return List.of();
+    }
+  }
+
   /**
    * Sets a key's value.
    *
@@ -76,7 +160,7 @@ public sealed interface Command {
    *     lease.
    */
   record Put(byte[] key, byte[] value, Condition condition, boolean wantPrevious, long lease)
-      implements Command {
+      implements KeyWrite {
     public Put {
       Objects.requireNonNull(key, "key");
       Objects.requireNonNull(value, "value");
@@ -88,31 +172,28 @@ public sealed interface Command {
     }
 
     @Override
-    public int payloadBytes() {
-      return key.length + value.length;
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.put(this);
+    public CommandKind kind() {
+      return CommandKind.PUT;
     }
   }
 
   /** Deletes a key. If the key does not exist, nothing changes and no revision is created. */
-  record Delete(byte[] key, Condition condition, boolean wantPrevious) implements Command {
+  record Delete(byte[] key, Condition condition, boolean wantPrevious) implements KeyWrite {
+    private static final byte[] NO_VALUE = {};
+
     public Delete {
       Objects.requireNonNull(key, "key");
       Objects.requireNonNull(condition, "condition");
     }
 
     @Override
-    public int payloadBytes() {
-      return key.length;
+    public byte[] value() {
+      return NO_VALUE;
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.delete(this);
+    public CommandKind kind() {
+      return CommandKind.DELETE;
     }
   }
 
@@ -128,8 +209,23 @@ public sealed interface Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.transact(this);
+    public int parts() {
+      return transaction.size();
+    }
+
+    @Override
+    public List<byte[]> keysToPut() {
+      return TransactionAnalysis.keysToPut(transaction);
+    }
+
+    @Override
+    public boolean addsData() {
+      return TransactionAnalysis.mayPut(transaction);
+    }
+
+    @Override
+    public CommandKind kind() {
+      return CommandKind.TRANSACT;
     }
   }
 
@@ -141,7 +237,7 @@ public sealed interface Command {
    *     KvLimits#MIN_TTL_MILLIS} to {@link KvLimits#MAX_TTL_MILLIS}
    * @param client the client's address as seen by its node; empty for a gateway's own session
    */
-  record OpenSession(long ttlMillis, String client) implements Command {
+  record OpenSession(long ttlMillis, String client) implements Keyless {
     public OpenSession {
       Objects.requireNonNull(client, "client");
     }
@@ -151,24 +247,24 @@ public sealed interface Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.openSession(this);
+    public CommandKind kind() {
+      return CommandKind.OPEN_SESSION;
     }
   }
 
   /** Renews a session. Every other command in the session also renews it. */
-  record KeepAlive() implements Command {
+  record KeepAlive() implements Keyless {
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.keepAlive();
+    public CommandKind kind() {
+      return CommandKind.KEEP_ALIVE;
     }
   }
 
   /** Closes a session and discards its stored results. */
-  record CloseSession() implements Command {
+  record CloseSession() implements Keyless {
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.closeSession();
+    public CommandKind kind() {
+      return CommandKind.CLOSE_SESSION;
     }
   }
 
@@ -176,11 +272,11 @@ public sealed interface Command {
    * Discards the history up to and including a revision, so that those changes can no longer be
    * watched. Current values are not affected.
    */
-  record Compact(long revision) implements Command {
+  record Compact(long revision) implements Keyless {
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.compact(this);
+    public CommandKind kind() {
+      return CommandKind.COMPACT;
     }
   }
 
@@ -190,16 +286,16 @@ public sealed interface Command {
    * @param id the lease's id, or 0 to let the store choose one
    * @param ttlMillis from {@link KvLimits#MIN_TTL_MILLIS} to {@link KvLimits#MAX_LEASE_TTL_MILLIS}
    */
-  record GrantLease(long id, long ttlMillis) implements Command {
+  record GrantLease(long id, long ttlMillis) implements Keyless {
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.grantLease(this);
+    public CommandKind kind() {
+      return CommandKind.GRANT_LEASE;
     }
   }
 
   /** Restarts the TTL of each of these leases that has not expired. */
-  record RenewLeases(List<Long> ids) implements Command {
+  record RenewLeases(List<Long> ids) implements Keyless {
     private static final int MAX_ID_BYTES = 10;
 
     public RenewLeases {
@@ -212,22 +308,27 @@ public sealed interface Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.renewLeases(this);
+    public int parts() {
+      return ids.size();
+    }
+
+    @Override
+    public CommandKind kind() {
+      return CommandKind.RENEW_LEASES;
     }
   }
 
   /** Revokes a lease immediately and deletes its keys. */
-  record RevokeLease(long id) implements Command {
+  record RevokeLease(long id) implements Keyless {
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.revokeLease(this);
+    public CommandKind kind() {
+      return CommandKind.REVOKE_LEASE;
     }
   }
 
   /** A command that only nodes may send, in most cases for cluster maintenance. */
-  sealed interface Internal extends Command {}
+  sealed interface Internal extends Keyless {}
 
   /**
    * Raises the cluster's {@link FormatVersion}. A lower version than the current one has no effect.
@@ -237,8 +338,8 @@ public sealed interface Command {
    */
   record RaiseVersion(int version, long epoch) implements Internal {
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.raiseVersion(this);
+    public CommandKind kind() {
+      return CommandKind.RAISE_VERSION;
     }
   }
 
@@ -251,8 +352,8 @@ public sealed interface Command {
   record ReportState(long slot, long fingerprint) implements Internal {
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.reportState(this);
+    public CommandKind kind() {
+      return CommandKind.REPORT_STATE;
     }
   }
 
@@ -262,8 +363,8 @@ public sealed interface Command {
   record Tick() implements Internal {
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.tick();
+    public CommandKind kind() {
+      return CommandKind.TICK;
     }
   }
 
@@ -282,14 +383,14 @@ public sealed interface Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.setAccess(this);
+    public CommandKind kind() {
+      return CommandKind.SET_ACCESS;
     }
   }
 
   /**
    * A client's command together with its sender, whom the node has authenticated. See {@link
-   * AccessControl}.
+   * AccessControl}. Ask the {@link #bare} command for its kind, keys and parts.
    *
    * @param choosesSession true if the client specified the session; false if the command uses the
    *     gateway's session, which clients may not specify
@@ -321,8 +422,8 @@ public sealed interface Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.authorized(this);
+    public CommandKind kind() {
+      return CommandKind.AUTHORIZED;
     }
   }
 
@@ -345,8 +446,8 @@ public sealed interface Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.configure(this);
+    public CommandKind kind() {
+      return CommandKind.CONFIGURE;
     }
   }
 
@@ -361,8 +462,8 @@ public sealed interface Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.publish(this);
+    public CommandKind kind() {
+      return CommandKind.PUBLISH;
     }
   }
 

@@ -52,14 +52,12 @@ public final class KvLimits {
       new Command.Visitor<>() {
         @Override
         public Optional<String> put(Command.Put put) {
-          return checkKey(put.key())
-              .or(() -> checkCondition(put.condition()))
-              .or(() -> outside("the lease", put.lease(), 0, Long.MAX_VALUE));
+          return checkKeyWrite(put).or(() -> outside("the lease", put.lease(), 0, Long.MAX_VALUE));
         }
 
         @Override
         public Optional<String> delete(Command.Delete delete) {
-          return checkKey(delete.key()).or(() -> checkCondition(delete.condition()));
+          return checkKeyWrite(delete);
         }
 
         @Override
@@ -205,6 +203,10 @@ public final class KvLimits {
   static Optional<String> checkSelection(Selection selection) {
     return checkKey(selection.range().key())
         .or(() -> outside("the limit", selection.limit(), 0, Integer.MAX_VALUE));
+  }
+
+  private static Optional<String> checkKeyWrite(Command.KeyWrite write) {
+    return checkKey(write.key()).or(() -> checkCondition(write.condition()));
   }
 
   private static Optional<String> checkCondition(Command.Condition condition) {

@@ -65,18 +65,17 @@ public record RequestLimits(int maxBytes, int maxOperations, int maxSteps) {
    */
   public Optional<String> checkSize(Command command) {
     Command bare = command.bare();
-    if (bare instanceof Command.Put put) {
-      return tooLarge("the value", put.value().length, maxBytes)
-          .or(() -> tooLarge("the key", put.key().length, keyBytesBeside(put.value())));
-    }
-    if (bare instanceof Command.Delete delete) {
-      return tooLarge("the key", delete.key().length, maxBytes);
+    if (bare instanceof Command.KeyWrite write) {
+      return tooLarge("the value", write.value().length, maxBytes)
+          .or(() -> tooLarge("the key", write.key().length, keyBytesBeside(write.value())));
     }
     if (bare instanceof Command.Transact transact) {
       return checkSteps(transact.transaction())
           .or(() -> tooLarge("the transaction", transact.payloadBytes(), maxBytes));
     }
-    return Optional.empty();
+    return bare instanceof Command.Keyless
+        ? Optional.empty()
+        : tooLarge("the command", bare.payloadBytes(), maxBytes);
   }
 
   private int keyBytesBeside(byte[] value) {

@@ -47,6 +47,21 @@ public final class TransactionAnalysis {
     return range.key().length + range.end().length;
   }
 
+  /** The keys that any branch puts. */
+  static List<byte[]> keysToPut(Transaction transaction) {
+    List<byte[]> keys = new ArrayList<>();
+    for (List<Step> branch : List.of(transaction.success(), transaction.failure())) {
+      for (Step step : branch) {
+        if (step instanceof NestedTransaction nested) {
+          keys.addAll(keysToPut(nested.transaction()));
+        } else if (step instanceof Put put) {
+          keys.add(put.key());
+        }
+      }
+    }
+    return keys;
+  }
+
   /** Whether any branch puts a key. */
   public static boolean mayPut(Transaction transaction) {
     return mayTake(transaction, Put.class::isInstance);

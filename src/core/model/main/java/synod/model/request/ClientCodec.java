@@ -122,11 +122,7 @@ public final class ClientCodec {
 
   /** The number of steps, comparisons or leases in an operation. */
   public static int parts(Operation operation) {
-    Command command = operation instanceof Operation.Write write ? write.command() : null;
-    if (command instanceof Command.Transact transact) {
-      return transact.transaction().size();
-    }
-    return command instanceof Command.RenewLeases renewal ? renewal.ids().size() : 0;
+    return operation instanceof Operation.Write write ? write.command().parts() : 0;
   }
 
   private static int sizeOf(Query query) {

@@ -6,6 +6,7 @@ import synod.bytes.CodecException;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
+import synod.model.internal.CommandKind;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Principal;
 import synod.model.internal.Transaction;
@@ -16,24 +17,6 @@ import synod.model.internal.Transaction;
  */
 public final class KvCommandCodec {
   // These type codes are part of the binary format and must never be reassigned.
-  private static final int PUT = 1;
-  private static final int DELETE = 2;
-  private static final int OPEN_SESSION = 3;
-  private static final int KEEP_ALIVE = 4;
-  private static final int CLOSE_SESSION = 5;
-  private static final int RAISE_VERSION = 6;
-  private static final int COMPACT = 7;
-  private static final int REPORT_STATE = 8;
-  private static final int TRANSACT = 10;
-  private static final int GRANT_LEASE = 11;
-  private static final int RENEW_LEASES = 12;
-  private static final int REVOKE_LEASE = 13;
-  private static final int TICK = 14;
-  private static final int SET_ACCESS = 15;
-  private static final int AUTHORIZED = 16;
-  private static final int CONFIGURE = 17;
-  private static final int PUBLISH = 19;
-
   private static final int STEP_PUT = 1;
   private static final int STEP_DELETE = 2;
   private static final int STEP_READ = 3;
@@ -51,107 +34,112 @@ public final class KvCommandCodec {
   private KvCommandCodec() {}
 
   public static void writeCommand(ByteWriter to, Command command) {
-    command.accept(new CommandWriter(to));
+    command.accept(new CommandWriter(to.oneByte(command.kind().code())));
   }
 
+  /** Writes the fields of a command, which follow its code. */
   private record CommandWriter(ByteWriter to) implements Command.Visitor<ByteWriter> {
     @Override
     public ByteWriter put(Command.Put put) {
-      to.oneByte(PUT).bytes(put.key()).bytes(put.value());
+      to.bytes(put.key()).bytes(put.value());
       writeCondition(to, put.condition());
       return to.bool(put.wantPrevious()).varint(put.lease());
     }
 
     @Override
     public ByteWriter delete(Command.Delete delete) {
-      to.oneByte(DELETE).bytes(delete.key());
+      to.bytes(delete.key());
       writeCondition(to, delete.condition());
       return to.bool(delete.wantPrevious());
     }
 
     @Override
     public ByteWriter transact(Command.Transact transact) {
-      writeTransaction(to.oneByte(TRANSACT), transact.transaction());
+      writeTransaction(to, transact.transaction());
       return to;
     }
 
     @Override
     public ByteWriter openSession(Command.OpenSession open) {
-      return to.oneByte(OPEN_SESSION).varint(open.ttlMillis()).string(open.client());
+      return to.varint(open.ttlMillis()).string(open.client());
     }
 
     @Override
     public ByteWriter keepAlive() {
-      return to.oneByte(KEEP_ALIVE);
+      return to;
     }
 
     @Override
     public ByteWriter closeSession() {
-      return to.oneByte(CLOSE_SESSION);
+      return to;
     }
 
     @Override
     public ByteWriter compact(Command.Compact compact) {
-      return to.oneByte(COMPACT).varint(compact.revision());
+      return to.varint(compact.revision());
     }
 
     @Override
     public ByteWriter grantLease(Command.GrantLease grant) {
-      return to.oneByte(GRANT_LEASE).varint(grant.id()).varint(grant.ttlMillis());
+      return to.varint(grant.id()).varint(grant.ttlMillis());
     }
 
     @Override
     public ByteWriter renewLeases(Command.RenewLeases renewal) {
-      return to.oneByte(RENEW_LEASES).list(renewal.ids(), ByteWriter::varint);
+      return to.list(renewal.ids(), ByteWriter::varint);
     }
 
     @Override
     public ByteWriter revokeLease(Command.RevokeLease revocation) {
-      return to.oneByte(REVOKE_LEASE).varint(revocation.id());
+      return to.varint(revocation.id());
     }
 
     @Override
     public ByteWriter raiseVersion(Command.RaiseVersion raise) {
-      return to.oneByte(RAISE_VERSION).varint(raise.version()).varint(raise.epoch());
+      return to.varint(raise.version()).varint(raise.epoch());
     }
 
     @Override
     public ByteWriter reportState(Command.ReportState report) {
-      return to.oneByte(REPORT_STATE).varint(report.slot()).varint(report.fingerprint());
+      return to.varint(report.slot()).varint(report.fingerprint());
     }
 
     @Override
     public ByteWriter tick() {
-      return to.oneByte(TICK);
+      return to;
     }
 
     @Override
     public ByteWriter setAccess(Command.SetAccess change) {
-      change.access().write(to.oneByte(SET_ACCESS));
+      change.access().write(to);
       return to;
     }
 
     @Override
     public ByteWriter authorized(Command.Authorized authorized) {
       Principal principal = authorized.principal();
-      to.oneByte(AUTHORIZED).string(principal.user()).varint(principal.since());
+      to.string(principal.user()).varint(principal.since());
       to.bool(authorized.choosesSession());
-      return authorized.command().accept(this);
+      writeCommand(to, authorized.command());
+      return to;
     }
 
     @Override
     public ByteWriter publish(Command.Publish change) {
-      return to.oneByte(PUBLISH).varint(change.from()).bytes(change.attributes());
+      return to.varint(change.from()).bytes(change.attributes());
     }
 
     @Override
     public ByteWriter configure(Command.Configure change) {
-      return to.oneByte(CONFIGURE).varint(change.from()).bytes(change.members());
+      return to.varint(change.from()).bytes(change.members());
     }
   }
 
   public static Command readCommand(ByteReader from) {
-    int kind = from.oneByte();
+    int code = from.oneByte();
+    CommandKind kind =
+        CommandKind.withCode(code)
+            .orElseThrow(() -> from.malformed("no command of kind " + code + " is known"));
     return switch (kind) {
       case PUT ->
           new Command.Put(
@@ -172,7 +160,6 @@ public final class KvCommandCodec {
       case AUTHORIZED -> readAuthorized(from);
       case PUBLISH -> new Command.Publish(from.varint(), from.bytes());
       case CONFIGURE -> new Command.Configure(from.varint(), from.bytes());
-      default -> throw from.malformed("no command of kind " + kind + " is known");
     };
   }
 
@@ -181,7 +168,8 @@ public final class KvCommandCodec {
    * than their bytes, because a node would not count that memory.
    */
   static Command readClientCommand(ByteReader from) {
-    if (from.next() == SET_ACCESS || from.next() == AUTHORIZED) {
+    if (from.next() == CommandKind.SET_ACCESS.code()
+        || from.next() == CommandKind.AUTHORIZED.code()) {
       throw from.malformed("only the cluster's nodes may send this command");
     }
     return readCommand(from);
@@ -191,7 +179,7 @@ public final class KvCommandCodec {
     Principal principal = new Principal(from.string(), from.varint());
     boolean choosesSession = from.bool();
     // Reject nested Authorized commands, because deep nesting would overflow the stack.
-    Command command = from.next() == AUTHORIZED ? null : readCommand(from);
+    Command command = from.next() == CommandKind.AUTHORIZED.code() ? null : readCommand(from);
     if (command == null || command instanceof Command.Internal) {
       throw from.malformed("an internal command cannot be sent on behalf of a user");
     }

@@ -55,20 +55,16 @@ public final class Descriptions {
    * Whether nodes or client libraries send such a command by themselves, even while they are idle.
    */
   public static boolean isInternal(Command sent) {
-    Command command = sent.bare();
-    return !(command instanceof Command.Put
-        || command instanceof Command.Delete
-        || command instanceof Command.Transact
-        || command instanceof Command.GrantLease
-        || command instanceof Command.RevokeLease);
+    return switch (sent.bare().kind().effect()) {
+      case ADDS, REMOVES -> false;
+      case RENEWS, COMPACTS, SESSION, USERS, MAINTENANCE -> true;
+    };
   }
 
   public static String of(Command sent) {
     Command command = sent.bare();
-    if (command instanceof Command.Put put) {
-      return "PUT " + key(put.key());
-    } else if (command instanceof Command.Delete delete) {
-      return "DELETE " + key(delete.key());
+    if (command instanceof Command.KeyWrite write) {
+      return kind(write) + " " + key(write.key());
     } else if (command instanceof Command.Transact transact) {
       return transaction(transact.transaction());
     }
@@ -78,8 +74,8 @@ public final class Descriptions {
   /** Describes a request, and includes the size of a value. */
   public static String of(Operation operation) {
     if (operation instanceof Operation.Write write) {
-      return write.command() instanceof Command.Put put
-          ? put(put.key(), put.value().length)
+      return write.command() instanceof Command.KeyWrite change && change.addsData()
+          ? withSize(of(change), change.value().length)
           : of(write.command());
     }
     Query query = ((Operation.Read) operation).query();
@@ -111,7 +107,11 @@ public final class Descriptions {
   }
 
   public static String put(byte[] key, long valueBytes) {
-    return "PUT " + key(key) + " (" + valueBytes + " B)";
+    return withSize("PUT " + key(key), valueBytes);
+  }
+
+  private static String withSize(String write, long valueBytes) {
+    return write + " (" + valueBytes + " B)";
   }
 
   /** etcd's API turns even a plain write into a transaction. */

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.client.config.ClientSettings.Node;
 import synod.model.Reason;
 import synod.model.internal.Command;
+import synod.model.internal.CommandKind;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
@@ -71,11 +72,7 @@ final class Call {
   static Optional<String> check(Operation operation) {
     if (operation instanceof Operation.Write write) {
       Command command = write.command();
-      boolean isOfSession =
-          command instanceof Command.OpenSession
-              || command instanceof Command.KeepAlive
-              || command instanceof Command.CloseSession;
-      return isOfSession
+      return command.kind().effect() == CommandKind.Effect.SESSION
           ? Optional.of("the client manages its session itself")
           : RequestLimits.HIGHEST.check(command);
     }

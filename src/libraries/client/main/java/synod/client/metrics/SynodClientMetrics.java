@@ -8,13 +8,14 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.internal.Operations;
-import synod.model.internal.Command;
+import synod.model.internal.CommandKind;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -33,14 +34,9 @@ import synod.model.request.Outcome;
  * </ul>
  */
 public final class SynodClientMetrics implements MeterBinder {
-  private static final Map<Class<?>, String> OPERATIONS =
+  private static final String OTHER = "other";
+  private static final Map<Class<?>, String> QUERIES =
       Map.of(
-          Command.Put.class, "put",
-          Command.Delete.class, "delete",
-          Command.Transact.class, "transaction",
-          Command.GrantLease.class, "lease_grant",
-          Command.RenewLeases.class, "lease_renew",
-          Command.RevokeLease.class, "lease_revoke",
           Query.Get.class, "get",
           Query.Range.class, "range",
           Query.ListChanges.class, "watch");
@@ -77,9 +73,12 @@ public final class SynodClientMetrics implements MeterBinder {
         .register(registry);
 
     // Registering a timer runs the application's meter filters, so the observer must not do it.
-    Map<Class<?>, Timers> timers = new HashMap<>();
-    OPERATIONS.forEach((type, name) -> timers.put(type, timers(registry, name)));
-    Timers other = timers(registry, "other");
+    Map<Object, Timers> timers = new HashMap<>();
+    for (CommandKind kind : CommandKind.values()) {
+      timers.put(kind, timers(registry, name(kind)));
+    }
+    QUERIES.forEach((type, name) -> timers.put(type, timers(registry, name)));
+    Timers other = timers(registry, OTHER);
     operations.observe(
         (operation, outcome, nanos) ->
             timers
@@ -88,9 +87,25 @@ public final class SynodClientMetrics implements MeterBinder {
                 .record(nanos, TimeUnit.NANOSECONDS));
   }
 
-  private static Class<?> type(Operation operation) {
+  /** A write is tagged with the name of its kind, except where a release has published another. */
+  private static String name(CommandKind kind) {
+    return switch (kind.effect()) {
+      case COMPACTS, SESSION, USERS, MAINTENANCE -> OTHER;
+      case ADDS, REMOVES, RENEWS ->
+          switch (kind) {
+            case TRANSACT -> "transaction";
+            case GRANT_LEASE -> "lease_grant";
+            case RENEW_LEASES -> "lease_renew";
+            case REVOKE_LEASE -> "lease_revoke";
+            default -> kind.name().toLowerCase(Locale.ROOT);
+          };
+    };
+  }
+
+  /** Returns the kind of a command, or the class of a query. */
+  private static Object type(Operation operation) {
     return operation instanceof Operation.Write write
-        ? write.command().getClass()
+        ? write.command().kind()
         : ((Operation.Read) operation).query().getClass();
   }
 

@@ -1,6 +1,5 @@
 package synod.node.request;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +8,6 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import synod.model.Reason;
 import synod.model.internal.Command;
-import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.config.HeapBudget;
@@ -179,23 +177,9 @@ final class Admission {
   /** Combines a measure of the keys that a command may put, in any branch of a transaction. */
   private static long measurePuts(
       Command command, ToLongFunction<byte[]> measure, LongBinaryOperator combine) {
-    if (command instanceof Command.Transact transact) {
-      return measurePuts(transact.transaction(), measure, combine);
-    }
-    return command instanceof Command.Put put ? measure.applyAsLong(put.key()) : 0;
-  }
-
-  private static long measurePuts(
-      Transaction transaction, ToLongFunction<byte[]> measure, LongBinaryOperator combine) {
     long result = 0;
-    for (List<Transaction.Step> branch : List.of(transaction.success(), transaction.failure())) {
-      for (Transaction.Step step : branch) {
-        if (step instanceof Transaction.NestedTransaction nested) {
-          result = combine.applyAsLong(result, measurePuts(nested.transaction(), measure, combine));
-        } else if (step instanceof Transaction.Put put) {
-          result = combine.applyAsLong(result, measure.applyAsLong(put.key()));
-        }
-      }
+    for (byte[] key : command.keysToPut()) {
+      result = combine.applyAsLong(result, measure.applyAsLong(key));
     }
     return result;
   }

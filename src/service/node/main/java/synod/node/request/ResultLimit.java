@@ -62,9 +62,6 @@ final class ResultLimit {
     if (command instanceof Command.CloseSession) {
       return KvLimits.SESSION_WINDOW;
     }
-    boolean isLarge =
-        (command instanceof Command.Transact transact && transact.transaction().size() > SMALL)
-            || (command instanceof Command.RenewLeases renewal && renewal.ids().size() > SMALL);
-    return isLarge ? 1 : WINDOW;
+    return command.parts() > SMALL ? 1 : WINDOW;
   }
 }

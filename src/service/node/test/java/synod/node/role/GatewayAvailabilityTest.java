@@ -85,6 +85,7 @@ class GatewayAvailabilityTest {
                 new Publisher<>(GatewayLoad.NONE),
                 facts.queue,
                 facts.membership.limits().fact(),
+                facts.learner.replica().fact(),
                 threads));
     while (!facts.monitor.summary().isUp(Role.GATEWAY)) {
       gateway.runOne();

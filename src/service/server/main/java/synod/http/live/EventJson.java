@@ -196,16 +196,16 @@ final class EventJson {
 
   private static void show(Command sent, String gateway, ObjectNode json, Set<String> keys) {
     Command command = sent.bare();
-    if (command instanceof Command.Put put) {
-      json.put("op", put.condition().equals(Command.Condition.NONE) ? "put" : "put-if");
-      json.put("key", key(put.key(), keys)).put("value", shown(put.value()));
-      json.put("valueBytes", put.value().length);
-    } else if (command instanceof Command.Delete delete) {
-      json.put("op", delete.condition().equals(Command.Condition.NONE) ? "delete" : "delete-if");
-      json.put("key", key(delete.key(), keys));
+    // For example, OPEN_SESSION becomes open-session.
+    String op = command.kind().name().replace('_', '-').toLowerCase(Locale.ROOT);
+    if (command instanceof Command.KeyWrite write) {
+      json.put("op", write.condition().equals(Command.Condition.NONE) ? op : op + "-if");
+      json.put("key", key(write.key(), keys));
+      if (write.addsData()) {
+        json.put("value", shown(write.value())).put("valueBytes", write.value().length);
+      }
     } else {
-      // For example, OpenSession becomes open-session.
-      json.put("op", Descriptions.kind(command).replace(' ', '-').toLowerCase(Locale.ROOT));
+      json.put("op", op);
     }
     json.put("gateway", gateway);
   }

@@ -184,8 +184,7 @@ public final class Client {
   }
 
   private static boolean isHousekeeping(Command command) {
-    return !(command instanceof Command.Put
-        || command instanceof Command.Delete
+    return !(command instanceof Command.KeyWrite
         || (command instanceof Command.Transact transact && !MultiStepCommands.owns(transact)));
   }
 

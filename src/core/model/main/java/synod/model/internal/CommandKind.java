@@ -1,0 +1,82 @@
+package synod.model.internal;
+
+import java.util.Optional;
+
+/**
+ * The table of all {@linkplain Command commands}, with the properties that do not depend on a
+ * command's fields. Quotas, logs and metrics read this table instead of listing commands.
+ */
+public enum CommandKind {
+  // A new command takes the code after the highest one.
+  PUT(1, 1, Effect.ADDS),
+  DELETE(2, 1, Effect.REMOVES),
+  OPEN_SESSION(3, 1, Effect.SESSION),
+  KEEP_ALIVE(4, 1, Effect.SESSION),
+  CLOSE_SESSION(5, 1, Effect.SESSION),
+  RAISE_VERSION(6, 1, Effect.MAINTENANCE),
+  COMPACT(7, 1, Effect.COMPACTS),
+  REPORT_STATE(8, 1, Effect.MAINTENANCE),
+  TRANSACT(10, 1, Effect.ADDS),
+  GRANT_LEASE(11, 1, Effect.ADDS),
+  RENEW_LEASES(12, 1, Effect.RENEWS),
+  REVOKE_LEASE(13, 1, Effect.REMOVES),
+  TICK(14, 1, Effect.MAINTENANCE),
+  SET_ACCESS(15, 1, Effect.USERS),
+  AUTHORIZED(16, 1, Effect.MAINTENANCE),
+  CONFIGURE(17, 1, Effect.MAINTENANCE),
+  PUBLISH(19, 1, Effect.MAINTENANCE);
+
+  /** What a command does to the store. */
+  public enum Effect {
+    /** May create or enlarge keys or leases, so the quota applies. */
+    ADDS,
+    /** Only deletes keys or leases, so it is accepted even if the quota is used up. */
+    REMOVES,
+    /** Renews leases. Clients send such a command by themselves. */
+    RENEWS,
+    /** Discards history. */
+    COMPACTS,
+    /** Opens, renews or closes a session. */
+    SESSION,
+    /** Changes the users and roles. */
+    USERS,
+    /** Changes no keys, leases or users. */
+    MAINTENANCE
+  }
+
+  private static final CommandKind[] ALL = values();
+
+  private final int code;
+  private final int formatVersion;
+  private final Effect effect;
+
+  CommandKind(int code, int formatVersion, Effect effect) {
+    this.code = code;
+    this.formatVersion = formatVersion;
+    this.effect = effect;
+  }
+
+  /** Returns the kind that has a {@link #code}; empty if this release knows none. */
+  public static Optional<CommandKind> withCode(int code) {
+    for (CommandKind kind : ALL) {
+      if (kind.code == code) {
+        return Optional.of(kind);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The first byte of the encoded command. It is stored in logs, and must never be reassigned. */
+  public int code() {
+    return code;
+  }
+
+  /** The lowest {@link FormatVersion} of a cluster that accepts the command. */
+  public int formatVersion() {
+    return formatVersion;
+  }
+
+  public Effect effect() {
+    return effect;
+  }
+}

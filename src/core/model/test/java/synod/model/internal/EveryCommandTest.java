@@ -1,0 +1,138 @@
+package synod.model.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.model.request.KvCommandCodec;
+
+/**
+ * Checks the rules for commands that the compiler cannot check. The test finds the commands by
+ * reflection, so it covers a new command without being changed.
+ */
+class EveryCommandTest {
+  private static final Map<Class<?>, Object> SAMPLES =
+      Map.of(
+          boolean.class,
+          true,
+          String.class,
+          "text",
+          List.class,
+          List.of(7L),
+          Command.Condition.class,
+          new Command.Condition.ModRevision(5),
+          Transaction.class,
+          new Transaction(List.of(), List.of(), List.of()),
+          AccessControl.class,
+          AccessControl.NONE,
+          Principal.class,
+          Principal.NODE,
+          Command.class,
+          new Command.KeepAlive());
+
+  private final List<Command> commands =
+      records(Command.class).map(EveryCommandTest::sample).toList();
+
+  @Test
+  void everyCommandHasItsOwnKindAndCode() {
+    assertThat(commands).map(Command::kind).containsExactlyInAnyOrder(CommandKind.values());
+    assertThat(commands).map(command -> command.kind().code()).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void theCommandsOfTheFirstFormatAreFinal() {
+    assertThat(Stream.of(CommandKind.values()).filter(kind -> kind.formatVersion() <= 1))
+        .map(kind -> kind.code() + "=" + kind)
+        .as("the commands that release 1.1.0 knows; a new command needs a later format version")
+        .containsExactlyInAnyOrder(
+            ("1=PUT 2=DELETE 3=OPEN_SESSION 4=KEEP_ALIVE 5=CLOSE_SESSION 6=RAISE_VERSION 7=COMPACT"
+                    + " 8=REPORT_STATE 10=TRANSACT 11=GRANT_LEASE 12=RENEW_LEASES 13=REVOKE_LEASE"
+                    + " 14=TICK 15=SET_ACCESS 16=AUTHORIZED 17=CONFIGURE 19=PUBLISH")
+                .split(" "));
+  }
+
+  @Test
+  void thisReleaseSupportsTheFormatOfEveryCommand() {
+    for (CommandKind kind : CommandKind.values()) {
+      assertThat(FormatVersion.LATEST)
+          .as("FormatVersion.LATEST, which %s needs", kind)
+          .isGreaterThanOrEqualTo(kind.formatVersion());
+    }
+  }
+
+  @Test
+  void everyFieldOfEveryCommandIsEncoded() {
+    for (Command command : commands) {
+      ByteWriter encoded = new ByteWriter();
+      KvCommandCodec.writeCommand(encoded, command);
+      assertThat(KvCommandCodec.readCommand(new ByteReader(encoded.toBytes())))
+          .as("%s after KvCommandCodec has written and read it", command.kind())
+          .usingRecursiveComparison()
+          .isEqualTo(command);
+    }
+  }
+
+  @Test
+  void everyArrayCountsAsPayload() throws ReflectiveOperationException {
+    for (Command command : commands) {
+      int bytes = 0;
+      for (RecordComponent field : command.getClass().getRecordComponents()) {
+        bytes += field.getAccessor().invoke(command) instanceof byte[] array ? array.length : 0;
+      }
+      assertThat(command.payloadBytes())
+          .as("payloadBytes() of %s", command.kind())
+          .isGreaterThanOrEqualTo(bytes);
+    }
+  }
+
+  @Test
+  void theSizeLimitAppliesToEveryClientCommandWithAnArray() {
+    for (Command command : commands) {
+      boolean hasArray =
+          Stream.of(command.getClass().getRecordComponents())
+              .anyMatch(field -> field.getType() == byte[].class);
+      if (hasArray && !(command instanceof Command.Internal)) {
+        assertThat(RequestLimits.of(1, 1).checkSize(command))
+            .as("the refusal of a large %s, which must not be Keyless", command.kind())
+            .isPresent();
+      }
+    }
+  }
+
+  private static Stream<Class<?>> records(Class<?> type) {
+    return type.isRecord()
+        ? Stream.of(type)
+        : Stream.of(type.getPermittedSubclasses()).flatMap(EveryCommandTest::records);
+  }
+
+  /** Creates a command whose numbers and arrays all differ, so that swapped fields are noticed. */
+  private static Command sample(Class<?> type) {
+    Class<?>[] fields =
+        Stream.of(type.getRecordComponents())
+            .map(RecordComponent::getType)
+            .toArray(Class<?>[]::new);
+    Object[] values = new Object[fields.length];
+    Arrays.setAll(values, i -> sample(fields[i], 10 + i));
+    try {
+      return (Command) type.getDeclaredConstructor(fields).newInstance(values);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create a sample of " + type, e);
+    }
+  }
+
+  private static Object sample(Class<?> type, int number) {
+    if (type == byte[].class) {
+      return new byte[number];
+    } else if (type == int.class || type == long.class) {
+      return number;
+    }
+    assertThat(SAMPLES).as("EveryCommandTest.SAMPLES").containsKey(type);
+    return SAMPLES.get(type);
+  }
+}
