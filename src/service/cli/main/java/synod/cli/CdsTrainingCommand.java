@@ -60,9 +60,20 @@ final class CdsTrainingCommand implements Runnable {
   /** Two nodes are started, so that the classes for inter-node messages are also loaded. */
   private static final int NODES = 2;
 
-  /** Short commands that are run so that their classes are included in the class data archive. */
+  /**
+   * Short commands that are run so that their classes are included in the class data archive. Those
+   * that ask the HTTP API also load the classes with which Jackson reads records.
+   */
   private static final List<String> COMMANDS =
-      List.of("put rehearsal 1", "get rehearsal", "list rehearsal", "status", "console");
+      List.of(
+          "put rehearsal 1",
+          "get rehearsal",
+          "list rehearsal",
+          "status",
+          "health",
+          "member list",
+          "usage",
+          "console");
 
   private static final String CONSOLE_LINES = "put rehearsal 2\nget rehearsal\n";
 

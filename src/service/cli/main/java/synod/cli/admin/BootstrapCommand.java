@@ -1,8 +1,9 @@
 package synod.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
+import synod.cli.io.HttpAnswer;
 import synod.cli.remote.StoreCommand;
+import synod.http.admin.MembersHandler.Formed;
 
 /** {@code bootstrap}: forms a new cluster although some of its acceptors are absent. */
 @Command(
@@ -20,7 +21,7 @@ import synod.cli.remote.StoreCommand;
 public final class BootstrapCommand extends StoreCommand {
   @Override
   public int run() {
-    JsonNode answer = access().nodes().write("POST", "/v1/bootstrap", timeout());
-    return print(answer, answer.path("summary").asText());
+    HttpAnswer answer = access().nodes().write("POST", "/v1/bootstrap", timeout());
+    return print(answer.json(), answer.expectWritten(Formed.class).summary());
   }
 }

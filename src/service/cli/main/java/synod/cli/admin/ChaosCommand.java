@@ -12,6 +12,8 @@ import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
+import synod.http.admin.ChaosOrder.Schedule;
+import synod.http.admin.LocalChaos;
 
 /** {@code chaos}: controls the nodes' chaos schedulers, and stops individual roles. */
 @Command(
@@ -31,21 +33,21 @@ public final class ChaosCommand {
 
   abstract static class Chaos extends EveryNodeCommand {
     /** Prints each node's answer, and returns the exit code. */
-    final int report(List<NodeAnswer> answers) {
+    final int report(List<NodeAnswer<LocalChaos.Done>> answers) {
       if (wantsJson()) {
         streams().line(json(answers).toString());
       } else {
         answers.stream()
-            .filter(NodeAnswer::isOk)
-            .forEach(answer -> streams().line(answer.json().path("detail").asText()));
+            .flatMap(answer -> answer.body().stream())
+            .forEach(done -> streams().line(done.detail()));
       }
       return complain(answers);
     }
 
-    static ObjectNode json(List<NodeAnswer> answers) {
+    static ObjectNode json(List<? extends NodeAnswer<?>> answers) {
       ObjectNode json = JsonOutput.object();
       ArrayNode nodes = json.putArray("nodes");
-      for (NodeAnswer answer : answers) {
+      for (NodeAnswer<?> answer : answers) {
         ObjectNode node = nodes.addObject().put("name", answer.node().name());
         node.put("problem", answer.problem()).set("answer", answer.json());
       }
@@ -70,7 +72,7 @@ public final class ChaosCommand {
 
     @Override
     public int run() {
-      return report(askAll("PUT", SCHEDULE, ChaosWords.schedule(words)));
+      return report(askAll("PUT", SCHEDULE, ChaosWords.schedule(words), LocalChaos.Done.class));
     }
   }
 
@@ -81,7 +83,7 @@ public final class ChaosCommand {
     public int run() {
       ObjectNode body = JsonOutput.object();
       body.putArray("roles");
-      return report(askAll("PUT", SCHEDULE, body));
+      return report(askAll("PUT", SCHEDULE, body, LocalChaos.Done.class));
     }
   }
 
@@ -90,29 +92,31 @@ public final class ChaosCommand {
 
     @Override
     public int run() {
-      List<NodeAnswer> answers = askAll("GET", SCHEDULE, null);
+      List<NodeAnswer<Schedule>> answers = askAll("GET", SCHEDULE, null, Schedule.class);
       print(json(answers), table(answers));
       return complain(answers);
     }
 
-    private static String table(List<NodeAnswer> answers) {
+    private static String table(List<NodeAnswer<Schedule>> answers) {
       List<List<String>> lines = new ArrayList<>();
       lines.add(List.of("NODE", "STOPS", "EVERY", "FOR"));
-      for (NodeAnswer answer : answers) {
-        lines.add(answer.isOk() ? cells(answer) : List.of(answer.node().name(), "-", "-", "-"));
+      for (NodeAnswer<Schedule> answer : answers) {
+        String node = answer.node().name();
+        lines.add(
+            answer
+                .body()
+                .map(schedule -> cells(node, schedule))
+                .orElse(List.of(node, "-", "-", "-")));
       }
       return Table.render(lines);
     }
 
-    private static List<String> cells(NodeAnswer answer) {
-      List<String> roles = JsonOutput.texts(answer.json().path("roles"));
+    private static List<String> cells(String node, Schedule schedule) {
       return List.of(
-          answer.node().name(),
-          roles.isEmpty() ? "nothing" : String.join(",", roles),
-          answer.json().path("meanTimeBetweenFailures").asText(),
-          answer.json().path("downtimeMin").asText()
-              + ".."
-              + answer.json().path("downtimeMax").asText());
+          node,
+          schedule.roles().isEmpty() ? "nothing" : String.join(",", schedule.roles()),
+          schedule.meanTimeBetweenFailures(),
+          schedule.downtimeMin() + ".." + schedule.downtimeMax());
     }
   }
 
@@ -134,7 +138,14 @@ public final class ChaosCommand {
       ObjectNode body = ChaosWords.kill(words);
       HttpAddress node = HttpAddress.named(words.get(2), PresentMembers.addresses(access()));
       return report(
-          NodeAnswers.ask(access().nodes(), List.of(node), timeout(), "POST", KILL, body));
+          NodeAnswers.ask(
+              access().nodes(),
+              List.of(node),
+              timeout(),
+              "POST",
+              KILL,
+              body,
+              LocalChaos.Done.class));
     }
   }
 }

@@ -15,16 +15,24 @@ abstract class EveryNodeCommand extends StoreCommand {
    * Sends a request to the nodes that the user selected, or to all members by default.
    *
    * @param body the request body, or null for none
+   * @param type the record of a successful answer
    */
-  final List<NodeAnswer> askAll(String method, String target, @Nullable JsonNode body) {
+  final <T extends Record> List<NodeAnswer<T>> askAll(
+      String method, String target, @Nullable JsonNode body, Class<T> type) {
     return NodeAnswers.ask(
-        access().nodes(), PresentMembers.addresses(access()), timeout(), method, target, body);
+        access().nodes(),
+        PresentMembers.addresses(access()),
+        timeout(),
+        method,
+        target,
+        body,
+        type);
   }
 
   /** Prints a line for each node that failed, and returns the exit code. */
-  final int complain(List<NodeAnswer> answers) {
+  final int complain(List<? extends NodeAnswer<?>> answers) {
     int exitCode = ExitCode.OK;
-    for (NodeAnswer answer : answers) {
+    for (NodeAnswer<?> answer : answers) {
       if (!answer.isOk()) {
         exitCode = fail(ExitCode.SOFTWARE, answer.node().name() + ": " + answer.problem());
       }

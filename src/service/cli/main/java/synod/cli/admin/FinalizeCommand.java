@@ -1,8 +1,9 @@
 package synod.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
+import synod.cli.io.HttpAnswer;
 import synod.cli.remote.StoreCommand;
+import synod.http.admin.FinalizeHandler.Finalized;
 
 /** {@code finalize}: raises the cluster's format version after an upgrade. */
 @Command(
@@ -19,14 +20,14 @@ import synod.cli.remote.StoreCommand;
 public final class FinalizeCommand extends StoreCommand {
   @Override
   public int run() {
-    JsonNode answer = ask("POST", "/v1/finalize");
-    String format = answer.path("format").asText();
+    HttpAnswer answer = ask("POST", "/v1/finalize");
+    Finalized done = answer.expect(Finalized.class);
     return print(
-        answer,
-        answer.path("raised").asBoolean()
-            ? "The upgrade is finalized: the cluster now has format " + format + "."
+        answer.json(),
+        done.raised()
+            ? "The upgrade is finalized: the cluster now has format " + done.format() + "."
             : "Nothing to finalize: the cluster has format "
-                + format
+                + done.format()
                 + ", and no member supports a later one.");
   }
 }

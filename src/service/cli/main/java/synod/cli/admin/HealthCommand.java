@@ -3,25 +3,32 @@ package synod.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import synod.cli.io.ExitCodes;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Launcher;
 import synod.cli.io.Table;
+import synod.cli.remote.HttpNodes;
 import synod.cli.remote.NodeAnswers;
-import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
+import synod.http.live.HealthJson;
 import synod.model.Reason;
+import synod.node.health.ClusterHealth.Finding;
+import synod.node.health.ClusterHealth.MemberHealth;
 
 /** {@code health}: shows the verdict that the nodes compute for the whole cluster. */
 @Command(
@@ -42,17 +49,33 @@ import synod.model.Reason;
 public final class HealthCommand extends StoreCommand {
   private static final String PATH = "/v1/health";
 
+  /**
+   * Prefers the answer of a leader with a quorum, since writes depend on the members that it can
+   * reach.
+   */
+  private static final Comparator<HealthJson> BY_RELEVANCE =
+      Comparator.comparing((HealthJson health) -> !health.verdict().equals("unavailable"))
+          .thenComparing(health -> health.node().equals(health.leader()))
+          .thenComparingInt(HealthJson::voting);
+
   @Option(
       names = "--can-stop",
       paramLabel = "NAME",
       description = "Only check whether this member can be stopped now without an outage.")
   private @Nullable String stopping;
 
+  /**
+   * One node's view of the cluster.
+   *
+   * @param json the same view as the node sent it
+   */
+  private record Report(HealthJson health, JsonNode json) {}
+
   @Override
   public int run() {
-    JsonNode health;
+    List<Report> reports;
     try {
-      health = fetch();
+      reports = fetch();
     } catch (RefusedException e) {
       if (e.reason() != Reason.UNAVAILABLE) {
         throw e;
@@ -62,11 +85,16 @@ public final class HealthCommand extends StoreCommand {
       print(json, summary);
       return ExitCodes.UNAVAILABLE;
     }
+    Report best =
+        reports.stream().max(Comparator.comparing(Report::health, BY_RELEVANCE)).orElseThrow();
     if (stopping != null) {
-      return canStop(health, stopping);
+      return canStop(best, stopping);
     }
-    print(health, Launcher.CURRENT.adapt(text(health)));
-    return switch (health.path("verdict").asText()) {
+    Map<Finding, JsonNode> notices = notices(best, reports);
+    ObjectNode json = best.json().deepCopy();
+    json.putArray("notices").addAll(notices.values());
+    print(json, Launcher.CURRENT.adapt(text(best.health(), notices.keySet())));
+    return switch (best.health().verdict()) {
       case "healthy" -> ExitCode.OK;
       case "degraded" -> ExitCodes.DEGRADED;
       default -> ExitCodes.UNAVAILABLE;
@@ -74,94 +102,97 @@ public final class HealthCommand extends StoreCommand {
   }
 
   /**
-   * Asks every node, because a node that is cut off considers the cluster unavailable. The answer
-   * of a leader with a quorum is preferred, since writes depend on the members that it can reach.
+   * Asks every node, because a node that is cut off considers the cluster unavailable. Returns at
+   * least one report.
    */
-  private JsonNode fetch() {
-    List<JsonNode> answers =
-        NodeAnswers.ask(
-                access().nodes(), access().nodes().addresses(), timeout(), "GET", PATH, null)
+  private List<Report> fetch() {
+    HttpNodes nodes = access().nodes();
+    List<Report> reports =
+        NodeAnswers.ask(nodes, nodes.addresses(), timeout(), "GET", PATH, null, HealthJson.class)
             .stream()
-            .filter(NodeAnswer::isOk)
-            .map(NodeAnswer::json)
+            .flatMap(
+                answer -> answer.body().map(health -> new Report(health, answer.json())).stream())
             .toList();
-    JsonNode best =
-        answers.stream()
-            .max(
-                Comparator.comparing(
-                        (JsonNode one) -> !one.path("verdict").asText().equals("unavailable"))
-                    .thenComparing(one -> one.path("node").equals(one.path("leader")))
-                    .thenComparing(one -> one.path("voting").asInt()))
-            // This request retries until the timeout, and explains a failure.
-            .orElseGet(() -> ask("GET", PATH));
-    // Only a node itself knows what its cluster file says.
-    Map<JsonNode, JsonNode> notices = new LinkedHashMap<>();
-    Stream.concat(Stream.of(best), answers.stream())
-        .flatMap(one -> one.path("notices").valueStream())
-        .forEach(notice -> notices.putIfAbsent(notice.path("problem"), notice));
-    ((ObjectNode) best).putArray("notices").addAll(notices.values());
-    return best;
+    if (!reports.isEmpty()) {
+      return reports;
+    }
+    // This request retries until the timeout, and explains a failure.
+    HttpAnswer answer = ask("GET", PATH);
+    return List.of(new Report(answer.expect(HealthJson.class), answer.json()));
   }
 
-  private int canStop(JsonNode health, String name) {
-    JsonNode member =
-        health
-            .path("members")
-            .valueStream()
-            .filter(each -> each.path("name").asText().equals(name))
-            .findFirst()
-            .orElse(null);
+  /**
+   * Collects the notices of all nodes with their JSON, because only a node itself knows what its
+   * cluster file says.
+   */
+  private static Map<Finding, JsonNode> notices(Report first, List<Report> all) {
+    Set<String> problems = new HashSet<>();
+    Map<Finding, JsonNode> notices = new LinkedHashMap<>();
+    for (Report report : Stream.concat(Stream.of(first), all.stream()).toList()) {
+      List<Finding> own = report.health().notices();
+      for (int i = 0; i < own.size(); i++) {
+        if (problems.add(own.get(i).problem())) {
+          notices.put(own.get(i), report.json().required("notices").required(i));
+        }
+      }
+    }
+    return notices;
+  }
+
+  private int canStop(Report report, String name) {
+    List<MemberHealth> members = report.health().members();
+    MemberHealth member =
+        members.stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
     if (member == null) {
-      String names = String.join(", ", health.path("members").findValuesAsText("name"));
+      String names = String.join(", ", members.stream().map(MemberHealth::name).toList());
       return fail(ExitCodes.NOT_FOUND, name + " is not a member; the members are " + names);
     }
-    String obstacle = member.path("cannotStop").textValue();
+    String obstacle = member.cannotStop();
     ObjectNode json = JsonOutput.object().put("member", name).put("canStop", obstacle == null);
-    json.put("reason", obstacle).set("findings", health.path("findings"));
+    json.put("reason", obstacle).set("findings", report.json().required("findings"));
     if (obstacle == null) {
       return print(json, name + " can be stopped now.");
     }
-    List<String> lines = findings(health.path("findings"));
+    List<String> lines = findings(report.health().findings());
     lines.add(name + " cannot be stopped now: " + obstacle + ".");
     print(json, Launcher.CURRENT.adapt(String.join(System.lineSeparator(), lines)));
     return ExitCodes.CONDITION_FAILED;
   }
 
-  private static String text(JsonNode health) {
+  private static String text(HealthJson health, Collection<Finding> notices) {
     List<List<String>> table = new ArrayList<>();
     table.add(List.of("NODE", "KIND", "STATE", "VOTES", "SLOTS BEHIND", "LAST BACKUP", "CAN STOP"));
-    for (JsonNode member : health.path("members")) {
-      JsonNode age = member.path("backupAgeSeconds");
+    for (MemberHealth member : health.members()) {
+      Long age = member.backupAgeSeconds();
       table.add(
           List.of(
-              member.path("name").asText(),
-              member.path("kind").asText().toLowerCase(Locale.ROOT),
+              member.name(),
+              member.kind().label(),
               state(member),
-              member.path("votes").asBoolean() ? "yes" : "no",
-              member.path("slotsBehind").asText("-"),
-              age.isNumber() ? age.asLong() / 60 + " min ago" : "-",
-              member.hasNonNull("cannotStop") ? "no" : "yes"));
+              member.votes() ? "yes" : "no",
+              Objects.toString(member.slotsBehind(), "-"),
+              age == null ? "-" : age / 60 + " min ago",
+              member.cannotStop() == null ? "yes" : "no"));
     }
-    List<String> lines = new ArrayList<>(List.of(health.path("summary").asText()));
-    lines.addAll(findings(health.path("findings")));
-    lines.addAll(findings(health.path("notices")));
+    List<String> lines = new ArrayList<>(List.of(health.summary()));
+    lines.addAll(findings(health.findings()));
+    lines.addAll(findings(notices));
     lines.addAll(List.of("", Table.render(table)));
     return String.join(System.lineSeparator(), lines);
   }
 
   /** A member keeps the state "voting", which is its right to vote, while its acceptor is down. */
-  private static String state(JsonNode member) {
-    String state = member.path("state").asText();
-    return state.equals("voting") && !member.path("votes").asBoolean()
+  private static String state(MemberHealth member) {
+    return member.state().equals("voting") && !member.votes()
         ? "cannot vote now"
-        : state.replace('_', ' ');
+        : member.state().replace('_', ' ');
   }
 
-  private static List<String> findings(JsonNode listed) {
+  private static List<String> findings(Collection<Finding> listed) {
     List<String> lines = new ArrayList<>();
-    for (JsonNode finding : listed) {
-      lines.add("- " + finding.path("problem").asText());
-      lines.add("  " + finding.path("action").asText());
+    for (Finding finding : listed) {
+      lines.add("- " + finding.problem());
+      lines.add("  " + finding.action());
     }
     return lines;
   }

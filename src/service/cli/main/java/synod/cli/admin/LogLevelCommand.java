@@ -1,9 +1,9 @@
 package synod.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -12,6 +12,7 @@ import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
+import synod.http.admin.LogLevelHandler.Levels;
 
 /** {@code log-level}: changes the log levels of running nodes. */
 @Command(
@@ -41,21 +42,22 @@ public final class LogLevelCommand extends EveryNodeCommand {
     if (logger != null && level == null) {
       throw new UsageException("log-level takes a logger and its level, or nothing");
     }
-    List<NodeAnswer> answers =
+    List<NodeAnswer<Levels>> answers =
         logger == null || level == null
-            ? askAll("GET", "/v1/log-level", null)
+            ? askAll("GET", "/v1/log-level", null, Levels.class)
             : askAll(
                 "PUT",
                 "/v1/log-level?logger=%s&level=%s"
                     .formatted(Text.percentEncoded(logger), Text.percentEncoded(level)),
-                null);
+                null,
+                Levels.class);
     ObjectNode json = JsonOutput.object();
     List<List<String>> lines = new ArrayList<>(List.of(List.of("NODE", "LOGGER", "LEVEL")));
-    for (NodeAnswer answer : answers.stream().filter(NodeAnswer::isOk).toList()) {
+    for (NodeAnswer<Levels> answer : answers.stream().filter(NodeAnswer::isOk).toList()) {
       String node = answer.node().name();
-      JsonNode levels = answer.json().path("levels");
-      json.set(node, levels);
-      levels.forEachEntry((name, value) -> lines.add(List.of(node, name, value.asText())));
+      json.set(node, answer.json().required("levels"));
+      Map<String, String> levels = answer.body().orElseThrow().levels();
+      levels.forEach((name, value) -> lines.add(List.of(node, name, value)));
     }
     print(json, Table.render(lines));
     return complain(answers);

@@ -1,10 +1,11 @@
 package synod.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.Text;
 import synod.cli.remote.StoreCommand;
+import synod.http.admin.LeaderHandler;
 
 /** {@code move-leader}: transfers leadership to another node. */
 @Command(
@@ -26,13 +27,11 @@ public final class MoveLeaderCommand extends StoreCommand {
 
   @Override
   public int run() {
-    JsonNode answer = ask("POST", "/v1/leader?node=" + Text.percentEncoded(node));
+    HttpAnswer answer = ask("POST", "/v1/leader?node=" + Text.percentEncoded(node));
+    LeaderHandler.Leader now = answer.expect(LeaderHandler.Leader.class);
     return print(
-        answer,
+        answer.json(),
         "%s leads %s, round %s"
-            .formatted(
-                answer.path("leader").asText(),
-                answer.path("moved").asBoolean() ? "now" : "already",
-                answer.path("round").asText()));
+            .formatted(now.leader(), now.moved() ? "now" : "already", now.round()));
   }
 }

@@ -1,6 +1,8 @@
 package synod.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,7 @@ import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.remote.StoreCommand;
+import synod.http.kv.SessionHandler;
 
 /** {@code sessions}: lists and closes client sessions. */
 @Command(
@@ -51,22 +54,44 @@ public final class SessionsCommand extends StoreCommand {
           "sessions takes ids only with --close, which needs either ids or --client");
     }
     if (!close) {
-      JsonNode sessions = list();
-      return print(JsonOutput.object().set("sessions", sessions), table(sessions));
+      Listing listing = list();
+      return print(JsonOutput.object().set("sessions", listing.json()), table(listing.sessions()));
     }
     int closed = 0;
-    for (String id : ids.isEmpty() ? list().findValuesAsText("session") : ids) {
+    for (String id : ids.isEmpty() ? list().ids() : ids) {
       closed += close(id) ? 1 : 0;
     }
     return print(
         JsonOutput.object().put("closed", closed), "closed " + Text.count(closed, "session"));
   }
 
-  private JsonNode list() {
+  /**
+   * The sessions of all pages.
+   *
+   * @param json the same sessions as the nodes sent them
+   */
+  private record Listing(List<SessionHandler.Shown> sessions, ArrayNode json) {
+    List<String> ids() {
+      return sessions.stream().map(SessionHandler.Shown::session).toList();
+    }
+  }
+
+  private Listing list() {
     String target =
         "/v1/sessions?limit=1000"
             + (client == null ? "" : "&client=" + Text.percentEncoded(client));
-    return access().nodes().readAll(target, "sessions", timeout()).path("sessions");
+    Listing all = new Listing(new ArrayList<>(), JsonOutput.object().arrayNode());
+    String after = "";
+    while (true) {
+      HttpAnswer answer = ask("GET", target + after);
+      SessionHandler.Page page = answer.expect(SessionHandler.Page.class);
+      all.sessions().addAll(page.sessions());
+      answer.json().required("sessions").forEach(all.json()::add);
+      if (!page.more()) {
+        return all;
+      }
+      after = "&after=" + page.next();
+    }
   }
 
   /** Closes a session; returns whether it was open. */
@@ -76,17 +101,17 @@ public final class SessionsCommand extends StoreCommand {
     return answer.status() != GONE && answer.expectOk().isOk();
   }
 
-  private static String table(JsonNode sessions) {
+  private static String table(List<SessionHandler.Shown> sessions) {
     List<List<String>> lines = new ArrayList<>(List.of(HEADINGS));
-    for (JsonNode session : sessions) {
-      String node = session.path("node").asText("");
+    for (SessionHandler.Shown session : sessions) {
+      String node = requireNonNullElse(session.node(), "");
       lines.add(
           List.of(
-              session.path("session").asText(),
-              session.path("client").asText(node.isEmpty() ? "unknown" : "the node itself"),
+              session.session(),
+              requireNonNullElse(session.client(), node.isEmpty() ? "unknown" : "the node itself"),
               node,
-              Text.seconds(session.path("ttlMillis").asLong()),
-              Text.seconds(session.path("idleMillis").asLong())));
+              Text.seconds(session.ttlMillis()),
+              Text.seconds(session.idleMillis())));
     }
     return Table.render(lines);
   }

@@ -1,15 +1,17 @@
 package synod.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.JsonOutput;
@@ -18,6 +20,11 @@ import synod.cli.io.Table;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
 import synod.cli.remote.StoreCommand;
+import synod.http.live.StatusJson;
+import synod.http.live.StatusJson.BallotJson;
+import synod.http.live.StatusJson.NodeJson;
+import synod.http.live.StatusJson.QuorumsJson;
+import synod.http.live.StatusJson.RoleJson;
 
 /** {@code status}: shows the status of each node. */
 @Command(
@@ -47,22 +54,22 @@ public final class StatusCommand extends StoreCommand {
 
   @Override
   public int run() {
-    List<NodeAnswer> answers = PresentMembers.statuses(access(), timeout());
+    List<NodeAnswer<StatusJson>> answers = PresentMembers.statuses(access(), timeout());
     print(json(answers), table(answers));
     if (!wantsJson()) {
       explanations(answers).stream().map(Launcher.CURRENT::adapt).forEach(streams()::line);
       tolerance(answers).map(Launcher.CURRENT::adapt).ifPresent(streams()::line);
     }
     boolean serves =
-        answers.stream()
-            .anyMatch(a -> a.json().path("ready").asBoolean() && !kind(a.json()).equals("witness"));
+        statuses(answers).stream()
+            .anyMatch(status -> status.ready() && !kind(status).equals("witness"));
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
   }
 
   /** Returns a line for each state that the table shortens, with the nodes that are in it. */
-  private static List<String> explanations(List<NodeAnswer> answers) {
+  private static List<String> explanations(List<NodeAnswer<StatusJson>> answers) {
     Map<String, List<String>> nodes = new LinkedHashMap<>();
-    for (NodeAnswer answer : answers) {
+    for (NodeAnswer<StatusJson> answer : answers) {
       if (!state(answer).equals(briefState(answer))) {
         nodes.computeIfAbsent(state(answer), any -> new ArrayList<>()).add(answer.node().name());
       }
@@ -72,45 +79,52 @@ public final class StatusCommand extends StoreCommand {
         .toList();
   }
 
-  private static String state(NodeAnswer answer) {
-    JsonNode status = answer.json();
-    return Objects.requireNonNullElse(
-        answer.problem(),
-        (status.path("ready").asBoolean() ? "ready" : status.path("notReady").asText(""))
-            + differing(status)
-            + overQuota(status));
+  /** Returns the statuses of the nodes that have answered. */
+  private static List<StatusJson> statuses(List<NodeAnswer<StatusJson>> answers) {
+    return answers.stream().flatMap(answer -> answer.body().stream()).toList();
   }
 
-  private static String briefState(NodeAnswer answer) {
-    if (isUnsettled(answer.json())) {
-      return membership(answer.json()).replace('_', ' ');
+  private static String state(NodeAnswer<StatusJson> answer) {
+    return answer
+        .body()
+        .map(status -> readiness(status) + differing(status) + overQuota(status))
+        .orElseGet(() -> requireNonNull(answer.problem()));
+  }
+
+  private static String readiness(StatusJson status) {
+    return status.ready() ? "ready" : requireNonNullElse(status.notReady(), "");
+  }
+
+  private static String briefState(NodeAnswer<StatusJson> answer) {
+    Optional<StatusJson> status = answer.body();
+    if (status.isPresent() && isUnsettled(status.get())) {
+      return status.get().cluster().membership().replace('_', ' ');
     } else if (state(answer).length() <= BRIEF) {
       return state(answer);
     }
-    return answer.json().path("ready").asBoolean() ? "ready, but see below" : "see below";
+    return status.filter(StatusJson::ready).isPresent() ? "ready, but see below" : "see below";
   }
 
   /** Describes how many more acceptors may fail; empty if not all nodes were queried. */
-  private static Optional<String> tolerance(List<NodeAnswer> answers) {
-    Optional<JsonNode> config =
-        answers.stream()
-            .filter(NodeAnswer::isOk)
-            .map(answer -> answer.json().path("config"))
-            .filter(known -> known.path("nodes").size() == answers.size())
+  private static Optional<String> tolerance(List<NodeAnswer<StatusJson>> answers) {
+    List<StatusJson> statuses = statuses(answers);
+    Optional<StatusJson.Config> config =
+        statuses.stream()
+            .map(StatusJson::config)
+            .filter(known -> known.nodes().size() == answers.size())
             .findFirst();
     // A majority is not enough for a cluster that has not formed.
-    if (config.isEmpty()
-        || answers.stream().filter(NodeAnswer::isOk).allMatch(StatusCommand::isForming)) {
+    if (config.isEmpty() || statuses.stream().allMatch(StatusCommand::isForming)) {
       return Optional.empty();
     }
-    long up = answers.stream().filter(StatusCommand::votes).count();
-    int all = config.get().path("acceptors").size();
-    JsonNode quorums = config.get().path("quorums");
-    int needed = Math.max(quorums.path("phase1").asInt(), quorums.path("phase2").asInt());
+    long up = statuses.stream().filter(StatusCommand::votes).count();
+    int all = config.get().acceptors().size();
+    QuorumsJson quorums = config.get().quorums();
+    int needed = Math.max(quorums.phase1(), quorums.phase2());
     String present = "%d of %d acceptors are up, and %d are a quorum: ".formatted(up, all, needed);
     if (up < needed) {
       String outlook =
-          answers.stream().anyMatch(StatusCommand::lacksData)
+          statuses.stream().anyMatch(StatusCommand::lacksData)
               ? ". Not every member has usable data: \"synod health\" says what to do"
               : ", and no data is lost";
       return Optional.of(present + "writes are blocked until a quorum is up" + outlook);
@@ -122,55 +136,41 @@ public final class StatusCommand extends StoreCommand {
                 : up - needed + " more may fail without an outage"));
   }
 
-  private static boolean votes(NodeAnswer answer) {
+  private static boolean votes(StatusJson status) {
+    RoleJson acceptor = status.roles().get("acceptor");
     // A newly joined node runs its acceptor before it becomes a voter.
-    return answer.isOk()
-        && answer
-            .json()
-            .at("/config/acceptors")
-            .valueStream()
-            .anyMatch(answer.json().path("node")::equals)
-        && answer.json().at("/roles/acceptor/state").asText().equals("up")
-        && !lacksData(answer);
+    return status.config().acceptors().contains(status.node())
+        && acceptor != null
+        && acceptor.state().equals("up")
+        && !lacksData(status);
   }
 
-  private static boolean isForming(NodeAnswer answer) {
-    return membership(answer.json()).equals("forming");
+  private static boolean isForming(StatusJson status) {
+    return status.cluster().membership().equals("forming");
   }
 
-  private static boolean lacksData(NodeAnswer answer) {
-    return WITHOUT_DATA.contains(membership(answer.json()));
-  }
-
-  private static String membership(JsonNode status) {
-    return status.at("/cluster/membership").asText();
+  private static boolean lacksData(StatusJson status) {
+    return WITHOUT_DATA.contains(status.cluster().membership());
   }
 
   /** Whether the node's place in the cluster is the reason why it is not ready. */
-  private static boolean isUnsettled(JsonNode status) {
-    return status.hasNonNull("notReady")
-        && !Set.of("", "voting", "replicating").contains(membership(status));
+  private static boolean isUnsettled(StatusJson status) {
+    return status.notReady() != null
+        && !Set.of("voting", "replicating").contains(status.cluster().membership());
   }
 
-  private static String kind(JsonNode status) {
-    return status
-        .at("/config/nodes")
-        .valueStream()
-        .filter(node -> node.has("roles") && node.path("name").equals(status.path("node")))
-        .map(node -> JsonOutput.texts(node.path("roles")))
-        .map(
-            roles ->
-                !roles.contains("acceptor")
-                    ? "replica"
-                    : roles.contains("learner") ? "voter" : "witness")
+  private static String kind(StatusJson status) {
+    return status.config().nodes().stream()
+        .filter(node -> node.name().equals(status.node()))
+        .map(NodeJson::kind)
         .findFirst()
         .orElse("-");
   }
 
-  private static ObjectNode json(List<NodeAnswer> answers) {
+  private static ObjectNode json(List<NodeAnswer<StatusJson>> answers) {
     ObjectNode json = JsonOutput.object();
     ArrayNode nodes = json.putArray("nodes");
-    for (NodeAnswer answer : answers) {
+    for (NodeAnswer<StatusJson> answer : answers) {
       ObjectNode node = nodes.addObject().put("name", answer.node().name());
       node.put("url", answer.node().url()).put("problem", answer.problem());
       node.set("status", answer.json());
@@ -178,81 +178,71 @@ public final class StatusCommand extends StoreCommand {
     return json;
   }
 
-  private static String table(List<NodeAnswer> answers) {
+  private static String table(List<NodeAnswer<StatusJson>> answers) {
     List<List<String>> lines = new ArrayList<>(List.of(HEADINGS));
     answers.forEach(answer -> lines.add(cells(answer)));
     return Table.render(lines);
   }
 
-  private static List<String> cells(NodeAnswer answer) {
+  private static List<String> cells(NodeAnswer<StatusJson> answer) {
     String name = answer.node().name();
     if (!answer.isOk()) {
       return List.of(name, "-", briefState(answer), "-", "-", "-", "-", "-", "-", "-");
     }
-    JsonNode status = answer.json();
+    StatusJson status = answer.body().orElseThrow();
     return List.of(
         name,
         kind(status),
         briefState(answer),
-        ballot(status.path("leader")),
-        status.at("/slots/accepted").asText(),
-        status.at("/slots/chosen").asText(),
-        status.at("/slots/applied").asText(),
-        kind(status).equals("witness") ? "-" : status.path("revision").asText(),
-        routes(status.path("transport")),
-        away(status.path("roles")));
+        ballot(status.leader()),
+        Long.toString(status.slots().accepted()),
+        Long.toString(status.slots().chosen()),
+        Long.toString(status.slots().applied()),
+        kind(status).equals("witness") ? "-" : Long.toString(status.revision()),
+        routes(status.transport()),
+        away(status.roles()));
   }
 
   /**
    * Returns the node's transport, and with Akka the peers for which it uses the channel instead.
    */
-  private static String routes(JsonNode transport) {
-    String name = transport.path("name").asText("-");
+  private static String routes(StatusJson.Transport transport) {
+    String name = transport.name();
     List<String> fallbacks =
-        transport
-            .path("routes")
-            .propertyStream()
-            .filter(route -> !route.getValue().path("via").asText().equals("akka"))
+        transport.routes().entrySet().stream()
+            .filter(route -> !route.getValue().usesAkka())
             .map(Map.Entry::getKey)
             .toList();
     if (!name.equals("akka") || fallbacks.isEmpty()) {
       return name;
     }
-    boolean usesAkka = fallbacks.size() < transport.path("routes").size();
+    boolean usesAkka = fallbacks.size() < transport.routes().size();
     return usesAkka ? "akka, channel to " + String.join(" ", fallbacks) : "channel";
   }
 
-  private static String differing(JsonNode status) {
-    String others = names(status.path("differing"));
+  private static String differing(StatusJson status) {
+    String others = String.join(", ", status.differing());
     return others.isEmpty() ? "" : ", its state differs from that of " + others;
   }
 
-  private static String overQuota(JsonNode status) {
-    String nodes = names(status.path("overQuota"));
+  private static String overQuota(StatusJson status) {
+    String nodes = String.join(", ", status.overQuota());
     return nodes.isEmpty() ? "" : ", refuses puts: the disk or the quota of " + nodes + " is full";
   }
 
-  private static String names(JsonNode list) {
-    return String.join(", ", JsonOutput.texts(list));
+  private static String ballot(@Nullable BallotJson ballot) {
+    return ballot == null ? "none" : ballot.proposer() + ", round " + ballot.round();
   }
 
-  private static String ballot(JsonNode ballot) {
-    return ballot.isObject()
-        ? ballot.path("proposer").asText() + ", round " + ballot.path("round").asText()
-        : "none";
-  }
-
-  private static String away(JsonNode roles) {
+  private static String away(Map<String, RoleJson> roles) {
     List<String> away = new ArrayList<>();
-    for (Map.Entry<String, JsonNode> role : roles.properties()) {
-      String state = role.getValue().path("state").asText();
-      if (!state.equals("up")) {
-        JsonNode back = role.getValue().path("backInMillis");
-        away.add(
-            role.getKey()
-                + (back.isNumber() ? " (back in " + back.asText() + " ms)" : " (" + state + ")"));
-      }
-    }
+    roles.forEach(
+        (name, role) -> {
+          if (!role.state().equals("up")) {
+            Long back = role.backInMillis();
+            away.add(name + " (" + (back == null ? role.state() : "back in " + back + " ms") + ")");
+          }
+        });
     return String.join(", ", away);
   }
 }

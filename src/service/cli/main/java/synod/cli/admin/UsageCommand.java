@@ -1,8 +1,6 @@
 package synod.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -11,11 +9,15 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.remote.StoreCommand;
+import synod.http.kv.UsageHandler.GroupJson;
+import synod.http.kv.UsageHandler.UsageJson;
 import synod.model.internal.KvLimits;
+import synod.store.mvcc.PrefixUsage.Amount;
 
 /** {@code usage}: shows the keys, bytes and history under a prefix, folder by folder. */
 @Command(
@@ -68,30 +70,29 @@ public final class UsageCommand extends StoreCommand {
             + "&prefix="
             + Text.percentEncoded(prefix)
             + (stale ? "&consistency=stale" : "");
-    JsonNode usage = access().nodes().scanAny(target, timeout()).expectOk().json();
-    return print(usage, table(usage));
+    HttpAnswer answer = access().nodes().scanAny(target, timeout());
+    return print(answer.json(), table(answer.expect(UsageJson.class)));
   }
 
-  private String table(JsonNode usage) {
+  private String table(UsageJson usage) {
     List<List<String>> lines = new ArrayList<>(List.of(HEADINGS));
-    for (JsonNode group : usage.path("groups")) {
-      byte[] name = Base64.getDecoder().decode(group.path("name64").asText());
-      lines.add(line(Text.printable(Text.utf8(prefix)) + Text.printable(name), group.path("size")));
+    for (GroupJson group : usage.groups()) {
+      lines.add(
+          line(Text.printable(Text.utf8(prefix)) + Text.printable(group.name64()), group.size()));
     }
-    long others = usage.path("otherGroups").asLong();
-    if (others > 0) {
-      lines.add(line("(" + others + " more)", usage.path("others")));
+    if (usage.otherGroups() > 0) {
+      lines.add(line("(" + usage.otherGroups() + " more)", usage.others()));
     }
-    lines.add(line("(total at revision " + usage.path("revision") + ")", usage.path("total")));
+    lines.add(line("(total at revision " + usage.revision() + ")", usage.total()));
     return Table.renderNumbers(lines, 1);
   }
 
-  private static List<String> line(String name, JsonNode size) {
+  private static List<String> line(String name, Amount size) {
     return List.of(
         name,
-        size.path("keys").asText(),
-        Text.bytes(size.path("bytes").asLong()),
-        size.path("oldVersions").asText(),
-        Text.bytes(size.path("historyBytes").asLong()));
+        Long.toString(size.keys()),
+        Text.bytes(size.bytes()),
+        Long.toString(size.oldVersions()),
+        Text.bytes(size.historyBytes()));
   }
 }

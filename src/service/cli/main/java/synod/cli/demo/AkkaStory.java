@@ -1,10 +1,11 @@
 package synod.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,8 +13,9 @@ import synod.cli.demo.Screen.Tone;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
-import synod.cli.io.JsonOutput;
 import synod.cli.local.LocalNode;
+import synod.http.live.StatusJson;
+import synod.node.health.AkkaStatus;
 
 /** Shows how the demo's nodes form an Akka cluster, and checks that their messages use it. */
 final class AkkaStory {
@@ -67,24 +69,21 @@ final class AkkaStory {
 
   /** Waits until every node has found the role actors of all other nodes. */
   void join() throws IOException {
-    Map<String, JsonNode> transports = new TreeMap<>();
+    Map<String, StatusJson.Transport> transports = new TreeMap<>();
     for (LocalNode node : nodes) {
       stage.await(
           node.name() + "'s routes through Akka",
           () -> {
-            JsonNode transport = node.status().orElse(MissingNode.getInstance()).path("transport");
-            transports.put(node.name(), transport);
-            return !transport.path("joinedThrough").isEmpty()
-                && transport.path("routes").findValuesAsText("via").stream()
-                        .filter("akka"::equals)
-                        .count()
-                    == nodes.size() - 1;
+            Optional<StatusJson.Transport> joined =
+                node.status().map(StatusJson::transport).filter(this::hasJoined);
+            joined.ifPresent(transport -> transports.put(node.name(), transport));
+            return joined.isPresent();
           });
     }
     Map<String, String> joiners = new TreeMap<>();
     transports.forEach(
         (name, transport) -> {
-          List<String> seeds = JsonOutput.texts(transport.path("joinedThrough"));
+          List<String> seeds = transport.joinedThrough();
           if (seeds.contains(name)) {
             stage.say(Tone.PLAIN, "The seed node " + name + " founds the Akka cluster");
           } else {
@@ -96,14 +95,18 @@ final class AkkaStory {
             stage.say(
                 Tone.PLAIN,
                 names + (names.contains(",") ? " join" : " joins") + " it through " + seeds));
+    Map<String, AkkaStatus.Route> routes = requireNonNull(transports.get("n1")).routes();
     stage.say(
         Tone.PLAIN,
         "The nodes find each other's roles through the Receptionist: n2's acceptor is the actor "
-            + transports
-                .getOrDefault("n1", MissingNode.getInstance())
-                .at("/routes/n2/acceptor")
-                .asText());
+            + requireNonNull(routes.get("n2")).acceptor());
     atStart = sent();
+  }
+
+  private boolean hasJoined(StatusJson.Transport transport) {
+    long throughAkka =
+        transport.routes().values().stream().filter(AkkaStatus.Route::usesAkka).count();
+    return !transport.joinedThrough().isEmpty() && throughAkka == nodes.size() - 1;
   }
 
   /** See {@link Sent#since}. The nodes must still be running. */

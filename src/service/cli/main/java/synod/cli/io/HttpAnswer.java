@@ -9,6 +9,8 @@ import java.net.URI;
 import java.net.http.HttpHeaders;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.concurrent.Causes;
+import synod.http.io.ProblemJson;
 import synod.model.Reason;
 
 /** A complete HTTP response, with any status. */
@@ -24,7 +26,26 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
     return new String(body, UTF_8);
   }
 
-  /** Parses the body as JSON. Returns Jackson's {@code MissingNode} if the body is not JSON. */
+  /**
+   * Reads the body into one of the server's records; see {@link JsonRecords}.
+   *
+   * @throws IOException if the body does not fit the record
+   */
+  public <T extends Record> T read(Class<T> type) throws IOException {
+    try {
+      return JsonRecords.read(body, type);
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot read the answer of %s (%s); check that it is a Synod node, and use the command of its release"
+              .formatted(uri.getAuthority(), e.getMessage()),
+          e);
+    }
+  }
+
+  /**
+   * Returns the body as the node sent it, including unknown fields, for {@code --json}. Returns
+   * Jackson's {@code MissingNode} if the body is not JSON.
+   */
   public JsonNode json() {
     try {
       return JsonOutput.parse(body);
@@ -35,7 +56,13 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
 
   /** Returns the server's error message, or the status code if there is no message. */
   public String problem() {
-    String detail = json().path("detail").asText();
+    String detail;
+    try {
+      detail = read(ProblemJson.class).detail();
+    } catch (IOException e) {
+      // A proxy's error page has no such field.
+      detail = "";
+    }
     return detail.isEmpty() ? uri.getAuthority() + " answered " + status : detail;
   }
 
@@ -66,12 +93,25 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
   }
 
   /**
-   * Checks the response to a write, and returns it if the write succeeded.
+   * Like {@link #expectOk}, but returns the body.
+   *
+   * @throws RefusedException if the request failed, or the body does not fit the record
+   */
+  public <T extends Record> T expect(Class<T> type) {
+    try {
+      return expectOk().read(type);
+    } catch (IOException e) {
+      throw new RefusedException(Reason.INVALID, Causes.message(e));
+    }
+  }
+
+  /**
+   * Checks the response to a write, and returns its body if the write succeeded.
    *
    * @throws RefusedException if the write was definitely not applied
    * @throws UnknownOutcomeException if the write may have been applied
    */
-  public HttpAnswer expectWritten() {
+  public <T extends Record> T expectWritten(Class<T> type) {
     if (status == OUTCOME_UNKNOWN) {
       throw new UnknownOutcomeException(problem());
     } else if (status == QUOTA_EXCEEDED) {
@@ -79,6 +119,10 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
     } else if (status >= 500) {
       throw new UnknownOutcomeException("the write may or may not be applied: " + problem());
     }
-    return expectOk();
+    try {
+      return expectOk().read(type);
+    } catch (IOException e) {
+      throw new UnknownOutcomeException(Causes.message(e));
+    }
   }
 }

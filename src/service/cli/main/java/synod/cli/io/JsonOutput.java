@@ -1,13 +1,10 @@
 package synod.cli.io;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.List;
 import synod.http.io.PercentEncoding;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
@@ -23,14 +20,6 @@ public final class JsonOutput {
 
   static JsonNode parse(byte[] json) throws IOException {
     return Mapper.INSTANCE.readTree(json);
-  }
-
-  /**
-   * @throws JsonProcessingException if the text is not JSON, or has content after the first value
-   */
-  public static JsonNode parse(String json) throws JsonProcessingException {
-
-    return Mapper.INSTANCE.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(json);
   }
 
   /** Converts a map or record to a JSON tree. */
@@ -70,20 +59,6 @@ public final class JsonOutput {
       text(json, "value", change.value());
     }
     return json;
-  }
-
-  /** Decodes a Base64 field. Returns an empty array if the field is missing. */
-  public static byte[] bytes(JsonNode field) {
-    try {
-      return field.isTextual() ? field.binaryValue() : new byte[0];
-    } catch (IOException e) {
-      throw new CommandFailedException("the server sent invalid Base64", e);
-    }
-  }
-
-  /** The elements of an array, as text. */
-  public static List<String> texts(JsonNode array) {
-    return array.valueStream().map(JsonNode::asText).toList();
   }
 
   private static void text(ObjectNode json, String field, byte[] bytes) {

@@ -1,15 +1,16 @@
 package synod.cli.kv;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.CancellableWaits;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
+import synod.http.kv.ListHandler;
 
 /** {@code delete}: deletes a key. */
 @Command(
@@ -55,8 +56,9 @@ public final class DeleteCommand extends WriteCommand {
       throw new UsageException("--prefix cannot be combined with --if-revision or --prev");
     }
     String target = "/v1/kv?prefix=" + Text.percentEncoded(key);
-    JsonNode answer = access().nodes().write("DELETE", target, timeout());
-    String keys = Text.count(answer.path("deleted").asLong(), "key");
-    return print(answer, "deleted " + keys + ", revision " + answer.path("revision").asText());
+    HttpAnswer answer = access().nodes().write("DELETE", target, timeout());
+    ListHandler.Deleted done = answer.expectWritten(ListHandler.Deleted.class);
+    String keys = Text.count(done.deleted(), "key");
+    return print(answer.json(), "deleted " + keys + ", revision " + done.revision());
   }
 }

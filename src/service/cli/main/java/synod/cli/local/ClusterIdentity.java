@@ -1,13 +1,14 @@
 package synod.cli.local;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.HttpAnswer;
 import synod.concurrent.Causes;
+import synod.http.live.StatusJson;
 
 /**
  * Tells a local cluster's nodes from other programs at their ports, such as the nodes of another
@@ -51,8 +52,15 @@ public final class ClusterIdentity {
    *
    * @param nodes the names of the cluster's nodes
    */
-  public boolean matches(JsonNode status, List<String> nodes) {
-    String id = status.at("/cluster/id").asText("");
-    return nodes.stream().flatMap(node -> files.clusterId(node).stream()).anyMatch(id::equals);
+  public boolean matches(HttpAnswer status, List<String> nodes) {
+    try {
+      String id = status.read(StatusJson.class).cluster().id();
+      return nodes.stream()
+          .flatMap(node -> files.clusterId(node).stream())
+          .anyMatch(own -> own.equals(id));
+    } catch (IOException e) {
+      // The listener is another program, or a node that refuses to report its status.
+      return false;
+    }
   }
 }

@@ -1,6 +1,5 @@
 package synod.cli.local;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
@@ -9,9 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
+import synod.http.live.StatusJson;
+import synod.http.live.StatusJson.BallotJson;
 
 /** Renders the output of {@code cluster status}: each node's process state and reported status. */
 public final class ClusterStatus {
@@ -53,14 +56,15 @@ public final class ClusterStatus {
           .put("clientPort", node.config().clientPort())
           .put("log", node.log().toString())
           .put("data", node.dataDirectory().toString())
-          .set("status", reported(node).orElse(null));
+          .set(
+              "status", reported(node, LocalNode::statusAnswer).map(HttpAnswer::json).orElse(null));
     }
     return json.toPrettyString();
   }
 
   /** Returns the status that a node reports; empty if the node isn't running or doesn't respond. */
-  private static Optional<JsonNode> reported(LocalNode node) {
-    return node.state() == LocalNode.ProcessState.RUNNING ? node.status() : Optional.empty();
+  private static <T> Optional<T> reported(LocalNode node, Function<LocalNode, Optional<T>> status) {
+    return node.state() == LocalNode.ProcessState.RUNNING ? status.apply(node) : Optional.empty();
   }
 
   private static List<String> cells(LocalNode node) {
@@ -70,25 +74,23 @@ public final class ClusterStatus {
         new ArrayList<>(List.of(node.name(), node.state().label(), process, node.url()));
     int remaining = HEADINGS.size() - cells.size();
     cells.addAll(
-        reported(node).map(ClusterStatus::cells).orElse(Collections.nCopies(remaining, "-")));
+        reported(node, LocalNode::status)
+            .map(ClusterStatus::cells)
+            .orElse(Collections.nCopies(remaining, "-")));
     return cells;
   }
 
-  private static List<String> cells(JsonNode status) {
-    String ready = status.path("overQuota").isEmpty() ? "yes" : "yes, but no puts";
-    JsonNode leader = status.path("leader");
+  private static List<String> cells(StatusJson status) {
+    String ready = status.overQuota().isEmpty() ? "yes" : "yes, but no puts";
+    BallotJson leader = status.leader();
     return List.of(
-        status.path("ready").asBoolean() ? ready : "no",
-        leader.hasNonNull("proposer")
-            ? leader.get("proposer").asText() + " (" + leader.path("round").asText() + ")"
-            : "none",
-        status.at("/slots/chosen").asText(),
-        status.at("/slots/applied").asText(),
-        status.path("revision").asText(),
-        status
-            .path("roles")
-            .propertyStream()
-            .filter(role -> !role.getValue().path("state").asText().equals("up"))
+        status.ready() ? ready : "no",
+        leader == null ? "none" : leader.proposer() + " (" + leader.round() + ")",
+        Long.toString(status.slots().chosen()),
+        Long.toString(status.slots().applied()),
+        Long.toString(status.revision()),
+        status.roles().entrySet().stream()
+            .filter(role -> !role.getValue().state().equals("up"))
             .map(Map.Entry::getKey)
             .collect(Collectors.joining(",")));
   }

@@ -1,6 +1,5 @@
 package synod.cli.local;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
@@ -31,6 +30,7 @@ import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.concurrent.Causes;
 import synod.concurrent.Poll;
+import synod.http.live.StatusJson;
 import synod.membership.Member;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
@@ -355,11 +355,9 @@ public final class LocalCluster {
    * claim leadership, returns the node with the highest ballot.
    */
   public Optional<LocalNode> leader() {
-    Map<LocalNode, JsonNode> leading = new HashMap<>();
+    Map<LocalNode, StatusJson> leading = new HashMap<>();
     for (LocalNode node : nodes) {
-      node.status()
-          .filter(status -> status.path("leading").asBoolean())
-          .ifPresent(status -> leading.put(node, status));
+      node.status().filter(StatusJson::leading).ifPresent(status -> leading.put(node, status));
     }
     return leading.entrySet().stream()
         .max(Map.Entry.comparingByValue(LocalNode.BY_BALLOT))

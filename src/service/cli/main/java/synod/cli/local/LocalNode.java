@@ -1,6 +1,7 @@
 package synod.cli.local;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static java.util.Objects.requireNonNullElse;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,8 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Installation;
 import synod.concurrent.Causes;
+import synod.http.live.HealthJson;
+import synod.http.live.StatusJson;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
@@ -34,9 +37,10 @@ import synod.storage.file.DurableFiles;
  */
 public final class LocalNode implements HttpNode {
   /** Orders the statuses of nodes by the ballots of their leaders. */
-  public static final Comparator<JsonNode> BY_BALLOT =
-      Comparator.<JsonNode>comparingLong(status -> status.at("/leader/epoch").asLong())
-          .thenComparingLong(status -> status.at("/leader/round").asLong());
+  public static final Comparator<StatusJson> BY_BALLOT =
+      Comparator.<StatusJson>comparingLong(
+              status -> status.leader() == null ? 0 : status.leader().epoch())
+          .thenComparingLong(status -> status.leader() == null ? 0 : status.leader().round());
 
   /** State of a node's process. */
   public enum ProcessState {
@@ -243,7 +247,11 @@ public final class LocalNode implements HttpNode {
   }
 
   /** The status that the node reports; empty if it doesn't answer within two seconds. */
-  public Optional<JsonNode> status() {
+  public Optional<StatusJson> status() {
+    return statusAnswer().flatMap(answer -> read(answer, StatusJson.class));
+  }
+
+  Optional<HttpAnswer> statusAnswer() {
     return get("/v1/status");
   }
 
@@ -253,25 +261,31 @@ public final class LocalNode implements HttpNode {
    * objection.
    */
   Optional<String> whyNotStoppable() {
-    Optional<JsonNode> health = get("/v1/health");
+    Optional<HealthJson> health =
+        get("/v1/health").flatMap(answer -> read(answer, HealthJson.class));
     if (health.isEmpty()) {
       return Optional.of("doesn't report the cluster's health");
-    } else if (health.get().path("acceptors").asInt() <= health.get().path("quorum").asInt()) {
+    } else if (health.get().acceptors() <= health.get().quorum()) {
       return Optional.empty();
     }
-    return health
-        .get()
-        .path("members")
-        .valueStream()
-        .filter(member -> member.path("name").asText().equals(name()))
-        .filter(member -> member.hasNonNull("cannotStop"))
-        .map(member -> "cannot be stopped: " + member.path("cannotStop").asText())
+    return health.get().members().stream()
+        .filter(member -> member.name().equals(name()) && member.cannotStop() != null)
+        .map(member -> "cannot be stopped: " + member.cannotStop())
         .findFirst();
   }
 
-  private Optional<JsonNode> get(String path) {
+  private static <T extends Record> Optional<T> read(HttpAnswer answer, Class<T> type) {
     try {
-      return Optional.of(http().get(url() + path).requireOk().json());
+      return Optional.of(answer.read(type));
+    } catch (IOException e) {
+      // Another program listens at the node's port.
+      return Optional.empty();
+    }
+  }
+
+  private Optional<HttpAnswer> get(String path) {
+    try {
+      return Optional.of(http().get(url() + path).requireOk());
     } catch (IOException e) {
       return Optional.empty();
     }
@@ -306,21 +320,21 @@ public final class LocalNode implements HttpNode {
         .or(
             () ->
                 status()
-                        .map(status -> status.at("/cluster/id").asText(""))
+                        .map(status -> requireNonNullElse(status.cluster().id(), ""))
                         .equals(Optional.of(files.clusterId(name()).orElse("")))
                     ? Optional.empty()
                     : Optional.of("has not confirmed that it is the node at " + url()));
   }
 
   private boolean isLowOnSpace() {
-    return status().filter(status -> status.path("lowSpace").asBoolean()).isPresent();
+    return status().filter(StatusJson::lowSpace).isPresent();
   }
 
   /** Describes a role that is still recovering its state from disk; empty if there is none. */
   Optional<String> whyRecovering() {
     return status().stream()
-        .flatMap(status -> status.path("roles").properties().stream())
-        .filter(role -> role.getValue().path("state").asText().equals("recovering"))
+        .flatMap(status -> status.roles().entrySet().stream())
+        .filter(role -> role.getValue().state().equals("recovering"))
         .map(role -> "the " + role.getKey() + " is recovering")
         .findFirst();
   }

@@ -1,6 +1,5 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,9 +19,7 @@ final class AcknowledgeLoss extends MemberChange {
     return done(change(this::acknowledge), "the writes that only " + name + " holds are given up");
   }
 
-  private Optional<ObjectNode> acknowledge(MemberList members) {
-    ObjectNode request = members.request();
-    request.putArray("acknowledgedLosses").add(name);
-    return Optional.of(request);
+  private Optional<MemberRequest> acknowledge(MemberList members) {
+    return Optional.of(members.request().acknowledgingLossOf(name));
   }
 }

@@ -1,9 +1,10 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static java.util.Objects.requireNonNullElse;
+
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import synod.cli.io.JsonOutput;
+import synod.http.admin.MembersHandler.MemberJson;
 
 /** Options for the address of a new or moved member. */
 final class AddressOptions {
@@ -37,17 +38,17 @@ final class AddressOptions {
     return etcdPort != null;
   }
 
-  /**
-   * Applies the specified address options to a member. Returns false if no option was specified.
-   */
-  boolean applyTo(MemberEntry member) {
-    ObjectNode given =
-        JsonOutput.object()
-            .put("host", host)
-            .put("peerPort", peerPort)
-            .put("clientPort", clientPort)
-            .put("etcdPort", etcdPort);
-    member.json().setAll(given.removeNulls());
-    return !given.isEmpty();
+  boolean isEmpty() {
+    return host == null && peerPort == null && clientPort == null && etcdPort == null;
+  }
+
+  /** Returns the member with the parts of its address that the options specify. */
+  MemberEntry applyTo(MemberEntry member) {
+    MemberJson old = member.json();
+    return member.withAddress(
+        requireNonNullElse(host, old.host()),
+        requireNonNullElse(peerPort, old.peerPort()),
+        requireNonNullElse(clientPort, old.clientPort()),
+        requireNonNullElse(etcdPort, old.etcdPort()));
   }
 }

@@ -1,11 +1,13 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import synod.cli.io.Table;
 import synod.cli.remote.StoreCommand;
+import synod.http.live.StatusJson.QuorumsJson;
 
 @Command(
     name = "list",
@@ -20,9 +22,9 @@ final class ListMembers extends StoreCommand {
       lines.add(
           List.of(
               member.name(),
-              member.json().path("host").asText(),
-              member.json().path("peerPort").asText(),
-              member.hasClientPorts() ? member.json().path("clientPort").asText() : "-",
+              member.host(),
+              Integer.toString(member.json().peerPort()),
+              member.hasClientPorts() ? Integer.toString(member.json().clientPort()) : "-",
               member.kind().label(),
               member.hasVote() ? "yes" : "no",
               member.state()));
@@ -33,8 +35,8 @@ final class ListMembers extends StoreCommand {
   private static String summary(MemberList members) {
     long up = members.all().stream().filter(MemberEntry::isVoting).count();
     long acceptors = members.all().stream().filter(MemberEntry::hasVote).count();
-    JsonNode quorums = members.json().path("quorums");
-    long needed = Math.max(quorums.path("phase1").asLong(), quorums.path("phase2").asLong());
+    QuorumsJson quorums = requireNonNull(members.body().quorums());
+    long needed = Math.max(quorums.phase1(), quorums.phase2());
     String tolerance =
         up < needed
             ? needed + " are needed for writes to go on"

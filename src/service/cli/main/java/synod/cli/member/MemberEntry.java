@@ -1,33 +1,35 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import synod.cli.io.JsonOutput;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.Launcher;
+import synod.http.admin.MembersHandler.MemberJson;
+import synod.http.admin.MembersHandler.StateJson;
 import synod.membership.Member;
 
-/** One member in a {@link MemberList}. Changes to this entry are reflected in the list. */
-record MemberEntry(ObjectNode json) {
+/** One member in a {@link MemberList}. */
+record MemberEntry(MemberJson json) {
   private static final String HEALTH = Launcher.CURRENT.adapt("\"synod health\"");
 
   String name() {
-    return json.path("name").asText();
+    return json.name();
   }
 
   Member.Kind kind() {
-    return Member.Kind.valueOf(json.path("kind").asText().toUpperCase(Locale.ROOT));
+    return Member.Kind.valueOf(requireNonNull(json.kind()).toUpperCase(Locale.ROOT));
   }
 
   List<String> roles() {
-    return JsonOutput.texts(json.path("roles"));
+    return json.roles();
   }
 
   /** Whether the member is one of the acceptors over which quorums are counted. */
   boolean hasVote() {
-    return json.hasNonNull("disk");
+    return json.disk() != null;
   }
 
   /** Whether the member is an acceptor that has not been given its vote yet. */
@@ -37,66 +39,68 @@ record MemberEntry(ObjectNode json) {
 
   /** Whether the member itself reports that it is voting and has not failed. */
   boolean isVoting() {
-    return json.at("/state/votes").asBoolean()
-        && !json.at("/state/failed").asBoolean()
-        && !isIsolated();
+    return reported()
+        .filter(state -> state.votes() && !state.failed() && !isIsolated(state))
+        .isPresent();
   }
 
-  private boolean isIsolated() {
-    return List.of("fenced", "diverged").contains(json.at("/state/name").asText());
+  private static boolean isIsolated(StateJson state) {
+    return List.of("fenced", "diverged").contains(state.name());
+  }
+
+  /** The state that the member reports; empty if it does not answer. */
+  private Optional<StateJson> reported() {
+    return Optional.ofNullable(json.state());
   }
 
   /** The disk that the member reports, if the vote belongs to another disk. */
   Optional<String> otherDisk() {
-    return Optional.ofNullable(json.at("/state/disk").textValue())
-        .filter(disk -> hasVote() && !disk.equals(json.path("disk").asText()));
+    return reported().map(StateJson::disk).filter(disk -> hasVote() && !disk.equals(json.disk()));
   }
 
   boolean hasClientPorts() {
-    return json.path("clientPort").asInt() != 0;
+    return json.clientPort() != 0;
   }
 
   int etcdPort() {
-    return json.path("etcdPort").asInt();
+    return json.etcdPort();
   }
 
   /** Makes the client port serve etcd's clients too. */
-  void useOnePort() {
-    json.put("etcdPort", json.path("clientPort").asInt());
+  MemberEntry withOnePort() {
+    return withAddress(host(), json.peerPort(), json.clientPort(), json.clientPort());
   }
 
   String host() {
-    return json.path("host").asText();
+    return json.host();
   }
 
   /** The client port that the member reports; 0 if it does not answer. */
   int reportedClientPort() {
-    return json.at("/state/clientPort").asInt();
+    return reported().map(StateJson::clientPort).orElse(0);
   }
 
   /** The Akka port that the member reports; 0 if it has no fixed port or does not answer. */
   int reportedAkkaPort() {
-    return json.at("/state/akkaPort").asInt();
+    return reported().map(StateJson::akkaPort).orElse(0);
   }
 
   /** Sets one port for all clients, as etcd's flags do, unless the member's ports are recorded. */
-  void defaultClientPorts(int port) {
-    if (!hasClientPorts() && port != 0) {
-      json.put("clientPort", port).put("etcdPort", port);
-    }
+  MemberEntry withDefaultClientPorts(int port) {
+    return hasClientPorts() || port == 0 ? this : withAddress(host(), json.peerPort(), port, port);
   }
 
   /** Describes the state that the member reports. */
   String state() {
-    JsonNode state = json.path("state");
-    if (!state.isObject()) {
+    StateJson state = json.state();
+    if (state == null) {
       return "no answer";
     }
-    String name = state.path("name").asText().replace('_', ' ');
-    long lag = state.path("slotsBehind").asLong();
-    if (isIsolated()) {
+    String name = state.name().replace('_', ' ');
+    long lag = state.slotsBehind();
+    if (isIsolated(state)) {
       return name + "; see " + HEALTH;
-    } else if (state.path("failed").asBoolean()) {
+    } else if (state.failed()) {
       return name + ", but a role has stopped permanently; see " + HEALTH;
     } else if (otherDisk().isPresent()) {
       return name + ", without the disk that has its vote; see " + HEALTH;
@@ -104,8 +108,41 @@ record MemberEntry(ObjectNode json) {
     return lag == 0 ? name : name + ", " + lag + " slots behind";
   }
 
-  void assign(List<String> roles) {
-    roles.forEach(json.putArray("roles")::add);
+  MemberEntry withName(String name) {
+    return with(name, host(), json.peerPort(), json.clientPort(), etcdPort(), roles());
+  }
+
+  MemberEntry withAddress(String host, int peerPort, int clientPort, int etcdPort) {
+    return with(name(), host, peerPort, clientPort, etcdPort, roles());
+  }
+
+  MemberEntry withRoles(List<String> roles) {
+    return with(name(), host(), json.peerPort(), json.clientPort(), etcdPort(), roles);
+  }
+
+  private MemberEntry with(
+      String name, String host, int peerPort, int clientPort, int etcdPort, List<String> roles) {
+    return new MemberEntry(
+        new MemberJson(
+            name,
+            host,
+            peerPort,
+            clientPort,
+            etcdPort,
+            roles,
+            json.kind(),
+            json.disk(),
+            json.state()));
+  }
+
+  /**
+   * Returns the member as a request lists it.
+   *
+   * @param disk the disk that gets the vote; null to keep the recorded disk
+   */
+  MemberJson requested(@Nullable String disk) {
+    return new MemberJson(
+        name(), host(), json.peerPort(), json.clientPort(), etcdPort(), roles(), null, disk, null);
   }
 
   /** Returns the roles of a new member. */
@@ -126,9 +163,9 @@ record MemberEntry(ObjectNode json) {
         .formatted(
             name(),
             host(),
-            json.path("peerPort").asInt(),
+            json.peerPort(),
             akkaPort,
-            json.path("clientPort").asInt(),
+            json.clientPort(),
             hasClientPorts() ? ", etcd-port = " + etcdPort() : "",
             rolesOf(kind() == Member.Kind.WITNESS ? Member.Kind.WITNESS : Member.Kind.VOTER));
   }

@@ -1,34 +1,38 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.UsageException;
 import synod.cli.remote.HttpNodes;
+import synod.http.admin.MembersHandler.MembersJson;
 
 /**
- * A cluster's member list, as returned by {@code /v1/members}. Commands change the membership by
- * editing this list and submitting it.
+ * A cluster's member list, as returned by {@code /v1/members}.
+ *
+ * @param json the same list as the node sent it, for {@code --json}
  */
-record MemberList(ObjectNode json) {
+record MemberList(MembersJson body, JsonNode json) {
   static final String TARGET = "/v1/members";
 
   static MemberList read(HttpNodes nodes, Duration timeout) {
-    return new MemberList((ObjectNode) nodes.sendAny("GET", TARGET, timeout).expectOk().json());
+    return of(nodes.sendAny("GET", TARGET, timeout));
+  }
+
+  static MemberList of(HttpAnswer answer) {
+    return new MemberList(answer.expect(MembersJson.class), answer.json());
   }
 
   long epoch() {
-    return json.path("epoch").asLong();
+    return body.epoch();
   }
 
   List<MemberEntry> all() {
-    return json.path("members")
-        .valueStream()
-        .map(each -> new MemberEntry((ObjectNode) each))
-        .toList();
+    return body.members().stream().map(MemberEntry::new).toList();
   }
 
   Optional<MemberEntry> find(String name) {
@@ -42,14 +46,11 @@ record MemberList(ObjectNode json) {
         .orElseThrow(() -> new UsageException(name + " is not a member: the members are " + names));
   }
 
-  /** Adds a member. Its address is initially copied from the first member whose ports are known. */
-  MemberEntry add(String name, List<String> roles) {
+  /** Returns a new member with the address of the first member whose ports are known. */
+  MemberEntry newcomer(String name, List<String> roles) {
     MemberEntry first =
         all().stream().filter(MemberEntry::hasClientPorts).findFirst().orElse(all().get(0));
-    MemberEntry added = new MemberEntry(first.json().deepCopy().put("name", name));
-    added.assign(roles);
-    json.withArray("members").add(added.json());
-    return added;
+    return first.withName(name).withRoles(roles);
   }
 
   /** Whether another member on the same host has this member's etcd port. */
@@ -59,19 +60,9 @@ record MemberList(ObjectNode json) {
         .anyMatch(other -> other.etcdPort() == member.etcdPort());
   }
 
-  /**
-   * Returns the body of a request for this list. It names no disks, so that it cannot undo a repair
-   * that has ended since the list was read.
-   */
-  ObjectNode request() {
-    ObjectNode body = json.deepCopy().retain("members");
-    body.path("members")
-        .forEach(member -> ((ObjectNode) member).remove(List.of("kind", "disk", "state")));
-    return body;
-  }
-
-  void remove(String name) {
-    json.withArray("members").removeIf(member -> member.path("name").asText().equals(name));
+  /** Returns a request for this list, from which a command derives its change. */
+  MemberRequest request() {
+    return MemberRequest.of(all());
   }
 
   /**
@@ -96,7 +87,7 @@ record MemberList(ObjectNode json) {
       """
         .formatted(
             name,
-            json.path("cluster").asText(),
+            body.cluster(),
             all().stream()
                 .map(member -> reported.confLine(member, name))
                 .collect(Collectors.joining()),
@@ -105,8 +96,8 @@ record MemberList(ObjectNode json) {
   }
 
   private String confLine(MemberEntry listed, String newcomer) {
-    MemberEntry member = new MemberEntry(listed.json().deepCopy());
-    member.defaultClientPorts(port(member, newcomer, MemberEntry::reportedClientPort));
+    MemberEntry member =
+        listed.withDefaultClientPorts(port(listed, newcomer, MemberEntry::reportedClientPort));
     return member.confLine(port(member, newcomer, MemberEntry::reportedAkkaPort));
   }
 

@@ -1,6 +1,5 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -23,13 +22,16 @@ final class PromoteMembers extends MemberChange {
     return done(members, String.join(", ", names) + (names.size() == 1 ? " votes" : " vote"));
   }
 
-  private Optional<ObjectNode> promote(MemberList members) {
+  private Optional<MemberRequest> promote(MemberList members) {
     List<MemberEntry> replicas =
         names.stream()
             .map(members::require)
             .filter(node -> node.kind() == Member.Kind.REPLICA)
             .toList();
-    replicas.forEach(replica -> replica.assign(MemberEntry.rolesOf(Member.Kind.VOTER)));
-    return replicas.isEmpty() ? Optional.empty() : Optional.of(members.request());
+    MemberRequest request = members.request();
+    for (MemberEntry replica : replicas) {
+      request = request.with(replica.withRoles(MemberEntry.rolesOf(Member.Kind.VOTER)));
+    }
+    return replicas.isEmpty() ? Optional.empty() : Optional.of(request);
   }
 }

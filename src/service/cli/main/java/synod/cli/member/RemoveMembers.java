@@ -1,6 +1,5 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -27,11 +26,10 @@ final class RemoveMembers extends MemberChange {
     return names.stream().anyMatch(name -> members.find(name).isPresent());
   }
 
-  private Optional<ObjectNode> remove(MemberList members) {
+  private Optional<MemberRequest> remove(MemberList members) {
     if (!hasAny(members)) {
       return Optional.empty();
     }
-    names.forEach(members::remove);
-    return Optional.of(members.request());
+    return Optional.of(members.request().without(names));
   }
 }

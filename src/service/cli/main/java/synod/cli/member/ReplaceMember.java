@@ -1,6 +1,5 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -60,17 +59,17 @@ final class ReplaceMember extends MemberChange {
         "%s has taken the place of %s, which may be switched off".formatted(name, old));
   }
 
-  private Optional<ObjectNode> swap(MemberList members, String name) {
+  private Optional<MemberRequest> swap(MemberList members, String name) {
     MemberEntry leaving = members.require(old);
     MemberEntry arriving = members.require(name);
     if (leaving.kind() != Member.Kind.REPLICA && arriving.kind() == Member.Kind.REPLICA) {
-      arriving.assign(
-          leaving.kind() == Member.Kind.VOTER
-              ? leaving.roles()
-              : MemberEntry.rolesOf(Member.Kind.VOTER));
+      arriving =
+          arriving.withRoles(
+              leaving.kind() == Member.Kind.VOTER
+                  ? leaving.roles()
+                  : MemberEntry.rolesOf(Member.Kind.VOTER));
     }
-    members.remove(old);
-    return Optional.of(members.request());
+    return Optional.of(members.request().with(arriving).without(List.of(old)));
   }
 
   /**
@@ -83,7 +82,9 @@ final class ReplaceMember extends MemberChange {
           if (!member.hasVote()) {
             throw new UsageException(old + " has no vote: use member promote");
           }
-          return address.applyTo(member) ? Optional.of(members.request()) : Optional.empty();
+          return address.isEmpty()
+              ? Optional.empty()
+              : Optional.of(members.request().with(address.applyTo(member)));
         });
     while (true) {
       MemberList members = change(this::nameReportedDisk);
@@ -95,15 +96,8 @@ final class ReplaceMember extends MemberChange {
     }
   }
 
-  private Optional<ObjectNode> nameReportedDisk(MemberList members) {
+  private Optional<MemberRequest> nameReportedDisk(MemberList members) {
     MemberEntry member = members.require(old);
-    return member
-        .otherDisk()
-        .map(
-            disk -> {
-              ObjectNode request = members.request();
-              request.withObject("/members/" + members.all().indexOf(member)).put("disk", disk);
-              return request;
-            });
+    return member.otherDisk().map(disk -> members.request().withDisk(member, disk));
   }
 }

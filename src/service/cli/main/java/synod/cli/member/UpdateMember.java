@@ -1,6 +1,5 @@
 package synod.cli.member;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,10 +18,11 @@ final class UpdateMember extends MemberChange {
     return done(change(this::move), name + " has its new address");
   }
 
-  private Optional<ObjectNode> move(MemberList members) {
-    if (!address.applyTo(members.require(name))) {
+  private Optional<MemberRequest> move(MemberList members) {
+    MemberEntry member = members.require(name);
+    if (address.isEmpty()) {
       throw new UsageException("update needs a new --host or port");
     }
-    return Optional.of(members.request());
+    return Optional.of(members.request().with(address.applyTo(member)));
   }
 }

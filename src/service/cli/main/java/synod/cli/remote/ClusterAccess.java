@@ -16,6 +16,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Installation;
 import synod.cli.io.UsageException;
@@ -188,9 +189,8 @@ public final class ClusterAccess implements AutoCloseable {
     // The listener may be a stranger's, so it gets no credentials.
     Http anonymous = new Http(IDENTITY_TIMEOUT, Optional.empty(), trust());
     try {
-      return own.matches(
-          anonymous.get(node.url() + "/v1/status").json(),
-          configured().stream().map(Member::name).toList());
+      HttpAnswer status = anonymous.get(node.url() + "/v1/status");
+      return own.matches(status, configured().stream().map(Member::name).toList());
     } catch (IOException e) {
       // A node that was shutting down is gone by now.
       return node.refusesConnections();

@@ -1,8 +1,5 @@
 package synod.cli.remote;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -26,7 +23,6 @@ import javax.net.ssl.SSLHandshakeException;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
-import synod.cli.io.JsonOutput;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.concurrent.Causes;
@@ -190,37 +186,15 @@ public final class HttpNodes {
   }
 
   /**
-   * Sends a write without a body to any node, and returns the body of a successful answer.
+   * Sends a write without a body to any node. Check the answer with {@link
+   * HttpAnswer#expectWritten}.
    *
    * @param target the path and optional query, to which the timeout is appended
-   * @throws RefusedException if the write was definitely not applied
-   * @throws UnknownOutcomeException if it may have been applied
+   * @throws RefusedException if no node served the request in time
+   * @throws UnknownOutcomeException if a node may have received the write but didn't respond
    */
-  public JsonNode write(String method, String target, Duration timeout) {
-    return askAny(true, target, timeout, url -> Http.request(method, url, null))
-        .expectWritten()
-        .json();
-  }
-
-  /**
-   * Reads all pages of a list.
-   *
-   * @param target the path and query of the first page
-   * @param field the name of the list in each page
-   * @return the last page, with its list replaced by the complete list
-   */
-  public ObjectNode readAll(String target, String field, Duration timeout) {
-    ArrayNode all = JsonOutput.object().arrayNode();
-    String after = "";
-    while (true) {
-      ObjectNode page = (ObjectNode) sendAny("GET", target + after, timeout).expectOk().json();
-      page.path(field).forEach(all::add);
-      if (!page.path("more").asBoolean()) {
-        page.set(field, all);
-        return page.without(List.of("more", "next"));
-      }
-      after = "&after=" + page.path("next").asText();
-    }
+  public HttpAnswer write(String method, String target, Duration timeout) {
+    return askAny(true, target, timeout, url -> Http.request(method, url, null));
   }
 
   /** Returns the error for a command that has failed to connect to every address. */

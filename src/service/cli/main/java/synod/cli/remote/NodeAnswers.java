@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
+import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
 
 /** Sends a request to several nodes in parallel. */
@@ -24,12 +26,14 @@ public final class NodeAnswers {
   /**
    * One node's answer, or the reason why there is none.
    *
-   * @param json the answer; JSON null if the request failed
+   * @param body empty if the request failed
+   * @param json the body as the node sent it, for {@code --json}; JSON null if the request failed
    * @param problem why the request failed; null if it succeeded
    */
-  public record NodeAnswer(HttpAddress node, JsonNode json, @Nullable String problem) {
+  public record NodeAnswer<T>(
+      HttpAddress node, Optional<T> body, JsonNode json, @Nullable String problem) {
     NodeAnswer(HttpAddress node, String problem) {
-      this(node, NullNode.getInstance(), problem);
+      this(node, Optional.empty(), NullNode.getInstance(), problem);
     }
 
     public boolean isOk() {
@@ -43,20 +47,23 @@ public final class NodeAnswers {
    * Returns the answers in the order of the nodes. The timeout applies to each node.
    *
    * @param body null for none
+   * @param type the record of a successful answer
    */
-  public static List<NodeAnswer> ask(
+  public static <T extends Record> List<NodeAnswer<T>> ask(
       HttpNodes http,
       List<HttpAddress> nodes,
       Duration timeout,
       String method,
       String target,
-      @Nullable JsonNode body) {
+      @Nullable JsonNode body,
+      Class<T> type) {
     ExecutorService threads = Executors.newFixedThreadPool(nodes.size());
     try {
-      List<CompletableFuture<NodeAnswer>> asked = new ArrayList<>();
+      List<CompletableFuture<NodeAnswer<T>>> asked = new ArrayList<>();
       for (HttpAddress node : nodes) {
         HttpRequest.Builder request = Http.request(method, node.url() + target, body);
-        asked.add(CompletableFuture.supplyAsync(() -> ask(http, node, request, timeout), threads));
+        asked.add(
+            CompletableFuture.supplyAsync(() -> ask(http, node, request, timeout, type), threads));
       }
       return asked.stream().map(CancellableWaits::result).toList();
     } finally {
@@ -64,19 +71,23 @@ public final class NodeAnswers {
     }
   }
 
-  private static NodeAnswer ask(
-      HttpNodes http, HttpAddress node, HttpRequest.Builder request, Duration timeout) {
+  private static <T extends Record> NodeAnswer<T> ask(
+      HttpNodes http,
+      HttpAddress node,
+      HttpRequest.Builder request,
+      Duration timeout,
+      Class<T> type) {
     try {
       HttpAnswer answer = askWithRetry(http, node, request, timeout);
-      return answer.status() == 200
-          ? new NodeAnswer(node, answer.json(), null)
-          : new NodeAnswer(node, answer.problem());
+      return new NodeAnswer<>(node, Optional.of(answer.expect(type)), answer.json(), null);
+    } catch (RefusedException e) {
+      return new NodeAnswer<>(node, Causes.message(e));
     } catch (ConnectException | HttpConnectTimeoutException e) {
-      return new NodeAnswer(node, Causes.unreachable(e));
+      return new NodeAnswer<>(node, Causes.unreachable(e));
     } catch (SSLHandshakeException e) {
-      return new NodeAnswer(node, "is not trusted: " + e.getMessage());
+      return new NodeAnswer<>(node, "is not trusted: " + e.getMessage());
     } catch (IOException e) {
-      return new NodeAnswer(node, "no answer");
+      return new NodeAnswer<>(node, "no answer");
     }
   }
 

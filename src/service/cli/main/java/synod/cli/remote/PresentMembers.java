@@ -1,12 +1,13 @@
 package synod.cli.remote;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
+import synod.http.live.StatusJson;
+import synod.http.live.StatusJson.NodeJson;
 
 /**
  * Finds the current members, for commands that address all nodes. The cluster file may predate a
@@ -29,27 +30,22 @@ public final class PresentMembers {
   }
 
   /** Fetches the status of each node that {@link #addresses} returns. */
-  public static List<NodeAnswer> statuses(ClusterAccess access, Duration timeout) {
-    List<NodeAnswer> answers = ask(access, access.nodes().addresses(), timeout);
-    Optional<JsonNode> latest =
+  public static List<NodeAnswer<StatusJson>> statuses(ClusterAccess access, Duration timeout) {
+    List<NodeAnswer<StatusJson>> answers = ask(access, access.nodes().addresses(), timeout);
+    Optional<StatusJson.Config> latest =
         answers.stream()
-            .filter(NodeAnswer::isOk)
-            .map(answer -> answer.json().path("config"))
-            .filter(config -> !config.path("nodes").isEmpty())
-            .max(Comparator.comparingLong(config -> config.path("epoch").asLong()));
+            .flatMap(answer -> answer.body().stream())
+            .map(StatusJson::config)
+            .filter(config -> !config.nodes().isEmpty())
+            .max(Comparator.comparingLong(StatusJson.Config::epoch));
     if (latest.isEmpty() || !access.isWholeCluster()) {
       return answers;
     }
     boolean tls = answers.get(0).node().tls();
-    List<NodeAnswer> present = new ArrayList<>();
-    for (JsonNode member : latest.get().path("nodes")) {
+    List<NodeAnswer<StatusJson>> present = new ArrayList<>();
+    for (NodeJson member : latest.get().nodes()) {
       HttpAddress at =
-          new HttpAddress(
-              member.path("name").asText(),
-              member.path("host").asText(),
-              member.path("clientPort").asInt(),
-              tls,
-              true);
+          new HttpAddress(member.name(), member.host(), member.clientPort(), tls, true);
       present.add(
           answers.stream()
               .filter(answer -> answer.node().name().equals(at.name()))
@@ -60,8 +56,9 @@ public final class PresentMembers {
     return present;
   }
 
-  private static List<NodeAnswer> ask(
+  private static List<NodeAnswer<StatusJson>> ask(
       ClusterAccess access, List<HttpAddress> nodes, Duration timeout) {
-    return NodeAnswers.ask(access.nodes(), nodes, timeout, "GET", "/v1/status", null);
+    return NodeAnswers.ask(
+        access.nodes(), nodes, timeout, "GET", "/v1/status", null, StatusJson.class);
   }
 }

@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.io.CancelledException;
 import synod.cli.io.DurationConverter;
 import synod.cli.io.ExitCodes;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
 import synod.client.SynodClient;
@@ -127,9 +128,9 @@ public abstract class StoreCommand implements Callable<Integer> {
     return access().client(timeout);
   }
 
-  /** Sends an idempotent request to any node, and returns the body of a successful answer. */
-  public final JsonNode ask(String method, String target) {
-    return access().nodes().sendAny(method, target, timeout).expectOk().json();
+  /** Sends an idempotent request to any node. */
+  public final HttpAnswer ask(String method, String target) {
+    return access().nodes().sendAny(method, target, timeout);
   }
 
   public final Streams streams() {

@@ -1,8 +1,8 @@
 package synod.cli.workload;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,23 +14,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
-import synod.cli.io.JsonOutput;
 import synod.cli.local.LocalNode;
 import synod.concurrent.Poll;
+import synod.http.live.StatusJson;
+import synod.http.live.StatusJson.BallotJson;
+import synod.http.live.StatusJson.QuorumsJson;
+import synod.http.live.StatusJson.RoleJson;
+import synod.node.health.AkkaStatus;
 import synod.paxos.Quorums;
 
 /** A snapshot of the status of all nodes. Nodes that do not respond are omitted. */
-public record NodeStatuses(Map<String, JsonNode> nodes) {
+public record NodeStatuses(Map<String, StatusJson> nodes) {
   /** Time limit for a cluster to become healthy after the last fault. */
   public static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(30);
 
   /** Requests the status of one node. */
-  public static JsonNode status(HttpNode node, Http http) throws IOException {
-    return JsonOutput.parse(http.get(node.url() + "/v1/status").requireOk().text());
+  public static StatusJson status(HttpNode node, Http http) throws IOException {
+    return http.get(node.url() + "/v1/status").requireOk().read(StatusJson.class);
   }
 
   /**
@@ -52,7 +58,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   }
 
   public static NodeStatuses read(List<? extends HttpNode> nodes, Http http) {
-    Map<String, JsonNode> seen = new LinkedHashMap<>();
+    Map<String, StatusJson> seen = new LinkedHashMap<>();
     for (HttpNode node : nodes) {
       try {
         seen.put(node.name(), status(node, http));
@@ -66,18 +72,17 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   /** Returns the node that reports itself as leader with the highest ballot. */
   public Optional<String> leader() {
     return nodes.keySet().stream()
-        .filter(name -> of(name).path("leading").asBoolean())
+        .filter(name -> of(name).leading())
         .max(Comparator.comparing(this::of, LocalNode.BY_BALLOT));
   }
 
   /** The ballot of the leader that a node knows, in the notation of the logs. */
   public String ballot(String node) {
-    JsonNode leader = of(node).path("leader");
-    long epoch = leader.path("epoch").asLong();
-    return (epoch > 0 ? epoch + ":" : "")
-        + leader.path("round").asText()
+    BallotJson leader = requireNonNull(of(node).leader(), node + " knows no leader");
+    return (leader.epoch() > 0 ? leader.epoch() + ":" : "")
+        + leader.round()
         + "."
-        + leader.path("proposer").asText();
+        + leader.proposer();
   }
 
   /**
@@ -85,17 +90,17 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
    * restarts.
    */
   public Map<String, Long> down() {
-    return ofRoles("backInMillis", role -> !role.path("state").asText().equals("up"));
+    return ofRoles(role -> requireNonNullElse(role.backInMillis(), 0L), role -> !isUp(role));
   }
 
   /** Returns a numeric field of each selected role, keyed by names such as {@code n3 acceptor}. */
-  private Map<String, Long> ofRoles(String field, Predicate<JsonNode> selected) {
+  private Map<String, Long> ofRoles(ToLongFunction<RoleJson> field, Predicate<RoleJson> selected) {
     Map<String, Long> values = new TreeMap<>();
     nodes.forEach(
         (name, status) -> {
-          for (Map.Entry<String, JsonNode> role : status.path("roles").properties()) {
+          for (Map.Entry<String, RoleJson> role : status.roles().entrySet()) {
             if (selected.test(role.getValue())) {
-              values.put(name + " " + role.getKey(), role.getValue().path(field).asLong());
+              values.put(name + " " + role.getKey(), field.applyAsLong(role.getValue()));
             }
           }
         });
@@ -107,26 +112,25 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
    * up.
    */
   public boolean runs(String node, String role) {
-    return nodes.containsKey(node) && of(node).path("roles").has(role);
+    return nodes.containsKey(node) && of(node).roles().containsKey(role);
   }
 
   /** The nodes whose acceptors are up. */
   public Set<String> upAcceptors() {
     return nodes.keySet().stream()
-        .filter(name -> of(name).at("/roles/acceptor/state").asText().equals("up"))
+        .filter(name -> isUp(of(name).roles().get("acceptor")))
         .collect(Collectors.toSet());
   }
 
   /** The acceptors and their quorums, according to the first node that responded. */
   public Quorums quorums() {
-    JsonNode config =
+    StatusJson.Config config =
         nodes.values().stream()
             .findFirst()
             .orElseThrow(() -> new CommandFailedException("no node answers"))
-            .path("config");
-    List<String> acceptors = JsonOutput.texts(config.path("acceptors"));
-    JsonNode sizes = config.path("quorums");
-    return new Quorums(acceptors, sizes.path("phase1").asInt(), sizes.path("phase2").asInt());
+            .config();
+    QuorumsJson sizes = config.quorums();
+    return new Quorums(List.copyOf(config.acceptors()), sizes.phase1(), sizes.phase2());
   }
 
   /**
@@ -146,7 +150,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
    * {@code n3 acceptor}.
    */
   public Map<String, Long> stops() {
-    return ofRoles("stops", role -> true);
+    return ofRoles(RoleJson::stops, role -> true);
   }
 
   /** Returns whether the expected number of nodes responded and all their roles are up. */
@@ -157,11 +161,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   /** Returns whether {@link #isWhole} is true and all replicas have applied the same slots. */
   public boolean atRest(int expected) {
     return isWhole(expected)
-        && nodes.values().stream()
-                .map(status -> status.path("slots").path("applied").asLong())
-                .distinct()
-                .count()
-            == 1;
+        && nodes.values().stream().map(status -> status.slots().applied()).distinct().count() == 1;
   }
 
   /** Describes each route between two nodes that does not use Akka. */
@@ -169,16 +169,21 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     List<String> detours = new ArrayList<>();
     for (String from : nodes.keySet()) {
       for (String to : nodes.keySet()) {
-        JsonNode route = of(from).at("/transport/routes").path(to);
-        if (!from.equals(to) && !route.path("via").asText().equals("akka")) {
-          detours.add(from + " to " + to + ": " + route.path("reason").asText("no route"));
+        AkkaStatus.Route route =
+            of(from).transport().routes().getOrDefault(to, AkkaStatus.Route.channel("no route"));
+        if (!from.equals(to) && !route.usesAkka()) {
+          detours.add(from + " to " + to + ": " + route.reason());
         }
       }
     }
     return detours;
   }
 
-  private JsonNode of(String node) {
+  private static boolean isUp(@Nullable RoleJson role) {
+    return role != null && role.state().equals("up");
+  }
+
+  private StatusJson of(String node) {
     return requireNonNull(nodes.get(node), node + " did not answer");
   }
 }

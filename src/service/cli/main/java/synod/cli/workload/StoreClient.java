@@ -1,6 +1,7 @@
 package synod.cli.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static java.util.Objects.requireNonNullElse;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,8 +16,9 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
-import synod.cli.io.JsonOutput;
 import synod.cli.workload.Failover.Timeouts;
+import synod.http.io.ProblemJson;
+import synod.http.kv.SessionHandler;
 
 /**
  * A client that sends operations to random nodes, records and counts their outcomes, and retries on
@@ -85,7 +87,7 @@ public final class StoreClient {
         node -> {
           if (session == null) {
             HttpAnswer opened = http.ask(requests.openSession(node, SESSION_TTL)).requireOk();
-            session = JsonOutput.parse(opened.text()).path("session").asText();
+            session = opened.read(SessionHandler.Opened.class).session();
           }
           return http.ask(
               requests
@@ -154,10 +156,8 @@ public final class StoreClient {
     return switch (answer.status()) {
       case 200, 201 -> new Response.Applied(header(answer, "Synod-Revision"));
       case 404 -> new Response.NotFound();
-      case 412 -> {
-        JsonNode revision = json(answer).path("currentRevision");
-        yield new Response.ConditionFailed(revision.isNull() ? 0 : revision.asLong());
-      }
+      case 412 ->
+          new Response.ConditionFailed(requireNonNullElse(problem(answer).currentRevision(), 0L));
       case 410 -> new Response.Unknown("the session expired");
       default -> throw unexpected(answer);
     };
@@ -177,9 +177,9 @@ public final class StoreClient {
   }
 
   /** Parses a body strictly, so that a malformed response is never recorded as an outcome. */
-  private static JsonNode json(HttpAnswer answer) {
+  private static ProblemJson problem(HttpAnswer answer) {
     try {
-      return JsonOutput.parse(answer.text());
+      return answer.read(ProblemJson.class);
     } catch (IOException e) {
       throw unexpected(answer);
     }

@@ -15,6 +15,7 @@ import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.kv.FakeNode.Reply;
+import synod.http.live.HealthJson;
 
 class HealthCommandIT {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -27,7 +28,7 @@ class HealthCommandIT {
          "findings": [{"problem": "n2 does not answer.", "action": "Start it."}]}
         """
             .formatted(verdict);
-    return new FakeNode(request -> Reply.json(200, json));
+    return new FakeNode(request -> Reply.of(HealthJson.class, json));
   }
 
   private int run(String addresses, String... more) {

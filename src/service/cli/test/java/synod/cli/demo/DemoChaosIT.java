@@ -2,8 +2,6 @@ package synod.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,7 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
+import synod.cli.io.Samples;
 import synod.cli.workload.NodeStatuses;
+import synod.http.live.StatusJson;
 import synod.paxos.Quorums;
 
 class DemoChaosIT {
@@ -60,13 +60,11 @@ class DemoChaosIT {
   }
 
   private static NodeStatuses up(int count) {
-    Map<String, JsonNode> nodes = new TreeMap<>();
+    Map<String, StatusJson> nodes = new TreeMap<>();
     for (String name : NAMES) {
       String state = nodes.size() < count ? "up" : "down";
-      nodes.put(
-          name,
-          new ObjectMapper()
-              .valueToTree(Map.of("roles", Map.of("acceptor", Map.of("state", state)))));
+      String status = "{\"roles\": {\"acceptor\": {\"state\": \"%s\"}}}".formatted(state);
+      nodes.put(name, Samples.of(StatusJson.class, status));
     }
     return new NodeStatuses(nodes);
   }

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import synod.cli.io.Samples;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
@@ -60,6 +61,11 @@ public final class FakeNode implements AutoCloseable {
           status,
           Map.of("Content-Type", "application/json", "Synod-Slot", "17"),
           json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** A successful answer; see {@link Samples#json}. */
+    public static Reply of(Class<? extends Record> type, String partial) {
+      return json(200, Samples.json(type, partial));
     }
 
     public static Reply problem(int status, String type, String more) {

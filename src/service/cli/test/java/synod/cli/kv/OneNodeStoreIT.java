@@ -3,6 +3,8 @@ package synod.cli.kv;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
-import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.client.Lease;
 import synod.client.SynodClient;
@@ -85,7 +86,11 @@ class OneNodeStoreIT {
   @Test
   void aValueIsReadAtAPastRevision() throws IOException {
     String revision =
-        JsonOutput.parse(run("put", "past", "old", "--json").out()).path("revision").asText();
+        new ObjectMapper()
+            .reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .readTree(run("put", "past", "old", "--json").out())
+            .path("revision")
+            .asText();
     run("put", "past", "new");
 
     assertThat(run("get", "past", "--revision", revision).out()).isEqualTo("old\n");

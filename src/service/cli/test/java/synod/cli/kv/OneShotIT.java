@@ -1,10 +1,12 @@
 package synod.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static synod.cli.io.Text.utf8;
 import static synod.cli.kv.FakeNode.answered;
 import static synod.cli.kv.FakeNode.written;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,10 +33,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.Main;
+import synod.cli.io.JsonOutput;
+import synod.cli.io.Samples;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
+import synod.http.admin.LocalChaos;
+import synod.http.admin.MembersHandler.MemberJson;
+import synod.http.admin.MembersHandler.MembersJson;
+import synod.http.kv.UsageHandler.UsageJson;
+import synod.http.live.StatusJson;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
@@ -46,6 +55,7 @@ import synod.model.internal.Result;
 import synod.model.internal.Selection.Content;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.health.AkkaStatus;
 
 /** Tests the requests, output and exit codes of the non-interactive commands, using fake nodes. */
 class OneShotIT {
@@ -119,8 +129,8 @@ class OneShotIT {
   void usageShowsTheLargestGroupsTheRestAndTheTotal() {
     FakeNode node =
         node(
-            Reply.json(
-                200,
+            Reply.of(
+                UsageJson.class,
                 """
                 {"revision":9,"total":{"keys":30,"bytes":3146228,"oldVersions":4,"historyBytes":2048},
                  "groups":[{"name64":"cG9kcy8=","size":{"keys":28,"bytes":3145728,"oldVersions":4,"historyBytes":2048}}],
@@ -529,9 +539,10 @@ class OneShotIT {
   @Test
   void statusShowsEachNodeAndFailsIfNoneServes() throws IOException {
     Reply status =
-        Reply.json(
-            200,
-            "{\"ready\":true,\"leader\":{\"round\":4,\"proposer\":\"n2\"},\"slots\":{\"accepted\":9,"
+        Reply.of(
+            StatusJson.class,
+            "{\"transport\":{\"name\":\"akka\"},"
+                + "\"ready\":true,\"leader\":{\"round\":4,\"proposer\":\"n2\"},\"slots\":{\"accepted\":9,"
                 + "\"chosen\":8,\"applied\":7},\"revision\":6,\"roles\":{\"learner\":{\"state\":\"up\"},"
                 + "\"acceptor\":{\"state\":\"down\",\"backInMillis\":120}}}");
     FakeNode node = node(status);
@@ -540,7 +551,8 @@ class OneShotIT {
     assertThat(printed().lines())
         .hasSize(4)
         .allMatch(line -> line.length() <= Table.WIDTH)
-        .anyMatch(line -> line.matches(".* ready +n2, round 4 +9 +8 +7 +6 +- +acceptor \\(back in"))
+        .anyMatch(
+            line -> line.matches(".* ready +n2, round 4 +9 +8 +7 +6 +akka +acceptor \\(back in"))
         .anyMatch(line -> line.matches(" +120 ms\\)"))
         .anyMatch(line -> line.contains("can't be reached"));
 
@@ -558,13 +570,45 @@ class OneShotIT {
   void statusShowsTheRouteToEachPeer(String transport, String toN2, String toN3, String shown) {
     String status =
         """
-        {"ready":true,"transport":{"name":"%s","routes":{"n2":{"via":"%s"},"n3":{"via":"%s"}}}}
+        {"ready":true,"transport":{"name":"%s","routes":{"n2":%s,"n3":%s}}}
         """;
-    FakeNode node = node(Reply.json(200, status.formatted(transport, toN2, toN3)));
+    FakeNode node =
+        node(Reply.of(StatusJson.class, status.formatted(transport, route(toN2), route(toN3))));
 
     assertThat(runAsIs("status", "--http", node.address())).isZero();
 
     assertThat(printed().stripTrailing()).contains("ROUTES").endsWith("  " + shown);
+  }
+
+  private static JsonNode route(String via) {
+    return JsonOutput.tree(
+        via.equals("akka") ? AkkaStatus.Route.akka(null) : AkkaStatus.Route.channel("no route"));
+  }
+
+  @Test
+  void statusNamesAFieldThatAnAnswerLacks() {
+    FakeNode node = node(Reply.json(200, "{\"ready\":true}"));
+
+    assertThat(runAsIs("status", "--http", node.address())).isOne();
+
+    assertThat(printed()).contains("field node is missing");
+  }
+
+  @Test
+  void jsonOutputKeepsUnknownFields() {
+    String answer = "{\"later\":[1],\"deleted\":2,\"revision\":7}";
+    node(Reply.json(200, answer));
+
+    assertThat(run("delete", "k", "--prefix", "--json")).isZero();
+
+    assertThat(printed()).isEqualTo(answer + "\n");
+  }
+
+  @Test
+  void aWriteWhoseAnswerCannotBeReadHasAnUnknownOutcome() {
+    node(Reply.json(200, "{}"));
+
+    assertThat(run("delete", "k", "--prefix")).isEqualTo(5);
   }
 
   @Test
@@ -596,9 +640,10 @@ class OneShotIT {
         """;
     String list = "{\"cluster\":\"c\",\"members\":[%s]}";
     String first = member.formatted("a", 0, "{\"clientPort\":12379,\"akkaPort\":2552}");
-    Reply after = Reply.json(200, list.formatted(first + "," + member.formatted("b", 0, null)));
+    Reply after =
+        Reply.of(MembersJson.class, list.formatted(first + "," + member.formatted("b", 0, null)));
     Iterator<Reply> replies =
-        List.of(Reply.json(200, list.formatted(first)), after, after).iterator();
+        List.of(Reply.of(MembersJson.class, list.formatted(first)), after, after).iterator();
     FakeNode node = node(request -> replies.next());
 
     assertThat(runAsIs("member", "add", "b", "--host", "b", "--http", node.address())).isZero();
@@ -614,7 +659,8 @@ class OneShotIT {
     String status = "{\"ready\":true,\"config\":{\"epoch\":0,\"nodes\":[{\"name\":\"n1\"}]}}";
     String entry =
         "{ name = n%d, host = 127.0.0.1, peer-port = %1$d, client-port = %s, roles = [acceptor, proposer, learner, gateway] }";
-    String member = entry.formatted(1, node(Reply.json(200, status)).address().split(":")[1]);
+    String member =
+        entry.formatted(1, node(Reply.of(StatusJson.class, status)).address().split(":")[1]);
     String absent = entry.formatted(2, closedAddress().split(":")[1]);
     Path file = temporary.resolve("cluster.conf");
     Files.writeString(
@@ -633,7 +679,7 @@ class OneShotIT {
     String status =
         "{\"node\":\"%s\",\"ready\":true,\"roles\":{\"acceptor\":{\"state\":\"up\"}},\"config\":{\"nodes\":[{},{},{}],"
             + "\"acceptors\":[\"n1\",\"n2\",\"n3\"],\"quorums\":{\"phase1\":2,\"phase2\":2}}}";
-    Reply up = Reply.json(200, status.formatted("n1"));
+    Reply up = Reply.of(StatusJson.class, status.formatted("n1"));
     String two = node(up).address() + "," + node(up).address();
     runAsIs("status", "--http", two + "," + node(up).address());
     assertThat(printed()).endsWith("are a quorum: 1 more may fail without an outage\n");
@@ -642,7 +688,7 @@ class OneShotIT {
         .endsWith("2 of 3 acceptors are up, and 2 are a quorum: none of them may fail\n");
     runAsIs("status", "--http", two);
     assertThat(printed().split("are a quorum")).as("not all nodes were asked").hasSize(3);
-    FakeNode withoutVote = node(Reply.json(200, status.formatted("n4")));
+    FakeNode withoutVote = node(Reply.of(StatusJson.class, status.formatted("n4")));
     runAsIs("status", "--http", two + "," + withoutVote.address());
     assertThat(printed()).endsWith("none of them may fail\n");
   }
@@ -661,7 +707,7 @@ class OneShotIT {
                 members.formatted(5, "new", null),
                 members.formatted(5, "new", "{\"disk\":\"new\",\"votes\":true}"))
             .iterator();
-    FakeNode node = node(request -> Reply.json(200, answers.next()));
+    FakeNode node = node(request -> Reply.of(MembersJson.class, answers.next()));
 
     assertThat(run("member", "replace", "n2")).isZero();
 
@@ -681,18 +727,19 @@ class OneShotIT {
         """;
     Iterator<Reply> answers =
         List.of(
-                Reply.json(200, members.formatted(4, "")),
-                Reply.json(200, members.formatted(4, "")),
+                Reply.of(MembersJson.class, members.formatted(4, "")),
+                Reply.of(MembersJson.class, members.formatted(4, "")),
                 Reply.problem(412, "condition_failed", ""),
-                Reply.json(200, members.formatted(5, ",{\"name\":\"n3\"}")),
-                Reply.json(200, "{\"epoch\":6}"))
+                Reply.of(MembersJson.class, members.formatted(5, ",{\"name\":\"n3\"}")),
+                Reply.of(MembersJson.class, "{\"epoch\":6}"))
             .iterator();
     FakeNode node = node(request -> answers.next());
 
     assertThat(run("member", "remove", "n2")).isZero();
 
-    assertThat(node.received.get(4).text())
-        .isEqualTo("{\"members\":[{\"name\":\"n1\"},{\"name\":\"n3\"}]}");
+    assertThat(Samples.of(MembersJson.class, node.received.get(4).text()).members())
+        .extracting(MemberJson::name, MemberJson::disk)
+        .containsExactly(tuple("n1", null), tuple("n3", null));
   }
 
   @Test
@@ -700,12 +747,15 @@ class OneShotIT {
     String status =
         """
         {"node":"%s","ready":%s,"notReady":%s,"cluster":{"membership":"%s"},"roles":{"acceptor":{"state":"up"}},
-         "config":{"nodes":[{"name":"a","roles":["acceptor","learner"]},{"name":"w","roles":["acceptor"]}],
+         "config":{"nodes":[{"name":"a","kind":"voter"},{"name":"w","kind":"witness"}],
            "acceptors":["a","w"],"quorums":{"phase1":2,"phase2":2}}}
         """;
     FakeNode fenced =
-        node(Reply.json(200, status.formatted("a", false, "\"it is claimed\"", "fenced")));
-    FakeNode witness = node(Reply.json(200, status.formatted("w", true, null, "voting")));
+        node(
+            Reply.of(
+                StatusJson.class, status.formatted("a", false, "\"it is claimed\"", "fenced")));
+    FakeNode witness =
+        node(Reply.of(StatusJson.class, status.formatted("w", true, null, "voting")));
 
     assertThat(runAsIs("status", "--http", fenced.address() + "," + witness.address()))
         .isEqualTo(1);
@@ -719,12 +769,14 @@ class OneShotIT {
   @Test
   void clusterWideCommandsReachCurrentMembersDespiteAnOutdatedFile(@TempDir Path files)
       throws IOException {
-    FakeNode successor = node(Reply.json(200, "{\"ready\":true}"));
+    FakeNode successor =
+        node(Reply.of(StatusJson.class, "{\"ready\":true,\"detail\":\"chaos is off\"}"));
     String members =
         """
         {"config":{"epoch":2,"nodes":[{"name":"n4","host":"127.0.0.1","clientPort":%s}]}}
         """;
-    FakeNode former = node(Reply.json(200, members.formatted(successor.address().split(":")[1])));
+    FakeNode former =
+        node(Reply.of(StatusJson.class, members.formatted(successor.address().split(":")[1])));
     String old =
         """
         synod.cluster {
@@ -845,7 +897,7 @@ class OneShotIT {
     FakeNode gateway = gateway(STORED);
     Path file = tokenFile("0123456789abcdef\n", "rw-------");
     assertThat(run("put", "k", "v", "--token-file", file.toString())).isZero();
-    FakeNode node = node(APPLIED);
+    FakeNode node = node(Reply.of(LocalChaos.Done.class, "{}"));
     assertThat(runAsIs("chaos", "off", "--http", node.address(), "--token-file", file.toString()))
         .isZero();
     assertThat(List.of(gateway, node))

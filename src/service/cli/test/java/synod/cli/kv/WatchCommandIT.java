@@ -186,11 +186,11 @@ class WatchCommandIT {
         ? Reply.json(
             200,
             "{\"sessions\":[{\"session\":\"9-0\",\"client\":null,\"node\":\"n2\","
-                + "\"ttlMillis\":60000,\"idleMillis\":0}],\"more\":false,\"next\":null}")
+                + "\"ttlMillis\":60000,\"idleMillis\":0}],\"revision\":9,\"more\":false,\"next\":null}")
         : Reply.json(
             200,
             "{\"sessions\":[{\"session\":\"7-0\",\"client\":\"10.0.0.1\",\"node\":\"n1\","
-                + "\"ttlMillis\":60000,\"idleMillis\":2500}],\"more\":true,\"next\":\"7-0\"}");
+                + "\"ttlMillis\":60000,\"idleMillis\":2500}],\"revision\":9,\"more\":true,\"next\":\"7-0\"}");
   }
 
   @Test

@@ -9,6 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import synod.cli.io.Samples;
+import synod.http.live.HealthJson;
+import synod.http.live.StatusJson;
 
 /**
  * A fake node process for tests of starting and stopping. It takes a node's arguments, listens on
@@ -52,10 +55,10 @@ public final class FakeNode {
     boolean full = Files.exists(data.resolve(name + ".full"));
     int put = full ? 507 : 412;
     server.createContext("/v1/kv/", exchange -> answer(exchange, put, "{\"detail\": \"no room\"}"));
-    server.createContext("/v1/status", exchange -> answer(exchange, 200, status(name, full)));
-    server.createContext(
-        "/v1/health",
-        exchange -> answer(exchange, 200, "{\"acceptors\": 3, \"quorum\": 2, \"members\": []}"));
+    String status = Samples.json(StatusJson.class, status(name, full));
+    server.createContext("/v1/status", exchange -> answer(exchange, 200, status));
+    String health = Samples.json(HealthJson.class, "{\"acceptors\": 3, \"quorum\": 2}");
+    server.createContext("/v1/health", exchange -> answer(exchange, 200, health));
     server.start();
   }
 

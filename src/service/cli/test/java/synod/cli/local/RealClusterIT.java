@@ -1,8 +1,8 @@
 package synod.cli.local;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +33,7 @@ import synod.cli.EmptyBackup;
 import synod.cli.Main;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.Streams;
+import synod.http.live.StatusJson;
 import synod.node.config.Ports;
 import synod.testsupport.PackagedNodes;
 
@@ -64,8 +65,8 @@ class RealClusterIT {
     cluster.start(TIMEOUT, System.out::println);
     LocalNode first = cluster.node("n1");
     put(first, "before", "1");
-    long revision = status(first).at("/revision").asLong();
-    LocalNode leader = cluster.node(status(first).at("/leader/proposer").asText());
+    long revision = status(first).revision();
+    LocalNode leader = cluster.node(requireNonNull(status(first).leader()).proposer());
     List<LocalNode> others = new ArrayList<>(cluster.nodes());
     others.remove(leader);
 
@@ -85,7 +86,7 @@ class RealClusterIT {
     assertThat(get(leader, "while-away")).isEqualTo(others.get(1).name());
     put(leader, "after", "2");
     assertThat(get(others.get(0), "after")).isEqualTo("2");
-    assertThat(status(leader).at("/revision").asLong()).isEqualTo(revision + 3);
+    assertThat(status(leader).revision()).isEqualTo(revision + 3);
   }
 
   @Test
@@ -209,7 +210,7 @@ class RealClusterIT {
     }
   }
 
-  private JsonNode status(LocalNode node) {
+  private StatusJson status(LocalNode node) {
     return node.status().orElseThrow();
   }
 

@@ -1,8 +1,8 @@
 package synod.cli.local;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CancellableWaits;
+import synod.http.live.StatusJson.BallotJson;
 import synod.node.config.Ports;
 import synod.testsupport.PackagedNodes;
 
@@ -125,8 +126,8 @@ class RollingRestartIT {
 
   /** Each restart begins an epoch, in which the same leader continues with the next round. */
   private long elections(LocalNode node) {
-    JsonNode ballot = node.status().orElseThrow().get("leader");
-    return ballot.get("round").asLong() - ballot.get("epoch").asLong();
+    BallotJson ballot = requireNonNull(node.status().orElseThrow().leader());
+    return ballot.round() - ballot.epoch();
   }
 
   private LocalNode awaitLeader() {

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
+import synod.http.live.StatusJson;
 
 class NodeAnswersIT {
   @Test
@@ -22,7 +23,10 @@ class NodeAnswersIT {
       List<HttpAddress> one =
           List.of(new HttpAddress("n1", "127.0.0.1", silent.getLocalPort(), true, true));
       HttpNodes http = new HttpNodes(one, Optional.empty(), Optional.of(SSLContext.getDefault()));
-      thread.submit(() -> NodeAnswers.ask(http, one, Duration.ofMinutes(1), "GET", "/", null));
+      thread.submit(
+          () ->
+              NodeAnswers.ask(
+                  http, one, Duration.ofMinutes(1), "GET", "/", null, StatusJson.class));
 
       try (Socket first = silent.accept();
           Socket second = silent.accept()) {

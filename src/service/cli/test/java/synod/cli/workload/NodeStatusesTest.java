@@ -2,26 +2,27 @@ package synod.cli.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import synod.cli.io.Samples;
+import synod.http.live.StatusJson;
 import synod.paxos.Quorums;
 
 class NodeStatusesTest {
-  private static final JsonNode UP = acceptor("up", 0);
-  private static final JsonNode STOPPED = acceptor("down", 300);
-  private static final JsonNode FAILED = acceptor("down", 0);
+  private static final StatusJson UP = acceptor("up", 0);
+  private static final StatusJson STOPPED = acceptor("down", 300);
+  private static final StatusJson FAILED = acceptor("down", 0);
 
   private static final Quorums THREE = Quorums.majority(List.of("n1", "n2", "n3"));
   private static final Quorums FOUR = Quorums.majority(List.of("n1", "n2", "n3", "n4"));
 
-  private static JsonNode acceptor(String state, long backInMillis) {
-    return new ObjectMapper()
-        .valueToTree(
-            Map.of(
-                "roles", Map.of("acceptor", Map.of("state", state, "backInMillis", backInMillis))));
+  private static StatusJson acceptor(String state, long backInMillis) {
+    String status =
+        """
+        {"roles": {"acceptor": {"state": "%s", "backInMillis": %d}}}
+        """;
+    return Samples.of(StatusJson.class, status.formatted(state, backInMillis));
   }
 
   /**

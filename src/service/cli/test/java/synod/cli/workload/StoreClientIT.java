@@ -55,7 +55,9 @@ class StoreClientIT {
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/v1/sessions", exchange -> send(exchange, 201, "{\"session\":\"1-0\"}"));
+    server.createContext(
+        "/v1/sessions",
+        exchange -> send(exchange, 201, "{\"session\":\"1-0\",\"ttlMillis\":60000}"));
     server.createContext("/v1/kv", this::answer);
     server.start();
     Ports ports = new Ports(1, server.getAddress().getPort());
@@ -110,7 +112,8 @@ class StoreClientIT {
 
   @Test
   void aFailedConditionRecordsTheKeysRevisionAndNoWrite() throws IOException {
-    CannedResponse failed = new CannedResponse(412, "{\"currentRevision\":3}");
+    CannedResponse failed =
+        new CannedResponse(412, "{\"detail\":\"changed\",\"currentRevision\":3}");
 
     assertThat(outcomes(failed, put(A, Invocation.Condition.modRevision(2))))
         .containsExactly(new Response.ConditionFailed(3));

@@ -23,7 +23,7 @@ public final class FinalizeHandler {
   /**
    * @param raised false if the cluster had this format already
    */
-  record Finalized(int format, boolean raised) {}
+  public record Finalized(int format, boolean raised) {}
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     return Finalization.run(nodeApi, options.timeout(request, target))

@@ -32,7 +32,7 @@ public final class LeaderHandler {
   /**
    * @param moved false if the node was the leader already
    */
-  record Leader(String leader, long round, boolean moved) {}
+  public record Leader(String leader, long round, boolean moved) {}
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     String node = candidate(target.text("node"));

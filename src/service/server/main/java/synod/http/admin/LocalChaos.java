@@ -35,7 +35,7 @@ public final class LocalChaos {
     this.nodeApi = nodeApi;
   }
 
-  record Done(String detail) {}
+  public record Done(String detail) {}
 
   /** Executes a chaos command from another node, unless this node disallows chaos over HTTP. */
   public CompletionStage<byte[]> receive(byte[] order) {

@@ -31,7 +31,7 @@ public final class LogLevelHandler {
    * @param levels the explicitly set levels, by logger name prefix; the longest matching prefix
    *     applies
    */
-  record Levels(Map<String, String> levels) {}
+  public record Levels(Map<String, String> levels) {}
 
   public CompletionStage<HttpResponse> get() {
     return levels().now();

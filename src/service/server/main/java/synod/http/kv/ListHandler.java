@@ -150,7 +150,7 @@ public final class ListHandler {
   /**
    * @param deleted the number of deleted keys
    */
-  record Deleted(long revision, int deleted) {}
+  public record Deleted(long revision, int deleted) {}
 
   private static HttpResponse deleted(Writes.Written<Result.Transacted> written) {
     Result.Transacted done = written.result();

@@ -49,7 +49,7 @@ public final class SessionHandler {
   public record Open(@Nullable String ttl) {}
 
   /** A new session. */
-  record Opened(String session, long ttlMillis) {}
+  public record Opened(String session, long ttlMillis) {}
 
   public CompletionStage<HttpResponse> open(HttpRequest request, RequestTarget target) {
     Duration fromQuery = target.duration("ttl");
@@ -73,7 +73,7 @@ public final class SessionHandler {
    * @param client the owner's IP address; null for a gateway's own session, or if unknown
    * @param node the node that opened it; null if unknown
    */
-  record Shown(
+  public record Shown(
       String session,
       @Nullable String client,
       @Nullable String node,
@@ -92,7 +92,7 @@ public final class SessionHandler {
   /**
    * @param next the {@code after} parameter for the next page; null on the last page
    */
-  record Page(List<Shown> sessions, boolean more, @Nullable String next, long revision) {
+  public record Page(List<Shown> sessions, boolean more, @Nullable String next, long revision) {
     static Page of(Query.SessionsAnswer answer) {
       List<Shown> sessions = answer.sessions().stream().map(Shown::of).toList();
       String last = answer.more() ? sessions.get(sessions.size() - 1).session() : null;

@@ -45,14 +45,14 @@ public final class UsageHandler {
    * @param name the text that follows the prefix; omitted if it isn't UTF-8
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record GroupJson(@Nullable String name, byte[] name64, boolean folder, Amount size) {
+  public record GroupJson(@Nullable String name, byte[] name64, boolean folder, Amount size) {
     static GroupJson of(PrefixUsage.Group group) {
       byte[] name = group.name();
       return new GroupJson(PercentEncoding.text(name), name, group.isFolder(), group.size());
     }
   }
 
-  record UsageJson(
+  public record UsageJson(
       long revision,
       long compacted,
       Amount total,

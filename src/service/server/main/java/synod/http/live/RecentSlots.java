@@ -26,7 +26,8 @@ public final class RecentSlots implements AutoCloseable {
    * @param micros the time from sending the first accept to the vote that completed the quorum
    * @param bytes size of the value; 0 for a no-op
    */
-  record SlotJson(long slot, String ballot, List<String> acceptedBy, int bytes, long micros) {
+  public record SlotJson(
+      long slot, String ballot, List<String> acceptedBy, int bytes, long micros) {
     static SlotJson of(ProtocolEvent.SlotChosen chosen) {
       return new SlotJson(
           chosen.slot(),

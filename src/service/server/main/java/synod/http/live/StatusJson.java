@@ -70,12 +70,12 @@ public record StatusJson(
    * @param id null while the cluster has not formed
    * @param membership a {@link synod.membership.MemberState.Kind#label}
    */
-  record Cluster(String name, @Nullable String id, String membership) {}
+  public record Cluster(String name, @Nullable String id, String membership) {}
 
   /**
    * @param incarnation a string, because the value may have more digits than JSON numbers preserve
    */
-  record BallotJson(long epoch, long round, String proposer, String incarnation) {
+  public record BallotJson(long epoch, long round, String proposer, String incarnation) {
     static @Nullable BallotJson of(Ballot ballot) {
       return ballot.equals(Ballot.NONE)
           ? null
@@ -91,7 +91,7 @@ public record StatusJson(
    * @param compacted changes up to this revision can no longer be watched
    * @param bytes size of the stored changes, including changes that are about to be deleted
    */
-  record History(long compacted, long bytes) {}
+  public record History(long compacted, long bytes) {}
 
   /**
    * The software's release and the format versions.
@@ -102,7 +102,7 @@ public record StatusJson(
    * @param announced the version that each node supports, by node name. Omits the members that do
    *     not answer
    */
-  record Version(
+  public record Version(
       @Nullable String release, int program, int cluster, SortedMap<String, Integer> announced) {}
 
   /**
@@ -113,7 +113,7 @@ public record StatusJson(
    * @param data the size of the keys, values and history
    * @param quota the maximum size of the data; null for no limit
    */
-  record Disk(SortedMap<String, Long> used, long free, long data, @Nullable Long quota) {
+  public record Disk(SortedMap<String, Long> used, long free, long data, @Nullable Long quota) {
     static Disk of(DiskUse use, long data, long quota) {
       return new Disk(use.usedBytes(), use.freeBytes(), data, quota == 0 ? null : (Long) quota);
     }
@@ -125,7 +125,7 @@ public record StatusJson(
    * @param expires in ISO 8601
    * @param expiresSoon whether it should be renewed
    */
-  record Certificate(String expires, boolean expiresSoon) {
+  public record Certificate(String expires, boolean expiresSoon) {
     static Certificate of(Instant expiry, long nowMillis) {
       return new Certificate(
           expiry.toString(), CredentialRenewal.isDue(expiry, Instant.ofEpochMilli(nowMillis)));
@@ -139,7 +139,7 @@ public record StatusJson(
    * @param address the address of the node's actor system; null with {@code direct}
    * @param joinedThrough see {@link AkkaStatus#joinedThrough}
    */
-  record Transport(
+  public record Transport(
       String name,
       @Nullable String address,
       List<String> joinedThrough,
@@ -153,7 +153,7 @@ public record StatusJson(
     }
   }
 
-  record Slots(long accepted, long chosen, long applied) {
+  public record Slots(long accepted, long chosen, long applied) {
     static Slots of(NodeSummary view) {
       return new Slots(
           view.progress().acceptedSlot(), view.progress().chosenSlot(), view.appliedSlot());
@@ -165,7 +165,7 @@ public record StatusJson(
    *     stopped
    * @param backInMillis the time until the restart; null if the role is not stopped
    */
-  record RoleJson(
+  public record RoleJson(
       String state,
       @Nullable String backAt,
       @Nullable Long backInMillis,
@@ -190,14 +190,14 @@ public record StatusJson(
    * @param epoch rises with each membership change, and with each restart of an acceptor's node
    * @param acceptors the members over which quorums are counted
    */
-  record Config(
+  public record Config(
       long epoch,
       List<NodeJson> nodes,
       SortedSet<String> acceptors,
       QuorumsJson quorums,
       List<String> seeds) {}
 
-  record NodeJson(
+  public record NodeJson(
       String name, String host, int peerPort, int clientPort, String kind, List<String> roles) {
     static NodeJson of(Member node) {
       return new NodeJson(

@@ -1,6 +1,5 @@
 package synod.bench.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -12,7 +11,9 @@ import synod.cli.io.Version;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
+import synod.http.live.StatusJson;
 import synod.node.config.Ports;
+import synod.node.health.AkkaStatus;
 
 /** A Synod cluster whose processes this program starts and stops. */
 public class LocalSynodServers implements Servers {
@@ -67,8 +68,17 @@ public class LocalSynodServers implements Servers {
   }
 
   private static boolean isRouted(Member member) throws IOException {
-    JsonNode routes = member.get("/v1/status").at("/transport/routes");
-    return routes.findValuesAsText("via").stream().allMatch("akka"::equals);
+    return status(member).transport().routes().values().stream()
+        .allMatch(AkkaStatus.Route::usesAkka);
+  }
+
+  private static StatusJson status(Member member) throws IOException {
+    return member
+        .security()
+        .http()
+        .get(member.url() + "/v1/status")
+        .requireOk()
+        .read(StatusJson.class);
   }
 
   /** Starts a node unless it is running; doesn't wait until it is available. */
@@ -90,9 +100,9 @@ public class LocalSynodServers implements Servers {
   }
 
   private static boolean isHealthy(Member member) throws IOException {
-    JsonNode status = member.get("/v1/status");
-    return status.path("ready").asBoolean()
-        && status.path("roles").findValuesAsText("state").stream().allMatch("up"::equals);
+    StatusJson status = status(member);
+    return status.ready()
+        && status.roles().values().stream().allMatch(role -> role.state().equals("up"));
   }
 
   @Override
@@ -122,11 +132,11 @@ public class LocalSynodServers implements Servers {
 
   private Member findLeader() {
     Member leader = null;
-    JsonNode highest = null;
+    StatusJson highest = null;
     for (Member member : members()) {
       try {
-        JsonNode status = member.get("/v1/status");
-        if (status.path("leading").asBoolean()
+        StatusJson status = status(member);
+        if (status.leading()
             && (highest == null || LocalNode.BY_BALLOT.compare(status, highest) > 0)) {
           leader = member;
           highest = status;

@@ -2,7 +2,6 @@ package synod.torture.fault;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,6 +15,7 @@ import java.util.regex.Pattern;
 import synod.cli.local.LocalNode;
 import synod.cli.workload.NodeStatuses;
 import synod.concurrent.Poll;
+import synod.http.live.StatusJson;
 import synod.torture.fault.Fault.Effect;
 import synod.torture.machine.Disks;
 import synod.torture.machine.Lab;
@@ -145,11 +145,11 @@ record DiskFaults(Lab lab, Disks disks) {
       return true;
     }
     try {
-      JsonNode status = NodeStatuses.status(node, lab.http());
-      if (status.path("lowSpace").asBoolean()) {
+      StatusJson status = NodeStatuses.status(node, lab.http());
+      if (status.lowSpace()) {
         refusing.add(node);
       }
-      if (!status.path("live").asBoolean()) {
+      if (!status.live()) {
         failed.add(node);
       }
       return true;

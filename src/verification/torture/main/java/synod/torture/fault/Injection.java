@@ -241,7 +241,7 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
 
   /** The label of a node's {@link synod.membership.MemberState}; empty if it does not answer. */
   Optional<String> state(LocalNode node) {
-    return node.status().map(status -> status.at("/cluster/membership").asText());
+    return node.status().map(status -> status.cluster().membership());
   }
 
   private static <T> T await(LocalNode node, String what, Question<T> question) {

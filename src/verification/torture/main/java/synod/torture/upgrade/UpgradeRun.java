@@ -1,6 +1,5 @@
 package synod.torture.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
@@ -19,6 +18,10 @@ import synod.cli.workload.WorkloadOptions;
 import synod.client.exception.SynodException;
 import synod.concurrent.Causes;
 import synod.concurrent.Poll;
+import synod.http.live.HealthJson;
+import synod.http.live.StatusJson;
+import synod.node.health.AkkaStatus;
+import synod.node.health.ClusterHealth.Finding;
 import synod.torture.upgrade.MixedCluster.Node;
 
 /** The life of one cluster, from its first member on the old build to the finalized upgrade. */
@@ -155,8 +158,8 @@ final class UpgradeRun {
     for (Node node : nodes) {
       await(
           () -> {
-            JsonNode version = NodeStatuses.status(node, http).path("version");
-            return version.path("cluster").equals(version.path("program"))
+            StatusJson.Version version = NodeStatuses.status(node, http).version();
+            return version.cluster() == version.program()
                 ? Optional.empty()
                 : Optional.of(node.name() + " has " + version);
           });
@@ -180,14 +183,18 @@ final class UpgradeRun {
       if (!ready.isOk()) {
         return Optional.of(node.name() + " is not ready: " + ready.text());
       }
-      JsonNode status = NodeStatuses.status(node, http);
-      for (JsonNode finding : status.at("/health/findings")) {
+      StatusJson status = NodeStatuses.status(node, http);
+      HealthJson health = status.health();
+      if (health == null) {
+        return Optional.of(node.name() + " has no cluster");
+      }
+      for (Finding finding : health.findings()) {
         if (!isDueToUpgrade(finding)) {
-          return Optional.of(finding.path("problem").asText());
+          return Optional.of(finding.problem());
         }
       }
-      JsonNode routes = status.at("/transport/routes");
-      if (status.at("/health/voting").asInt() < nodes.size()) {
+      Map<String, AkkaStatus.Route> routes = status.transport().routes();
+      if (health.voting() < nodes.size()) {
         return Optional.of("not all members vote, according to " + node.name());
       } else if (launcher == NodeStart.NODE && !areExpected(node, routes)) {
         return Optional.of(node.name() + " has unexpected routes: " + routes);
@@ -197,12 +204,12 @@ final class UpgradeRun {
   }
 
   /** Release 1.1.0 reports that it has no route to a later release. */
-  private boolean isDueToUpgrade(JsonNode finding) {
-    String check = finding.path("check").asText();
+  private boolean isDueToUpgrade(Finding finding) {
+    String check = finding.check();
     List<String> earlier = cluster.predatingJackson();
     return check.equals("version")
         || (check.equals("route")
-            && earlier.contains(finding.path("member").asText())
+            && earlier.stream().anyMatch(name -> name.equals(finding.member()))
             && earlier.size() < cluster.nodes().size());
   }
 
@@ -210,11 +217,11 @@ final class UpgradeRun {
    * Two nodes must use Akka, because the fallback to the peer channel would hide an incompatible
    * change of Akka's messages. Only release 1.1.0 and a later release must use the channel.
    */
-  private boolean areExpected(Node node, JsonNode routes) {
+  private boolean areExpected(Node node, Map<String, AkkaStatus.Route> routes) {
     List<String> earlier = cluster.predatingJackson();
-    for (Map.Entry<String, JsonNode> route : routes.properties()) {
+    for (Map.Entry<String, AkkaStatus.Route> route : routes.entrySet()) {
       boolean isMixed = earlier.contains(node.name()) != earlier.contains(route.getKey());
-      if (!route.getValue().path("via").asText().equals(isMixed ? "channel" : "akka")) {
+      if (!route.getValue().via().equals(isMixed ? "channel" : "akka")) {
         return false;
       }
     }

@@ -1,0 +1,66 @@
+package synod.cli.io;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JsonRecordsTest {
+  record Outer(long count, List<Inner> items, @Nullable String note) {}
+
+  record Inner(String name) {}
+
+  private static Outer read(String json) throws IOException {
+    return JsonRecords.read(json.replace('\'', '"').getBytes(UTF_8), Outer.class);
+  }
+
+  @Test
+  void unknownFieldsAreIgnoredAndNullableFieldsMayBeMissing() throws IOException {
+    assertThat(read("{'count': 1, 'later': {}, 'items': [{'name': 'a', 'later': 2}]}"))
+        .isEqualTo(new Outer(1, List.of(new Inner("a")), null));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "{'items': []}                 | field count is missing",
+        "{'count': 1, 'items': null}   | field items is missing",
+        "{'count': 1, 'items': [{}]}   | field items.0.name is missing",
+        "{'count': 'x', 'items': []}   | field count is invalid",
+        "<html>                        | the body is not a JSON object",
+        "null                          | the body is null",
+      })
+  void anAnswerThatDoesNotFitIsRefusedWithTheReason(String json, String message) {
+    assertThatIOException().isThrownBy(() -> read(json)).withMessage(message);
+  }
+
+  /** If this test fails, make the new component nullable, or restore the name of the old one. */
+  @ParameterizedTest
+  @CsvSource({
+    "status, synod.http.live.StatusJson",
+    "health, synod.http.live.HealthJson",
+    "members, synod.http.admin.MembersHandler$MembersJson",
+    "chaos, synod.http.admin.ChaosOrder$Schedule",
+    "log-level, synod.http.admin.LogLevelHandler$Levels",
+    "session, synod.http.kv.SessionHandler$Opened",
+    "sessions, synod.http.kv.SessionHandler$Page",
+    "usage, synod.http.kv.UsageHandler$UsageJson"
+  })
+  void theRecordedAnswersOfAnEarlierReleaseAreStillRead(String name, Class<? extends Record> type)
+      throws IOException {
+    try (InputStream answer =
+        JsonRecordsTest.class.getResourceAsStream("release-1.1.0/" + name + ".json")) {
+      assertThat(JsonRecords.read(requireNonNull(answer).readAllBytes(), type)).isInstanceOf(type);
+    }
+  }
+}
