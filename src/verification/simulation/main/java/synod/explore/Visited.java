@@ -1,7 +1,7 @@
 package synod.explore;
 
 import java.util.Arrays;
-import synod.explore.world.LongMap;
+import org.agrona.collections.Hashing;
 
 /**
  * The states visited so far, in visiting order. Each state is stored with the predecessor from
@@ -76,7 +76,7 @@ final class Visited {
 
   private int place(int[] places, long wantedHigh, long wantedLow) {
     int mask = places.length - 1;
-    int at = (int) (LongMap.mix(wantedHigh * 31 + LongMap.mix(wantedLow))) & mask;
+    int at = Hashing.hash(wantedHigh * 31 + Hashing.hash(wantedLow), mask);
     while (places[at] != 0
         && (high(places[at] - 1) != wantedHigh || low(places[at] - 1) != wantedLow)) {
       at = (at + 1) & mask;

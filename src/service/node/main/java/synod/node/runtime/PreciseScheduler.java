@@ -6,12 +6,14 @@ import akka.actor.Scheduler.TaskRunOnClose;
 import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
 import java.io.Closeable;
-import java.util.concurrent.DelayQueue;
-import java.util.concurrent.Delayed;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
@@ -24,36 +26,44 @@ import scala.concurrent.duration.FiniteDuration;
 public final class PreciseScheduler extends AbstractScheduler implements Closeable {
   private static final double PER_SECOND_MAX = 1_000;
 
-  private final DelayQueue<Timer> timers = new DelayQueue<>();
-  private volatile boolean closed;
+  private final ScheduledThreadPoolExecutor timers;
+
+  /** Akka's shutdown tasks, which {@link #close} runs if they are pending. Guarded by this. */
+  private final Map<Future<?>, Runnable> shutdownTasks = new HashMap<>();
 
   /** The constructor that Akka calls by reflection. */
   public PreciseScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
-    threads.newThread(this::run).start();
-  }
-
-  private void run() {
-    while (!closed) {
-      try {
-        timers.take().fire();
-      } catch (InterruptedException e) {
-        // A timer's action left the interrupt flag set. Keep running, or the node would stall.
-      }
-    }
+    timers =
+        new ScheduledThreadPoolExecutor(
+            1,
+            threads,
+            (task, pool) -> {
+              throw new IllegalStateException("the actor system's timers have ended");
+            });
+    timers.setRemoveOnCancelPolicy(true);
   }
 
   /**
    * @throws IllegalStateException if the scheduler is closed
    */
   @Override
-  public Cancellable scheduleOnce(
+  public synchronized Cancellable scheduleOnce(
       FiniteDuration delay, Runnable action, ExecutionContext executor) {
-    Timer timer = new Timer(System.nanoTime() + delay.toNanos(), action, executor);
-    timers.add(timer);
-    if (closed && timer.cancel()) {
-      throw new IllegalStateException("the actor system's timers have ended");
+    Future<?> timer =
+        timers.schedule(() -> fire(action, executor), delay.toNanos(), TimeUnit.NANOSECONDS);
+    if (action instanceof TaskRunOnClose) {
+      shutdownTasks.keySet().removeIf(Future::isDone);
+      shutdownTasks.put(timer, action);
     }
-    return timer;
+    return new Timer(timer);
+  }
+
+  private static void fire(Runnable action, ExecutionContext executor) {
+    try {
+      executor.execute(action);
+    } catch (RuntimeException | Error e) {
+      executor.reportFailure(e);
+    }
   }
 
   /**
@@ -75,65 +85,23 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
   /** Discards all timers except Akka's shutdown tasks, which stop Akka's threads. */
   @Override
   public void close() {
-    closed = true;
-    for (Timer timer : timers.toArray(new Timer[0])) {
-      if (timer.action.getAndSet(null) instanceof TaskRunOnClose last) {
-        last.run();
-      }
-    }
-    // Wake the thread so that it exits.
-    timers.add(new Timer(System.nanoTime(), null, null));
+    stop().forEach(Runnable::run);
   }
 
-  private static final class Timer implements Delayed, Cancellable {
-    private final long dueNanos;
-    private final @Nullable ExecutionContext executor;
+  /** Stops the thread, and returns the shutdown tasks that have not run. */
+  private synchronized List<Runnable> stop() {
+    return timers.shutdownNow().stream().map(shutdownTasks::get).filter(Objects::nonNull).toList();
+  }
 
-    /** The timer's action; null once it has run or been cancelled. */
-    private final AtomicReference<Runnable> action;
-
-    private volatile boolean cancelled;
-
-    private Timer(long dueNanos, @Nullable Runnable action, @Nullable ExecutionContext executor) {
-      this.dueNanos = dueNanos;
-      this.action = new AtomicReference<>(action);
-      this.executor = executor;
-    }
-
-    private void fire() {
-      Runnable due = action.getAndSet(null);
-      if (due != null && executor != null) {
-        try {
-          executor.execute(due);
-        } catch (RuntimeException | Error e) {
-          executor.reportFailure(e);
-        }
-      }
-    }
-
-    /** Clears the action; the timer stays in the queue until it is due. */
+  private record Timer(Future<?> task) implements Cancellable {
     @Override
     public boolean cancel() {
-      if (action.getAndSet(null) == null) {
-        return false;
-      }
-      cancelled = true;
-      return true;
+      return task.cancel(false);
     }
 
     @Override
     public boolean isCancelled() {
-      return cancelled;
-    }
-
-    @Override
-    public long getDelay(TimeUnit unit) {
-      return unit.convert(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-    }
-
-    @Override
-    public int compareTo(Delayed other) {
-      return Long.signum(dueNanos - ((Timer) other).dueNanos);
+      return task.isCancelled();
     }
   }
 }

@@ -1,6 +1,7 @@
 package synod.http.io;
 
-import java.io.ByteArrayOutputStream;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * {@code %FF} are decoded to the raw bytes.
  */
 public final class PercentEncoding {
-  private static final HexFormat HEX = HexFormat.of().withUpperCase();
-
   private PercentEncoding() {}
 
   /** Decodes a path segment, where {@code +} is a literal plus sign. */
@@ -28,15 +27,11 @@ public final class PercentEncoding {
 
   /** Encodes bytes in a form that is valid in both paths and query parameters. */
   public static String encode(byte[] bytes) {
-    StringBuilder encoded = new StringBuilder(bytes.length + 16);
-    for (byte b : bytes) {
-      if (isUnreserved(b)) {
-        encoded.append((char) b);
-      } else {
-        HEX.toHexDigits(encoded.append('%'), b);
-      }
-    }
-    return encoded.toString();
+    String form =
+        URLEncoder.encode(
+            new String(bytes, StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1);
+    // A form encodes these three characters differently from RFC 3986.
+    return form.replace("+", "%20").replace("*", "%2A").replace("%7E", "~");
   }
 
   /** Decodes UTF-8; null if the bytes aren't valid. */
@@ -49,19 +44,17 @@ public final class PercentEncoding {
   }
 
   private static byte[] decode(String encoded, boolean plusIsSpace) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(encoded.length());
-    for (int at = 0; at < encoded.length(); at++) {
-      char c = encoded.charAt(at);
-      if (c == '%') {
-        bytes.write(octet(encoded, at));
-        at += 2;
-      } else if (c > 127) {
-        throw Problem.invalid("the URL holds a character that must be percent-encoded: " + c);
-      } else {
-        bytes.write(c == '+' && plusIsSpace ? ' ' : c);
-      }
+    if (!StandardCharsets.US_ASCII.newEncoder().canEncode(encoded)) {
+      throw Problem.invalid("the URL holds a character that must be percent-encoded");
     }
-    return bytes.toByteArray();
+    try {
+      // ISO 8859-1 maps each byte to one character, so that any bytes survive.
+      String form = plusIsSpace ? encoded : encoded.replace("+", "%2B");
+      return QueryStringDecoder.decodeComponent(form, StandardCharsets.ISO_8859_1)
+          .getBytes(StandardCharsets.ISO_8859_1);
+    } catch (IllegalArgumentException e) {
+      throw Problem.invalid("bad percent-encoding in the URL");
+    }
   }
 
   /** Whether two hexadecimal digits follow the percent sign at this index. */
@@ -69,24 +62,5 @@ public final class PercentEncoding {
     return at + 2 < encoded.length()
         && HexFormat.isHexDigit(encoded.charAt(at + 1))
         && HexFormat.isHexDigit(encoded.charAt(at + 2));
-  }
-
-  private static int octet(String encoded, int at) {
-    if (!isOctet(encoded, at)) {
-      throw Problem.invalid(
-          "bad percent-encoding in the URL: "
-              + encoded.substring(at, Math.min(at + 3, encoded.length())));
-    }
-    return HexFormat.fromHexDigits(encoded, at + 1, at + 3);
-  }
-
-  private static boolean isUnreserved(byte b) {
-    return b >= 'a' && b <= 'z'
-        || b >= 'A' && b <= 'Z'
-        || b >= '0' && b <= '9'
-        || b == '-'
-        || b == '.'
-        || b == '_'
-        || b == '~';
   }
 }

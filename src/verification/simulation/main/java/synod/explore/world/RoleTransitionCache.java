@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.agrona.collections.Long2ObjectHashMap;
 import synod.paxos.InvariantViolation;
 
 /**
@@ -24,7 +25,7 @@ public final class RoleTransitionCache {
   private final Supplier<? extends LocalRole> birth;
   private final Map<ByteBuffer, Integer> numbers = new HashMap<>();
   private final List<ReachedState> states = new ArrayList<>();
-  private final LongMap<Step> steps = new LongMap<>();
+  private final Long2ObjectHashMap<Step> steps = new Long2ObjectHashMap<>();
 
   /**
    * Maps each state to its equivalent with permuted acceptor names. Indexed by position in {@link
@@ -32,7 +33,7 @@ public final class RoleTransitionCache {
    */
   private final List<List<Integer>> renamed = new ArrayList<>();
 
-  private final LongMap<Boolean> blind = new LongMap<>();
+  private final Long2ObjectHashMap<Boolean> blind = new Long2ObjectHashMap<>();
 
   /**
    * A state of a role.
