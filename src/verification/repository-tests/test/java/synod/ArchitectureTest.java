@@ -209,6 +209,8 @@ class ArchitectureTest {
           "synod.store..",
           "synod.bytes..",
           "synod.model..",
+          "synod.node.metrics",
+          "io.prometheus..",
           "io.netty..",
           "synod.log..");
 

@@ -1,9 +1,9 @@
 package synod.node;
 
+import io.prometheus.metrics.core.metrics.Histogram;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import synod.concurrent.LatencyHistogram;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
@@ -86,7 +86,7 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
   }
 
   @Override
-  public LatencyHistogram commits() {
+  public Histogram commits() {
     return wiring.learner.commits();
   }
 

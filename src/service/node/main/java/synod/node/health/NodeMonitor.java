@@ -1,12 +1,12 @@
 package synod.node.health;
 
+import io.prometheus.metrics.core.metrics.Histogram;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import synod.concurrent.LatencyHistogram;
 import synod.membership.Member;
 import synod.membership.Members;
 import synod.membership.MembershipView;
@@ -63,7 +63,7 @@ public interface NodeMonitor {
   LogTime logTime();
 
   /** Returns how long the learner takes to apply and commit a batch of slots. */
-  LatencyHistogram commits();
+  Histogram commits();
 
   ProposerLoad proposerLoad();
 

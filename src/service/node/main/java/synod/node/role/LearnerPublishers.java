@@ -1,7 +1,8 @@
 package synod.node.role;
 
-import synod.concurrent.LatencyHistogram;
+import io.prometheus.metrics.core.metrics.Histogram;
 import synod.model.internal.AccessControl;
+import synod.node.metrics.Instruments;
 import synod.node.state.LearnerStatus;
 import synod.node.state.LogPosition;
 import synod.node.state.LogTime;
@@ -22,7 +23,7 @@ public record LearnerPublishers(
     Publisher<ReplicaSize> size,
     Publisher<LogTime> logTime,
     Publisher<AccessControl> users,
-    LatencyHistogram commits) {
+    Histogram commits) {
   /** Creates the facts of a learner that has not run yet. */
   public LearnerPublishers() {
     this(
@@ -32,6 +33,9 @@ public record LearnerPublishers(
         new Publisher<>(ReplicaSize.NONE),
         new Publisher<>(LogTime.INITIAL),
         new Publisher<>(AccessControl.NONE),
-        new LatencyHistogram());
+        Instruments.durations(
+                "etcd_disk_backend_commit_duration_seconds",
+                "Time to apply a batch of slots and commit it to RocksDB, including any wait for a flush. A commit needs no fsync")
+            .build());
   }
 }

@@ -2,6 +2,8 @@ package synod.etcd.rpc;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -12,7 +14,6 @@ import synod.server.MemoryBudget;
 import synod.server.Requirement;
 import synod.server.SlowRequests;
 import synod.server.metrics.ClientTraffic;
-import synod.server.metrics.RpcCounts;
 
 /**
  * An RPC method that clients can call.
@@ -22,7 +23,7 @@ import synod.server.metrics.RpcCounts;
  * @param least the requirement of an empty request, which is checked before any request is read
  * @param kind how the method responds
  * @param service creates the request handler for one call
- * @param counts the metrics of this method
+ * @param rpc the names of this method
  */
 public record Method<Q extends Message, A extends Message>(
     Q example,
@@ -30,7 +31,7 @@ public record Method<Q extends Message, A extends Message>(
     Requirement least,
     Kind kind,
     Function<RpcResponder<A>, CallHandler<Q>> service,
-    RpcCounts counts) {
+    ClientTraffic.Rpc rpc) {
   /** How a method responds. */
   public enum Kind {
     /** With one response, as soon as possible. */
@@ -50,7 +51,26 @@ public record Method<Q extends Message, A extends Message>(
       Function<Q, Requirement> needed,
       Kind kind,
       Function<RpcResponder<A>, CallHandler<Q>> service) {
-    this(example, needed, needed.apply(example), kind, service, new RpcCounts());
+    this(
+        example,
+        needed,
+        needed.apply(example),
+        kind,
+        service,
+        describe(example, kind == Kind.STREAM));
+  }
+
+  /** Finds a method's names from its request type and from whether it streams responses. */
+  private static ClientTraffic.Rpc describe(Message example, boolean isStream) {
+    Descriptor request = example.getDescriptorForType();
+    MethodDescriptor rpc =
+        request.getFile().getServices().stream()
+            .flatMap(service -> service.getMethods().stream())
+            .filter(each -> each.getInputType() == request && each.isServerStreaming() == isStream)
+            .findFirst()
+            .orElseThrow();
+    String type = rpc.isClientStreaming() ? "bidi_stream" : isStream ? "server_stream" : "unary";
+    return new ClientTraffic.Rpc(rpc.getService().getFullName(), rpc.getName(), type);
   }
 
   boolean isStream() {
@@ -59,9 +79,9 @@ public record Method<Q extends Message, A extends Message>(
 
   /** Counts a call that has ended with a gRPC status code, after the given time. */
   void count(int code, long nanos, ClientTraffic traffic) {
-    counts.end(code);
+    traffic.rpcEnded(rpc, code);
     if (kind == Kind.UNARY) {
-      counts.latency().record(nanos);
+      traffic.rpcTook(rpc, nanos);
       if (least == Requirement.READ_KEYS || least == Requirement.WRITE_KEYS) {
         traffic.answered(nanos, 1);
       }

@@ -1,9 +1,6 @@
 package synod.etcd.rpc;
 
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +18,6 @@ import synod.server.metrics.ClientTraffic;
 public final class MethodTable {
   private final Map<String, Method<?, ?>> byName = new HashMap<>();
   private final Map<String, Method<?, ?>> byPath = new HashMap<>();
-  private final List<ClientTraffic.Rpc> rpcs = new ArrayList<>();
 
   /**
    * Adds a method under its gRPC name from the .proto files.
@@ -29,27 +25,10 @@ public final class MethodTable {
    * @param path the JSON path after the version prefix; null if the method has no JSON form
    */
   public void add(@Nullable String path, Method<?, ?> method) {
-    MethodDescriptor rpc = describe(method);
-    byName.put(rpc.getService().getFullName() + "/" + rpc.getName(), method);
-    String type =
-        rpc.isClientStreaming() ? "bidi_stream" : method.isStream() ? "server_stream" : "unary";
-    rpcs.add(
-        new ClientTraffic.Rpc(
-            rpc.getService().getFullName(), rpc.getName(), type, method.counts()));
+    byName.put(method.rpc().service() + "/" + method.rpc().method(), method);
     if (path != null) {
       byPath.put(path, method);
     }
-  }
-
-  /** Finds a method's descriptor from its request type and from whether it streams responses. */
-  private static MethodDescriptor describe(Method<?, ?> method) {
-    Descriptor request = method.example().getDescriptorForType();
-    return request.getFile().getServices().stream()
-        .flatMap(service -> service.getMethods().stream())
-        .filter(
-            rpc -> rpc.getInputType() == request && rpc.isServerStreaming() == method.isStream())
-        .findFirst()
-        .orElseThrow();
   }
 
   /** Adds a unary method whose response is small. See {@link Method} for the parameters. */
@@ -93,9 +72,9 @@ public final class MethodTable {
     byPath.put(path, byPath.get(existing));
   }
 
-  /** All methods with their metrics. */
+  /** The metric labels of all methods. */
   public List<ClientTraffic.Rpc> rpcs() {
-    return rpcs;
+    return byName.values().stream().map(Method::rpc).toList();
   }
 
   /** The gRPC names of all methods. */

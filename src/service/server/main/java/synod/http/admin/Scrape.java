@@ -1,6 +1,6 @@
 package synod.http.admin;
 
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -13,7 +13,6 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import synod.concurrent.Histogram;
 
 /** Collects the values for one scrape, under their final Prometheus names. Not thread-safe. */
 final class Scrape {
@@ -57,22 +56,23 @@ final class Scrape {
     metrics.add(counter.build());
   }
 
-  void histogram(String name, String help, Histogram values) {
-    histogram(name, help, Map.of(Labels.EMPTY, values));
+  void add(MetricSnapshot metric) {
+    metrics.add(metric);
   }
 
-  void histogram(String name, String help, Map<Labels, ? extends Histogram> series) {
-    HistogramSnapshot.Builder histogram = HistogramSnapshot.builder().name(name).help(help);
+  /** Adds histograms that have the same name and no labels, as the series of one metric. */
+  void histograms(Map<Labels, Histogram> series) {
+    List<HistogramDataPointSnapshot> points = new ArrayList<>();
     series.forEach(
-        (labels, values) ->
-            histogram.dataPoint(
-                HistogramDataPointSnapshot.builder()
-                    .labels(labels)
-                    .classicHistogramBuckets(
-                        ClassicHistogramBuckets.of(values.bounds(), values.counts()))
-                    .sum(values.sum())
-                    .build()));
-    metrics.add(histogram.build());
+        (labels, values) -> {
+          HistogramDataPointSnapshot point = values.collect().getDataPoints().get(0);
+          points.add(
+              new HistogramDataPointSnapshot(
+                  point.getClassicBuckets(), point.getSum(), labels, point.getExemplars(), 0));
+        });
+    series.values().stream()
+        .findAny()
+        .ifPresent(any -> add(new HistogramSnapshot(any.collect().getMetadata(), points)));
   }
 
   MetricSnapshots snapshots() {

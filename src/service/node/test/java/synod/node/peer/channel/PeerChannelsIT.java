@@ -437,7 +437,7 @@ class PeerChannelsIT {
 
     a.channels.send("b", Role.ACCEPTOR, accept(1, 100_000));
     await(() -> fromA.receivedBytes() > 100_000 && fromA.receivedBytes() == toB.sentBytes());
-    await(() -> toB.roundTrips().sum() > 0);
+    await(() -> toB.roundTrips().getSum() > 0);
 
     long dropped = toB.droppedMessages();
     b.loop.stop();
