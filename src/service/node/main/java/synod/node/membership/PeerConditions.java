@@ -62,8 +62,21 @@ final class PeerConditions {
     Map<String, NodeCondition> conditions = new TreeMap<>();
     view.verifiedReports()
         .forEach(report -> conditions.put(report.name(), NodeCondition.of(report)));
+    apply(members, conditions, votingDisks(members, view, conditions));
+  }
+
+  /**
+   * Publishes the limits that follow from the members' conditions.
+   *
+   * @param conditions the conditions of the members that answer, by name
+   * @param voting the disks among them that have a vote
+   */
+  void apply(
+      Members members,
+      Map<String, NodeCondition> conditions,
+      Map<String, NodeCondition.Space> voting) {
     SortedSet<String> refusing = refusingPuts(members.quorums(), conditions);
-    Optional<LogReserve> reserve = logReserve(members, votingDisks(members, view, conditions));
+    Optional<LogReserve> reserve = logReserve(members, voting);
     Optional<String> reason =
         reserve.map(LogReserve::reason).or(() -> whyNoPuts(refusing, conditions));
     AdmissionLimits before = limits.get();
@@ -73,12 +86,9 @@ final class PeerConditions {
       heaps = heaps.reported(member.getKey(), memory.heap(), members.nodes());
       warnOfSmallHeap(member.getKey(), memory);
     }
-    boolean isNew = !reason.equals(before.whyNoPuts());
     long results = resultLimit(members.nodesWith(Role.LEARNER), refusing, conditions);
-    limits.publish(
-        new AdmissionLimits(
-            reason, isNew ? refusing : before.overQuota(), reserve, results, heaps));
-    if (isNew) {
+    limits.publish(new AdmissionLimits(reason, refusing, reserve, results, heaps));
+    if (!reason.equals(before.whyNoPuts()) || !refusing.equals(before.overQuota())) {
       node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing, reason.orElse("")));
     }
     logFullIndex(heaps);

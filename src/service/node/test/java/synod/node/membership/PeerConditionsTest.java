@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -14,10 +15,15 @@ import org.junit.jupiter.api.Test;
 import synod.membership.Member;
 import synod.membership.Members;
 import synod.model.internal.Command;
+import synod.model.internal.FormatVersion;
+import synod.node.TestFacts;
+import synod.node.role.RoleActorTest;
+import synod.node.runtime.NodeContext;
 import synod.node.state.LogReserve;
 import synod.node.state.NodeCondition;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.storage.FakeStorage;
 
 class PeerConditionsTest {
   private static final Quorums QUORUMS = Quorums.majority(List.of("n1", "n2", "n3"));
@@ -97,13 +103,38 @@ class PeerConditionsTest {
     assertThat(reached.refusal(new Command.Tick())).isEmpty();
   }
 
+  @Test
+  void theNodesOverQuotaStayCurrentWhileTheLogReserveApplies() {
+    TestFacts facts = new TestFacts(RoleActorTest.config());
+    NodeContext node =
+        facts.wiring.context(
+            new FakeStorage(), () -> 0, () -> 0, new Random(1), FormatVersion.LATEST);
+    PeerConditions limits =
+        new PeerConditions(node, facts.membership.limits(), facts.monitor::replicaSize);
+    Map<String, NodeCondition.Space> voting = Map.of("n1", free(500), "n3", free(125));
+    conditions.remove("n2");
+    report("n3", free(125));
+    limits.apply(withWitness(), conditions, voting);
+    assertThat(facts.monitor.admission().overQuota()).containsExactly("n3");
+
+    report("n1", false, true);
+    limits.apply(withWitness(), conditions, voting);
+
+    assertThat(facts.monitor.admission().logReserve()).isPresent();
+    assertThat(facts.monitor.admission().overQuota()).containsExactly("n1", "n3");
+  }
+
   /** A disk whose acceptor refuses values below 100 free bytes. */
   private static NodeCondition.Space free(long bytes) {
     return new NodeCondition.Space(bytes < 200, false, bytes, 0, 0, 100);
   }
 
-  /** The reserve of a cluster whose member n3 is a witness. */
   private static Optional<LogReserve> reserve(Map<String, NodeCondition.Space> voting) {
+    return PeerConditions.logReserve(withWitness(), voting);
+  }
+
+  /** Returns the members of a cluster whose member n3 is a witness. */
+  private static Members withWitness() {
     List<Member> nodes = new ArrayList<>();
     Map<String, Members.Vote> votes = new TreeMap<>();
     for (String name : QUORUMS.acceptors()) {
@@ -111,8 +142,7 @@ class PeerConditionsTest {
       nodes.add(new Member(name, name, 1, 2, new Member.EtcdPort(2, false), roles));
       votes.put(name, new Members.Vote(name, 1));
     }
-    return PeerConditions.logReserve(
-        Members.founding("cluster", "", nodes, QUORUMS, votes), voting);
+    return Members.founding("cluster", "", nodes, QUORUMS, votes);
   }
 
   /** The limit in a cluster whose member n3 is a witness. */
