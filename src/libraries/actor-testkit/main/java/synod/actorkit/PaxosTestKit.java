@@ -418,7 +418,7 @@ public final class PaxosTestKit implements AutoCloseable {
     requireOutsidePredicate();
     String name = "fault " + ++faults + " (" + what + ")";
     trace.action("begin " + name);
-    Runnable end = network.intercept(guarded(matches), fate);
+    Runnable end = network.intercept(failSafe(matches), fate);
     return () -> {
       trace.action("end " + name);
       end.run();
@@ -433,7 +433,7 @@ public final class PaxosTestKit implements AutoCloseable {
   public TestProbe<PaxosMessage> observe(Predicate<PaxosMessage> matches) {
     requireOutsidePredicate();
     TestProbe<PaxosMessage> probe = kit.createTestProbe();
-    Predicate<PaxosMessage> wanted = guarded(matches);
+    Predicate<PaxosMessage> wanted = failSafe(matches);
     network.observe(
         message -> {
           if (wanted.test(message)) {
@@ -456,7 +456,7 @@ public final class PaxosTestKit implements AutoCloseable {
     timePasses(Duration.ZERO);
   }
 
-  private Predicate<PaxosMessage> guarded(Predicate<PaxosMessage> matches) {
+  private Predicate<PaxosMessage> failSafe(Predicate<PaxosMessage> matches) {
     return message -> {
       isInPredicate = true;
       try {

@@ -32,7 +32,7 @@ import synod.node.peer.AkkaRoutes;
 import synod.node.peer.Peers;
 import synod.node.peer.RelayActor;
 import synod.node.peer.channel.NodeLoops;
-import synod.node.peer.guard.AkkaSockets;
+import synod.node.peer.protection.AkkaSockets;
 import synod.node.request.Requests;
 import synod.node.role.ChaosActor;
 import synod.node.role.RoleEnvironment;
@@ -201,7 +201,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {
     if (node.config().runs(role)) {
       ActorRef<M> actor =
-          getContext().spawn(peers.guard(behavior), role.label(), NodeDispatchers.LOOP);
+          getContext().spawn(peers.checkingSenders(behavior), role.label(), NodeDispatchers.LOOP);
       getContext().watch(actor);
       roleOf.put(actor, role);
       address.bind(actor);

@@ -28,7 +28,7 @@ import synod.membership.Members;
 import synod.membership.PeerReport;
 import synod.node.health.AkkaStatus;
 import synod.node.peer.channel.PeerTraffic;
-import synod.node.peer.guard.AkkaSockets;
+import synod.node.peer.protection.AkkaSockets;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Supervision;

@@ -14,7 +14,7 @@ import synod.node.message.RoleMessage;
 import synod.node.peer.channel.MessageCodec;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerTraffic;
-import synod.node.peer.guard.PeerTickets;
+import synod.node.peer.protection.PeerTickets;
 import synod.node.runtime.NodeContext;
 import synod.node.state.AdmissionLimits;
 import synod.node.state.Fact;
@@ -139,12 +139,12 @@ public final class AkkaRoutes implements PeerTickets {
    * Wraps the behavior of a role, so that it receives a message from Akka as a {@link
    * RoleMessage.FromPeer}, and only if the channel would have delivered that message.
    */
-  <M> Behavior<M> guard(Behavior<M> role) {
-    return Behaviors.intercept(Guard::new, role.<Object>unsafeCast()).narrow();
+  <M> Behavior<M> checkingSenders(Behavior<M> role) {
+    return Behaviors.intercept(SenderCheck::new, role.<Object>unsafeCast()).narrow();
   }
 
-  private final class Guard extends BehaviorInterceptor<Object, Object> {
-    Guard() {
+  private final class SenderCheck extends BehaviorInterceptor<Object, Object> {
+    SenderCheck() {
       super(Object.class);
     }
 

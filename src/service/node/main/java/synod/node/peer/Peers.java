@@ -44,8 +44,8 @@ public final class Peers {
   }
 
   /** Wraps a role's behavior, so that the role can receive messages through Akka. */
-  public <M> Behavior<M> guard(Behavior<M> role) {
-    return akka == null ? role : akka.guard(role);
+  public <M> Behavior<M> checkingSenders(Behavior<M> role) {
+    return akka == null ? role : akka.checkingSenders(role);
   }
 
   public void disturb(NetworkFaults chosen) {

@@ -78,7 +78,7 @@ public final class HttpResponse {
   /** Ends the response's stream, if it has one, as soon as the given condition becomes false. */
   public HttpResponse guardedBy(BooleanSupplier isAllowed) {
     if (stream != null) {
-      stream = new GuardedStream(stream, isAllowed, length != UNKNOWN);
+      stream = new AuthorizedStream(stream, isAllowed, length != UNKNOWN);
     }
     return this;
   }

@@ -1,4 +1,4 @@
-package synod.node.peer.guard;
+package synod.node.peer.protection;
 
 /**
  * The secrets that nodes issue to each other in the handshake of the peer channel. Implementations

@@ -3,4 +3,4 @@
  *
  * <p>Internal API: may change in any release.
  */
-package synod.node.peer.guard;
+package synod.node.peer.protection;

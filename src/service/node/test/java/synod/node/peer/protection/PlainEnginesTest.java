@@ -1,4 +1,4 @@
-package synod.node.peer.guard;
+package synod.node.peer.protection;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;

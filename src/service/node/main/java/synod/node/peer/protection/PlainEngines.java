@@ -1,4 +1,4 @@
-package synod.node.peer.guard;
+package synod.node.peer.protection;
 
 import akka.actor.setup.ActorSystemSetup;
 import akka.remote.artery.tcp.SSLEngineProvider;
