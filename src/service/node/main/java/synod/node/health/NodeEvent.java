@@ -65,10 +65,8 @@ public sealed interface NodeEvent {
   /** A role violated an invariant or lost its storage, and has stopped permanently. */
   record RoleFailedForGood(String node, Role role, String reason) implements RoleChange {}
 
-  /**
-   * A role has recovered from its durable state, or has started for the first time (incarnation 1).
-   */
-  record RoleResumed(String node, Role role, long incarnation) implements RoleChange {}
+  /** A role has recovered from its durable state, or has started for the first time (life 1). */
+  record RoleResumed(String node, Role role, long life) implements RoleChange {}
 
   /** The cluster has formed, or this node has discovered the existing cluster. */
   record Formed(String node, String clusterId, MemberState.Kind state) implements NodeEvent {}

@@ -21,13 +21,13 @@ import synod.paxos.Effect;
  */
 final class BlockingOffloader<C> {
   /**
-   * The core is back. The effects are valid only if there is no failure. Results for earlier
-   * incarnations arrive, and are dropped, before this incarnation is running.
+   * The core is back. The effects are valid only if there is no failure. Results for earlier lives
+   * arrive, and are dropped, before this life is running.
    */
   private record Returned(List<Effect> effects, @Nullable Throwable failure)
       implements RoleProtocol.Internal {}
 
-  private final RoleIncarnation incarnation;
+  private final RoleLife life;
   private final AbstractBehavior<RoleProtocol> role;
   private final C core;
   private final Function<List<Effect>, Behavior<RoleProtocol>> perform;
@@ -46,15 +46,15 @@ final class BlockingOffloader<C> {
    *     effects after the last queued message
    */
   BlockingOffloader(
-      RoleIncarnation incarnation,
+      RoleLife life,
       AbstractBehavior<RoleProtocol> role,
       C core,
       Function<List<Effect>, Behavior<RoleProtocol>> perform) {
-    this.incarnation = incarnation;
+    this.life = life;
     this.role = role;
     this.core = core;
     this.perform = perform;
-    waiting = new WaitingMessages(incarnation.env().node().paxos().bufferBytes());
+    waiting = new WaitingMessages(life.env().node().paxos().bufferBytes());
   }
 
   /**
@@ -76,10 +76,9 @@ final class BlockingOffloader<C> {
   private Behavior<RoleProtocol> offloaded() {
     List<Function<C, List<Effect>>> calls = List.copyOf(batch);
     batch.clear();
-    incarnation.runBlocking(
+    life.runBlocking(
         () -> calls.stream().flatMap(call -> call.apply(core).stream()).toList(), Returned::new);
-    return incarnation
-        .withInterruptions(ReceiveBuilder.create())
+    return life.withInterruptions(ReceiveBuilder.create())
         .onMessage(Returned.class, this::onReturned)
         // Akka delivers a message of any type that another machine sends to this actor.
         .onMessage(RoleProtocol.class, this::onMessageWhileOffloaded)
@@ -92,11 +91,11 @@ final class BlockingOffloader<C> {
   }
 
   private Behavior<RoleProtocol> onReturned(Returned returned) throws Exception {
-    incarnation.blockingEnded(returned.failure());
+    life.blockingEnded(returned.failure());
     waiting.batchEnded();
     Behavior<RoleProtocol> next = perform.apply(returned.effects());
     while (stays(next) && !waiting.isEmpty()) {
-      next = role.receive(incarnation.context(), waiting.remove());
+      next = role.receive(life.context(), waiting.remove());
       if (stays(next) && waiting.isEmpty()) {
         // The role may have ignored this message, while its batch was waiting for it.
         next = perform.apply(List.of());

@@ -35,7 +35,7 @@ final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtoc
       lifecycle.failedPermanently(String.valueOf(fatal.getMessage()));
       throw fatal;
     } catch (TransientStorageFailure shortage) {
-      lifecycle.failed(shortage, RoleIncarnation.STORAGE_RETRY);
+      lifecycle.failed(shortage, RoleLife.STORAGE_RETRY);
       throw shortage;
     } catch (IntendedRestart restart) {
       throw restart;

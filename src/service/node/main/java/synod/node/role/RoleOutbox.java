@@ -13,10 +13,10 @@ final class RoleOutbox {
   private final Role role;
   private final StepLog steps;
 
-  RoleOutbox(RoleIncarnation incarnation) {
-    node = incarnation.env().node();
-    peers = incarnation.env().peers();
-    role = incarnation.role();
+  RoleOutbox(RoleLife life) {
+    node = life.env().node();
+    peers = life.env().peers();
+    role = life.role();
     steps = new StepLog(node.name());
   }
 

@@ -14,19 +14,19 @@ final class RoleTimers {
   /** A timeout of the core may have expired. */
   record WakeUp() implements RoleProtocol.Internal {}
 
-  private final RoleIncarnation incarnation;
+  private final RoleLife life;
   private boolean flushQueued;
   private long timerDue = Long.MAX_VALUE;
 
-  RoleTimers(RoleIncarnation incarnation) {
-    this.incarnation = incarnation;
+  RoleTimers(RoleLife life) {
+    this.life = life;
   }
 
   /** Queues a {@link Flush} after all messages received so far, so that it covers them all. */
   void flushIf(boolean isWanted) {
     if (isWanted && !flushQueued) {
       flushQueued = true;
-      incarnation.context().getSelf().tell(new Flush());
+      life.context().getSelf().tell(new Flush());
     }
   }
 
@@ -40,8 +40,8 @@ final class RoleTimers {
   void wakeUpAt(long due) {
     if (due < timerDue) {
       timerDue = due;
-      long delay = Math.max(1_000_000, due - incarnation.env().node().now());
-      incarnation.timers().startSingleTimer(new WakeUp(), Duration.ofNanos(delay));
+      long delay = Math.max(1_000_000, due - life.env().node().now());
+      life.timers().startSingleTimer(new WakeUp(), Duration.ofNanos(delay));
     }
   }
 

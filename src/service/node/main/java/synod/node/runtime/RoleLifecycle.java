@@ -28,9 +28,9 @@ public final class RoleLifecycle {
   private final RoleRef<? super RoleMessage> address;
   private final Publisher<Map<Role, RoleStatus>> statuses;
 
-  private long incarnations;
+  private long lives;
 
-  /** The end of the downtime that the next incarnation has to wait for; null if there is none. */
+  /** The end of the downtime that the next life has to wait for; null if there is none. */
   private @Nullable Long downUntil;
 
   /** The latest blocking work whose completion the role has not yet seen. */
@@ -50,11 +50,11 @@ public final class RoleLifecycle {
     this.role = role;
   }
 
-  // Between incarnations
+  // Between lives
 
-  /** Returns the number of the role's next incarnation, starting at 1. */
-  public synchronized long nextIncarnation() {
-    return ++incarnations;
+  /** Returns the number of the role's next life, starting at 1. */
+  public synchronized long nextLife() {
+    return ++lives;
   }
 
   /** The remaining downtime of a restarted role in nanoseconds; 0 if there is none. */
@@ -74,7 +74,7 @@ public final class RoleLifecycle {
 
   /** Ends the downtime of a stopped role early. */
   public void endDowntime() {
-    // The message is lost if the role is between incarnations, but then the next incarnation finds
+    // The message is lost if the role is between lives, but then the next life finds
     // no downtime to wait for.
     synchronized (this) {
       downUntil = null;
@@ -82,7 +82,7 @@ public final class RoleLifecycle {
     address.send(new RoleMessage.DowntimeOver());
   }
 
-  /** Records blocking work on another thread, which the role's next incarnation must wait for. */
+  /** Records blocking work on another thread, which the role's next life must wait for. */
   public void blocks(CompletionStage<?> work) {
     lastBlocking = work;
   }
@@ -100,9 +100,7 @@ public final class RoleLifecycle {
     return lastBlocking;
   }
 
-  /**
-   * Stops the role permanently because its storage has failed, even if it is between incarnations.
-   */
+  /** Stops the role permanently because its storage has failed, even if it is between lives. */
   void storageLost(RuntimeException cause) {
     storageFailure = cause;
     address.send(new RoleMessage.StorageLost(cause));
@@ -171,8 +169,8 @@ public final class RoleLifecycle {
     publish(old -> old.in(RoleState.RECOVERING));
   }
 
-  public void resumed(long incarnation) {
+  public void resumed(long life) {
     publish(old -> old.in(RoleState.UP));
-    node.events().publish(new NodeEvent.RoleResumed(node.name(), role, incarnation));
+    node.events().publish(new NodeEvent.RoleResumed(node.name(), role, life));
   }
 }

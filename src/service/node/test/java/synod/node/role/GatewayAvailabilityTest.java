@@ -224,7 +224,7 @@ class GatewayAvailabilityTest {
   void whileTheLearnerLacksFilesClientsAreSentElsewhereAtOnce() {
     roles
         .lifecycle(Role.LEARNER)
-        .failed(new TransientStorageFailure("no files", null), RoleIncarnation.STORAGE_RETRY);
+        .failed(new TransientStorageFailure("no files", null), RoleLife.STORAGE_RETRY);
     assertThat(read())
         .isCompletedWithValue(
             new Outcome.Refused(

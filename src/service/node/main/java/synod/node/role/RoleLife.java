@@ -38,8 +38,8 @@ import synod.paxos.Role;
  * <p>Until the role is running, it loses the messages of other actors, like a crashed process. The
  * actor is restarted rather than respawned, so that its address stays valid.
  */
-final class RoleIncarnation {
-  private static final Log LOG = Log.of(RoleIncarnation.class);
+final class RoleLife {
+  private static final Log LOG = Log.of(RoleLife.class);
 
   /**
    * Delay before the supervisor restarts a role. The restarted actor then waits for the rest of the
@@ -58,19 +58,19 @@ final class RoleIncarnation {
 
   /** Durable state that has been read, from which the actor's thread creates the running role. */
   private interface Recovered {
-    Behavior<RoleProtocol> run(RoleIncarnation incarnation);
+    Behavior<RoleProtocol> run(RoleLife life);
   }
 
   /**
-   * All reads and writes of earlier incarnations have ended.
+   * All reads and writes of earlier lives have ended.
    *
-   * @param failure an unhandled failure of an earlier incarnation's last blocking work
+   * @param failure an unhandled failure of an earlier life's last blocking work
    */
-  private record EarlierWorkEnded(long incarnation, @Nullable Throwable failure)
+  private record EarlierWorkEnded(long life, @Nullable Throwable failure)
       implements RoleProtocol.Internal {}
 
   /** The role has read its durable state. The state is valid only if there is no failure. */
-  private record Loaded(long incarnation, Recovered state, @Nullable Throwable failure)
+  private record Loaded(long life, Recovered state, @Nullable Throwable failure)
       implements RoleProtocol.Internal {}
 
   private final ActorContext<RoleProtocol> context;
@@ -81,7 +81,7 @@ final class RoleIncarnation {
   private final RoleLifecycle lifecycle;
   private final Supplier<Recovered> recovery;
 
-  /** Distinguishes completion messages for this incarnation from those for earlier incarnations. */
+  /** Distinguishes completion messages for this life from those for earlier lives. */
   private final long number;
 
   /** What the running role has to do when it ends; null if there is nothing. */
@@ -99,21 +99,21 @@ final class RoleIncarnation {
       RoleEnvironment env,
       Role role,
       Supplier<S> load,
-      BiFunction<RoleIncarnation, S, Behavior<RoleProtocol>> run) {
+      BiFunction<RoleLife, S, Behavior<RoleProtocol>> run) {
     Supplier<Recovered> recovery =
         () -> {
           S state = load.get();
-          return incarnation -> run.apply(incarnation, state);
+          return life -> run.apply(life, state);
         };
     Behavior<RoleProtocol> stages =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new RoleIncarnation(context, timers, env, role, recovery).start()));
+                    timers -> new RoleLife(context, timers, env, role, recovery).start()));
     return Behaviors.intercept(() -> new FailureReporter(env, role), stages).narrow();
   }
 
-  private RoleIncarnation(
+  private RoleLife(
       ActorContext<RoleProtocol> context,
       TimerScheduler<RoleProtocol> timers,
       RoleEnvironment env,
@@ -126,7 +126,7 @@ final class RoleIncarnation {
     this.role = role;
     this.lifecycle = env.roles().lifecycle(role);
     this.recovery = recovery;
-    this.number = lifecycle.nextIncarnation();
+    this.number = lifecycle.nextLife();
   }
 
   private Behavior<RoleProtocol> start() {
@@ -140,7 +140,7 @@ final class RoleIncarnation {
     Behavior<RoleProtocol> first = downtime > 0 ? down(Duration.ofNanos(downtime)) : recover();
     RuntimeException storageFailure = lifecycle.storageFailure();
     if (storageFailure != null) {
-      // Resend StorageLost: the original may have been lost between two incarnations.
+      // Resend StorageLost: the original may have been lost between two lives.
       context.getSelf().tell(new RoleMessage.StorageLost(storageFailure));
     }
     return first;
@@ -170,7 +170,7 @@ final class RoleIncarnation {
             .onMessage(RoleMessage.MembershipChanged.class, changed -> recover()));
   }
 
-  /** The reads and writes of earlier incarnations must end before the durable state is read. */
+  /** The reads and writes of earlier lives must end before the durable state is read. */
   private Behavior<RoleProtocol> awaitingEarlierWork() {
     ActorRef<RoleProtocol> self = context.getSelf();
     lifecycle
@@ -189,9 +189,7 @@ final class RoleIncarnation {
     return notRunning(
         ReceiveBuilder.<RoleProtocol>create()
             .onMessage(
-                EarlierWorkEnded.class,
-                ended -> ended.incarnation() == number,
-                this::onEarlierWorkEnded));
+                EarlierWorkEnded.class, ended -> ended.life() == number, this::onEarlierWorkEnded));
   }
 
   private Behavior<RoleProtocol> onEarlierWorkEnded(EarlierWorkEnded ended) {
@@ -204,7 +202,7 @@ final class RoleIncarnation {
     runBlocking(recovery, (state, failure) -> new Loaded(number, state, failure));
     return notRunning(
         ReceiveBuilder.<RoleProtocol>create()
-            .onMessage(Loaded.class, loaded -> loaded.incarnation() == number, this::onLoaded));
+            .onMessage(Loaded.class, loaded -> loaded.life() == number, this::onLoaded));
   }
 
   private Behavior<RoleProtocol> onLoaded(Loaded loaded) {
@@ -288,7 +286,7 @@ final class RoleIncarnation {
 
   /**
    * Runs work on a storage thread and sends the outcome to the actor, which must then call {@link
-   * #blockingEnded}. If the actor fails first, its next incarnation waits for the work.
+   * #blockingEnded}. If the actor fails first, its next life waits for the work.
    */
   <T> void runBlocking(
       Supplier<T> work, BiFunction<T, @Nullable Throwable, RoleProtocol.Internal> outcome) {
