@@ -106,7 +106,7 @@ class ProvisionalVotesTest {
       source.run();
       receive("b", promise());
       receive("c", promise());
-      assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+      assertThat(proposer.phase()).isEqualTo(Phase.CAMPAIGN);
 
       receive(
           "a",
@@ -135,7 +135,7 @@ class ProvisionalVotesTest {
     campaign();
     receive("a", provisional(promise(), 0, "b", "c"));
     receive("b", provisional(promise(), 0, "a", "c"));
-    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+    assertThat(proposer.phase()).isEqualTo(Phase.CAMPAIGN);
 
     receive("c", provisional(promise(), 0, "a", "b"));
     assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
@@ -150,7 +150,7 @@ class ProvisionalVotesTest {
     receive("c", promise());
     receive("d", promise());
 
-    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+    assertThat(proposer.phase()).isEqualTo(Phase.CAMPAIGN);
   }
 
   @Test

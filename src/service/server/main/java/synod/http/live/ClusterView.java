@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -270,7 +269,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     long remaining = Math.max(0, timer.deadline() - System.nanoTime());
     return StreamEvent.of(
         EventJson.head("timer", name())
-            .put("phase", timer.phase().name().toLowerCase(Locale.ROOT))
+            .put("phase", label(timer.phase()))
             .put("timeoutMillis", TimeUnit.NANOSECONDS.toMillis(timer.deadline() - timer.since()))
             .put("remainingMillis", TimeUnit.NANOSECONDS.toMillis(remaining)));
   }
@@ -278,5 +277,15 @@ public final class ClusterView implements LiveView, AutoCloseable {
   /** An event that this node reports about another node. */
   private StreamEvent about(String node, String kind) {
     return StreamEvent.of(EventJson.head(kind, node).put("by", name()));
+  }
+
+  /** Returns a phase's name in the events, which older nodes and pages also read. */
+  private static String label(Proposer.Phase phase) {
+    return switch (phase) {
+      case FOLLOWING -> "following";
+      case PRE_CAMPAIGN -> "asking";
+      case CAMPAIGN -> "preparing";
+      case LEADING -> "leading";
+    };
   }
 }

@@ -161,15 +161,15 @@ final class ProposerRole extends LocalRole {
   @Override
   int rank() {
     return switch (core.phase()) {
-      case PREPARING, LEADING -> Messages.rank(core.ballot());
-      case FOLLOWING, ASKING -> -1;
+      case CAMPAIGN, LEADING -> Messages.rank(core.ballot());
+      case FOLLOWING, PRE_CAMPAIGN -> -1;
     };
   }
 
   @Override
   boolean isPreparing() {
     boolean recovers = core.phase() == Proposer.Phase.LEADING && world.has(World.Option.PARTS);
-    return recovers || core.phase() == Proposer.Phase.PREPARING;
+    return recovers || core.phase() == Proposer.Phase.CAMPAIGN;
   }
 
   long used() {
