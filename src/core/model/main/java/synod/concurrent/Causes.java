@@ -83,8 +83,8 @@ public final class Causes {
   }
 
   /**
-   * Returns the {@link #message} in printable ASCII, so that a stranger whose bytes it quotes
-   * cannot forge a line of the log.
+   * Returns the {@link #message} in printable ASCII, so that an unauthenticated client whose bytes
+   * it quotes cannot forge a line of the log.
    */
   public static String printable(Throwable failure) {
     return message(failure).replaceAll("[^ -~]", "?");

@@ -46,7 +46,8 @@ import synod.storage.file.ExternalFiles;
 public final class Logging extends ContextAwareBase implements Configurator {
   /**
    * These loggers keep warning for as long as a peer is down, quarantined or behind a closed port,
-   * or strangers hold all connections. The node itself reports each of these conditions once.
+   * or unauthenticated clients hold all connections. The node itself reports each of these
+   * conditions once.
    */
   private static final List<String> REPETITIVE =
       List.of(

@@ -116,9 +116,9 @@ public final class Caller {
 
   /** Whether a stream that was admitted earlier may continue. */
   public boolean mayContinue(Requirement needed) {
-    boolean hasBecomeStranger =
+    boolean hasLostCredentials =
         !wasEnabled && knowledge.control().judge(principal()) != AccessControl.Verdict.ALLOWED;
-    return !hasBecomeStranger && check(needed) == Decision.ALLOWED;
+    return !hasLostCredentials && check(needed) == Decision.ALLOWED;
   }
 
   private Decision checkUser(Requirement.Level level, AccessControl access) {

@@ -8,8 +8,8 @@ import synod.node.health.Refusal;
  * that wait for other clients. Confined to the event loop, except for {@link #used}.
  *
  * <p>The pool refuses new clients first, and short calls last, so that the clients that are already
- * served keep their leases and watches. The last sixteenth is left to strangers, because every
- * client is a stranger until its first request has been read.
+ * served keep their leases and watches. The last sixteenth is left to unauthenticated clients,
+ * because every client is an unauthenticated client until its first request has been read.
  */
 public final class ConnectionMemoryPool {
   /** What the memory is needed for, with the sixteenths of the pool that it may fill. */

@@ -5,13 +5,13 @@ import synod.node.health.LimitUse;
 import synod.node.health.Refusal;
 
 /**
- * The memory of all clients of a node: one pool each for open things, requests and responses.
+ * The memory of all clients of a node: one pool each for connections, requests and responses.
  * Requests and responses are apart, because they could otherwise wait for each other forever.
  *
  * @param open the memory for connections, streams and watches
  * @param requests the memory for the requests of authenticated clients
  * @param probes the memory for probes and scrapes without credentials
- * @param strangerRequests the memory for all other requests
+ * @param unauthenticatedRequests the memory for all other requests
  * @param responses the part of the memory for responses that large responses reserve
  * @param metrics the part for scrapes, which must work while the other responses wait
  * @param unsentBytes the part for small responses that have not been written yet
@@ -21,7 +21,7 @@ public record MemoryPools(
     ConnectionMemoryPool open,
     RequestMemory requests,
     RequestMemory probes,
-    RequestMemory strangerRequests,
+    RequestMemory unauthenticatedRequests,
     MemoryBudget responses,
     MemoryBudget metrics,
     long unsentBytes,
@@ -32,15 +32,15 @@ public record MemoryPools(
     long responses = HeapBudget.RESPONSES.of(heap);
     long metrics = Math.min(2 << 20, responses / 8);
     long unsent = responses / 5;
-    long strangers = HeapBudget.STRANGERS.of(heap);
+    long unauthenticated = HeapBudget.STRANGERS.of(heap);
     ConnectionMemoryPool open = new ConnectionMemoryPool(HeapBudget.OPEN.of(heap), limits::refused);
-    Runnable strangerRefused = () -> limits.refused(Refusal.STRANGER_REQUEST);
+    Runnable unauthenticatedRefused = () -> limits.refused(Refusal.UNAUTHENTICATED_REQUEST);
     return new MemoryPools(
         open,
         new RequestMemory(
             loop, HeapBudget.REQUESTS.of(heap), open, () -> limits.refused(Refusal.REQUEST)),
-        new RequestMemory(loop, strangers / 3, null, strangerRefused),
-        new RequestMemory(loop, strangers / 3 * 2, null, strangerRefused),
+        new RequestMemory(loop, unauthenticated / 3, null, unauthenticatedRefused),
+        new RequestMemory(loop, unauthenticated / 3 * 2, null, unauthenticatedRefused),
         new MemoryBudget(loop, responses - metrics - unsent, limits::refused),
         new MemoryBudget(loop, metrics, limits::refused),
         unsent,

@@ -328,14 +328,14 @@ public final class ServerFixture implements AutoCloseable {
     server.stop().toCompletableFuture().join();
     MemoryPools pools = server.resources().pools();
     Map.<String, LongSupplier>of(
-            "open things",
+            "connections",
             pools.open()::used,
             "requests",
             pools.requests()::used,
             "probes",
             pools.probes()::used,
             "strangers",
-            pools.strangerRequests()::used,
+            pools.unauthenticatedRequests()::used,
             "responses",
             pools.limits().gauges().get(Limit.RESPONSES).used())
         .forEach(

@@ -103,7 +103,7 @@ class RequestMemoryTest {
   }
 
   @Test
-  void aBurstBorrowsAtMostHalfOfThePoolForOpenThings() {
+  void aBurstBorrowsAtMostHalfOfTheConnectionMemoryPool() {
     ConnectionMemoryPool open = new ConnectionMemoryPool(8 * SIZE, refusal -> {});
     RequestMemory borrowing = new RequestMemory(network.loop, SIZE, open, () -> {});
 

@@ -186,7 +186,7 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   private boolean isMember(HttpAddress node, ClusterIdentity own) {
-    // The listener may be a stranger's, so it gets no credentials.
+    // The listener may be another user's, so it gets no credentials.
     Http anonymous = new Http(IDENTITY_TIMEOUT, Optional.empty(), trust());
     try {
       HttpAnswer status = anonymous.get(node.url() + "/v1/status");

@@ -43,7 +43,10 @@ public enum HeapBudget {
   /** Applied changes that RocksDB has not received yet. */
   WRITE_QUEUE(1, 0),
 
-  /** The connections, streams and watches of clients. Strangers may borrow what is free. */
+  /**
+   * The connections, streams and watches of clients. Unauthenticated clients may borrow what is
+   * free.
+   */
   OPEN(32, 18, 12),
 
   /** The requests of authenticated clients, until they are answered. */

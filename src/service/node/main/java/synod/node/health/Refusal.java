@@ -10,8 +10,10 @@ public enum Refusal {
   STALLED_REQUEST(Limit.REQUESTS, "stalled", "aborted the request of a client that had stalled"),
   LATE_RESPONSE(Limit.RESPONSES, "timeout", "refused a request that had waited too long"),
   UNREAD_RESPONSE(Limit.RESPONSES, "stalled", "aborted a response that its client did not read"),
-  STRANGER_EVICTED(Limit.STRANGERS, "connection", "closed the connection of a stranger"),
-  STRANGER_REQUEST(Limit.STRANGERS, "request", "refused or aborted the request of a stranger"),
+  UNAUTHENTICATED_EVICTED(
+      Limit.STRANGERS, "connection", "closed the connection of an unauthenticated client"),
+  UNAUTHENTICATED_REQUEST(
+      Limit.STRANGERS, "request", "refused or aborted the request of an unauthenticated client"),
   LATE_CONNECTION(Limit.BACKLOG, "timeout", "closed a new connection that had waited too long"),
   NO_DESCRIPTOR(Limit.CONNECTIONS, "connection", "refused a new client"),
   OVERLOAD(Limit.GATEWAY, "overloaded", "refused a request");

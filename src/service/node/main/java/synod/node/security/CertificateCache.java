@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Limits the size of the JDK's cache of parsed certificates. Thread-safe.
  *
- * <p>The JDK keeps 750 certificates, even if their handshakes fail, and a stranger's certificate
- * can take 2 MiB. The references are soft, but they fill a large heap until a full collection
- * clears them, and that pause can cause an election.
+ * <p>The JDK keeps 750 certificates, even if their handshakes fail, and an unauthenticated client's
+ * certificate can take 2 MiB. The references are soft, but they fill a large heap until a full
+ * collection clears them, and that pause can cause an election.
  */
 public final class CertificateCache {
   /** The encoded size at which the cache is cleared. It takes at most about 8 MiB when parsed. */

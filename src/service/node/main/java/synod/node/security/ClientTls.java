@@ -102,7 +102,8 @@ public final class ClientTls implements X509TrustManager {
   public void checkClientTrusted(X509Certificate[] received, String type)
       throws CertificateException {
     // BoringSSL's sessions keep certificates as bytes until they are read. Reading copies instead
-    // keeps them that way, because a stranger's certificate can take 2 MiB when it is parsed.
+    // keeps them that way, because an unauthenticated client's certificate can take 2 MiB when it
+    // is parsed.
     CertificateFactory parser = CertificateFactory.getInstance("X.509");
     X509Certificate[] chain = new X509Certificate[received.length];
     for (int i = 0; i < chain.length; i++) {

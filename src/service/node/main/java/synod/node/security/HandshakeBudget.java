@@ -9,7 +9,8 @@ import java.util.Map;
  *
  * <p>The JDK keeps up to 48 bytes of heap for each byte of a crafted hello or certificate chain. A
  * limit for each handshake would therefore be too high for the heap, or too low for real chains.
- * The oldest handshakes are evicted, so that a stranger cannot lock out a peer by waiting.
+ * The oldest handshakes are evicted, so that an unauthenticated client cannot lock out a peer by
+ * waiting.
  */
 final class HandshakeBudget {
   /** Maximum total input, which is enough for about 7 concurrent chains of three RSA 4096 keys. */

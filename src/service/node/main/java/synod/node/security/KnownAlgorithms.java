@@ -10,7 +10,8 @@ import java.security.spec.PSSParameterSpec;
 /**
  * Keeps algorithms that the JDK does not know away from its validation of certificates. Before it
  * verifies any signature, the JDK adds each algorithm's name to a table without a limit. The name
- * of an unknown algorithm is its object identifier, for which a stranger can choose 16 KiB.
+ * of an unknown algorithm is its object identifier, for which an unauthenticated client can choose
+ * 16 KiB.
  */
 final class KnownAlgorithms {
   private static final String PSS = "RSASSA-PSS";

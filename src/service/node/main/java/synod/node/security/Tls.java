@@ -210,7 +210,8 @@ public final class Tls implements Encryption {
     engine.setEnabledProtocols(new String[] {BETWEEN_NODES});
     engine.setEnabledCipherSuites(CIPHERS_BETWEEN_NODES.toArray(String[]::new));
     if (!isClient) {
-      // If any certificate is accepted, it proves nothing, and a stranger could make each session
+      // If any certificate is accepted, it proves nothing, and an unauthenticated client could make
+      // each session
       // keep one that takes 2 MiB of heap.
       engine.setNeedClientAuth(settings.peers() != Peers.ANYONE);
     }

@@ -16,7 +16,7 @@ import synod.log.Log;
  * has loaded last. Thread-safe.
  */
 public final class TlsEngines implements SSLEngineProvider {
-  /** A stranger can connect many times per second, so the limit is low. */
+  /** An unauthenticated client can connect many times per second, so the limit is low. */
   private final Log refusals = Log.limited(TlsEngines.class, 1);
 
   private final Tls tls;

@@ -14,12 +14,13 @@ import java.util.Set;
  * #bytes}.
  */
 final class UnadmittedConnections {
-  /** The most that strangers may hold with any heap, in and outside the heap. */
+  /** The most that unauthenticated clients may hold with any heap, in and outside the heap. */
   static final long MAX_BYTES = 128 << 20;
 
   /**
    * Maximum number of open requests on one connection. It is the smallest limit that RFC 9113
-   * recommends, and keeps a stranger from slowing down Netty's table of streams with colliding IDs.
+   * recommends, and keeps an unauthenticated client from slowing down Netty's table of streams with
+   * colliding IDs.
    */
   static final int MAX_STREAMS = 100;
 

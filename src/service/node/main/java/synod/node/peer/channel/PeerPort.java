@@ -180,7 +180,8 @@ public final class PeerPort {
     TcpKeepAlive.enable(
         (option, value) -> connection.config().setOption(NioChannelOption.of(option), value));
 
-    // Each format has its own limit, so strangers cannot displace the line about a member.
+    // Each format has its own limit, so unauthenticated clients cannot displace the line about a
+    // member.
     String format =
         isClient
             ? "TLS with the peer at {} failed: {}. See docs/security.md"

@@ -14,16 +14,17 @@ import scala.Option;
 import synod.log.Log;
 
 /**
- * Keeps strangers' bytes away from Akka if there is no TLS. Akka trusts its input: a single frame
- * can make it loop forever, exhaust the heap or overflow the stack. Each connection therefore
- * begins with one of the receiver's {@link PeerTickets}, and is closed unless that ticket is valid.
+ * Keeps unauthenticated clients' bytes away from Akka if there is no TLS. Akka trusts its input: a
+ * single frame can make it loop forever, exhaust the heap or overflow the stack. Each connection
+ * therefore begins with one of the receiver's {@link PeerTickets}, and is closed unless that ticket
+ * is valid.
  *
  * <p>The TLS engine is Akka's only public way to see a connection's bytes, so this class provides
  * engines that encrypt nothing. They never throw: Akka would call a failed engine again,
  * recursively, until the stack overflows. Thread-safe.
  */
 public final class PlainEngines implements SSLEngineProvider {
-  /** A stranger can connect many times per second, so the limit is low. */
+  /** An unauthenticated client can connect many times per second, so the limit is low. */
   private final Log log = Log.limited(PlainEngines.class, 1);
 
   private final PeerTickets tickets;

@@ -1,5 +1,6 @@
 /**
- * Protects a node from strangers who connect to Akka's port, and from sockets that stall.
+ * Protects a node from unauthenticated clients who connect to Akka's port, and from sockets that
+ * stall.
  *
  * <p>Internal API: may change in any release.
  */
