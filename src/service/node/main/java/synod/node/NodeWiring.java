@@ -65,9 +65,10 @@ import synod.store.WitnessState;
 import synod.store.backend.OrderedStore;
 
 /**
- * Creates a node's facts, and decides who owns and who reads each of them. Every actor is created
- * here, and receives the {@link Publisher} of its own facts and read access to those that it needs.
- * Only code that assembles a node uses this class: an actor never sees it.
+ * Creates a node's facts, and decides who owns and who reads each of them. An actor that owns a
+ * fact is created here, and receives its {@link Publisher} and read access to the facts that it
+ * needs. Only code that assembles a node uses this class, and the guardian is the only actor among
+ * that code.
  */
 public final class NodeWiring {
   private final NodeConfig config;
