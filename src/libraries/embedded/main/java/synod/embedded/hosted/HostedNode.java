@@ -1,6 +1,5 @@
 package synod.embedded.hosted;
 
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
