@@ -264,8 +264,9 @@ class ArchitectureTest {
           entry("MembershipPublishers", "MembershipActor"),
           entry("AkkaStatus", "AkkaClusterActor|RouteMonitor"),
           entry("BackupStatus", "ScheduledBackups"),
-          // Whether a read has confirmed the replica, and whether the quota is exceeded.
-          entry("Boolean", "Requests|HousekeepingActor|SpaceMaintenance"));
+          entry("ReadConfirmation", "Requests"),
+          // Whether the quota is exceeded.
+          entry("Boolean", "HousekeepingActor|SpaceMaintenance"));
 
   /** A fact has one owner, so no other class may keep or receive the means to publish it. */
   @ArchTest

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.membership.Membership;
 import synod.membership.MembershipView;
+import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.node.health.AkkaStatus;
 import synod.node.health.BackupStatus;
@@ -51,6 +52,7 @@ import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ProposerStatus;
 import synod.node.state.Publisher;
+import synod.node.state.ReadConfirmation;
 import synod.node.state.ReportTrigger;
 import synod.node.state.RequestQueue;
 import synod.node.state.RoleStatus;
@@ -90,7 +92,7 @@ public final class NodeWiring {
   final Publisher<Optional<AkkaStatus>> akka = new Publisher<>(Optional.empty());
 
   /** Published by the entrance for requests. */
-  final Publisher<Boolean> isConfirmedByRead = new Publisher<>(false);
+  final Publisher<ReadConfirmation> confirmation = new Publisher<>(ReadConfirmation.NONE);
 
   final Publisher<BackupStatus> backups = new Publisher<>(BackupStatus.NONE);
 
@@ -129,7 +131,7 @@ public final class NodeWiring {
     membership = new MembershipPublishers(config);
     access =
         new AccessKnowledge(
-            learner.users().fact(), views, isConfirmedByRead.fact(), membership.users().fact());
+            learner.users().fact(), views, confirmation.fact(), membership.users().fact());
     monitor = new WiredMonitor(config, this, new LimitUse(System::nanoTime));
     announced = new Announced(summary());
     wakeWaiters();
@@ -162,11 +164,11 @@ public final class NodeWiring {
             learner.status(),
             roles,
             isStopping,
-            isConfirmedByRead,
-            learner.users(),
+            confirmation,
             membership.users(),
             akka)
         .forEach(publisher -> onChange(publisher, value -> value, waiters::wake));
+    onChange(learner.users(), AccessControl::revision, waiters::wake);
     onChange(disk, DiskStatus::refusesAccepts, waiters::wake);
     onChange(
         membership.view(),
@@ -315,6 +317,6 @@ public final class NodeWiring {
             membership.limits().fact(),
             learner.replica().fact(),
             learner.size().fact());
-    return new Requests(inputs, isConfirmedByRead, events, nanoClock, readers, cluster);
+    return new Requests(inputs, confirmation, events, nanoClock, readers, cluster);
   }
 }

@@ -33,6 +33,7 @@ import synod.node.state.MemberHeaps;
 import synod.node.state.NodeSummary;
 import synod.node.state.ProposerStatus;
 import synod.node.state.Publisher;
+import synod.node.state.ReadConfirmation;
 import synod.node.state.ReplicaSize;
 import synod.node.state.RequestQueue;
 import synod.node.state.RoleStatus;
@@ -188,7 +189,7 @@ public final class TestFacts {
   }
 
   public void confirmByRead(boolean isConfirmed) {
-    wiring.isConfirmedByRead.publish(isConfirmed);
+    wiring.confirmation.publish(isConfirmed ? wiring.access.confirmedNow() : ReadConfirmation.NONE);
   }
 
   public void indexBytes(long bytes) {

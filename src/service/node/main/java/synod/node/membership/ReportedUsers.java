@@ -13,7 +13,6 @@ import synod.node.state.AccessKnowledge;
 import synod.node.state.NodeCondition;
 import synod.node.state.Publisher;
 import synod.node.state.UsersElsewhere;
-import synod.node.state.UsersElsewhere.Trust;
 
 /**
  * Compares this node's users with the users that other members report. A node answers clients even
@@ -74,23 +73,24 @@ final class ReportedUsers {
    */
   void apply(List<NodeCondition.Users> reported, boolean canRead, long now) {
     NodeCondition.Users required = published.get().required();
-    Trust trust = published.get().trust();
-    if (canRead && trust == Trust.WITHDRAWN) {
-      trust = Trust.UNDECIDED;
-    }
+    boolean areDisabled = published.get().areDisabled();
+    int withdrawals = published.get().withdrawals();
     for (NodeCondition.Users users : reported) {
       if (users.revision() > highestRevision) {
         highestRevision = users.revision();
         pending.add(new Change(users, now + AccessKnowledge.USERS_LAG_MAX.toNanos()));
       }
       if (!canRead && users.revision() == highestRevision) {
-        trust = users.areEnabled() ? Trust.WITHDRAWN : Trust.GRANTED;
+        areDisabled = !users.areEnabled();
+        if (users.areEnabled() && access.hasBeenCurrent()) {
+          withdrawals++;
+        }
       }
     }
     while (!pending.isEmpty() && now - pending.element().dueAt() >= 0) {
       required = pending.remove().users();
     }
-    published.publishIfChanged(new UsersElsewhere(required, trust));
+    published.publishIfChanged(new UsersElsewhere(required, areDisabled, withdrawals));
     if (hasGateway && access.isOutdated() != wasOutdated) {
       wasOutdated = !wasOutdated;
       logChange();

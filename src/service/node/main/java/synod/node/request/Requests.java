@@ -30,6 +30,7 @@ import synod.node.health.NodeEvents;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.state.NodeSummary;
 import synod.node.state.Publisher;
+import synod.node.state.ReadConfirmation;
 import synod.node.state.RequestQueue;
 import synod.paxos.Role;
 import synod.storage.file.StorageFailure;
@@ -62,7 +63,7 @@ public final class Requests {
 
   private final NodeConfig config;
   private final RequestInputs inputs;
-  private final Publisher<Boolean> isConfirmedByRead;
+  private final Publisher<ReadConfirmation> confirmation;
   private final NodeEvents events;
   private final LongSupplier nanoClock;
   private final Executor readers;
@@ -79,20 +80,20 @@ public final class Requests {
    * Creates an entrance whose outcomes complete on the thread that produces them, which is usually
    * the node's loop. Their callbacks must not block.
    *
-   * @param isConfirmedByRead set once a quorum has answered a request, which shows that the replica
-   *     has caught up
+   * @param confirmation set once a quorum has answered a request, which shows that the replica has
+   *     caught up
    * @param readers reads previous values from the disk
    */
   public Requests(
       RequestInputs inputs,
-      Publisher<Boolean> isConfirmedByRead,
+      Publisher<ReadConfirmation> confirmation,
       NodeEvents events,
       LongSupplier nanoClock,
       Executor readers,
       ClusterAnswers cluster) {
     this(
         inputs,
-        isConfirmedByRead,
+        confirmation,
         events,
         nanoClock,
         readers,
@@ -104,7 +105,7 @@ public final class Requests {
 
   private Requests(
       RequestInputs inputs,
-      Publisher<Boolean> isConfirmedByRead,
+      Publisher<ReadConfirmation> confirmation,
       NodeEvents events,
       LongSupplier nanoClock,
       Executor readers,
@@ -114,7 +115,7 @@ public final class Requests {
       Admission admission) {
     this.config = inputs.config();
     this.inputs = inputs;
-    this.isConfirmedByRead = isConfirmedByRead;
+    this.confirmation = confirmation;
     this.events = events;
     this.nanoClock = nanoClock;
     this.readers = readers;
@@ -134,7 +135,7 @@ public final class Requests {
   public Requests forClients(NodeLoops loops, Executor clients) {
     RequestHandoff across = new RequestHandoff(loops, clients);
     return new Requests(
-        inputs, isConfirmedByRead, events, nanoClock, readers, cluster, clients, across, admission);
+        inputs, confirmation, events, nanoClock, readers, cluster, clients, across, admission);
   }
 
   /**
@@ -387,7 +388,7 @@ public final class Requests {
     return outcome.thenApply(
         done -> {
           if (done instanceof Outcome.Answered || done instanceof Outcome.Written) {
-            isConfirmedByRead.publishIfChanged(true);
+            confirmation.publishIfChanged(inputs.access().confirmedNow());
           }
           return done;
         });

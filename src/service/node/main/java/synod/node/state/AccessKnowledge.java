@@ -18,21 +18,20 @@ public final class AccessKnowledge {
 
   private final Fact<AccessControl> control;
   private final ReadViews views;
-  private final Fact<Boolean> isConfirmedByRead;
+  private final Fact<ReadConfirmation> confirmation;
   private final Fact<UsersElsewhere> elsewhere;
 
   /**
    * @param control the users and roles in the learner's replica
-   * @param isConfirmedByRead whether a quorum has answered a request since this node started
    */
   public AccessKnowledge(
       Fact<AccessControl> control,
       ReadViews views,
-      Fact<Boolean> isConfirmedByRead,
+      Fact<ReadConfirmation> confirmation,
       Fact<UsersElsewhere> elsewhere) {
     this.control = control;
     this.views = views;
-    this.isConfirmedByRead = isConfirmedByRead;
+    this.confirmation = confirmation;
     this.elsewhere = elsewhere;
   }
 
@@ -80,10 +79,12 @@ public final class AccessKnowledge {
    * quorum's answer to a request confirms it. A node that cannot send requests relies on reports.
    */
   public boolean hasBeenCurrent() {
-    return switch (elsewhere.get().trust()) {
-      case UNDECIDED -> isConfirmedByRead.get();
-      case GRANTED -> true;
-      case WITHDRAWN -> false;
-    };
+    UsersElsewhere reported = elsewhere.get();
+    return reported.areDisabled() || confirmation.get().withdrawals() == reported.withdrawals();
+  }
+
+  /** Returns the confirmation that a quorum's answer gives at this moment. */
+  public ReadConfirmation confirmedNow() {
+    return new ReadConfirmation(elsewhere.get().withdrawals());
   }
 }

@@ -65,6 +65,26 @@ class ReportedUsersTest {
   }
 
   @Test
+  void trustThatAReportHasEndedReturnsOnlyWithANewRead() {
+    replicaHas(0, false);
+    reports.apply(List.of(new Users(1, true)), false, 0);
+    assertThat(access.hasBeenCurrent()).isFalse();
+
+    hear(1, new Users(1, true));
+    assertThat(access.hasBeenCurrent()).isFalse();
+
+    facts.confirmByRead(true);
+    assertThat(access.hasBeenCurrent()).isTrue();
+  }
+
+  @Test
+  void aNodeThatCannotReadTrustsAReportThatUsersAreDisabled() {
+    reports.apply(List.of(new Users(0, false)), false, 0);
+
+    assertThat(access.isKnown()).isTrue();
+  }
+
+  @Test
   void furtherChangesDoNotPostponeTheDeadline() {
     replicaHas(0, false);
     hear(0, new Users(1, true));
