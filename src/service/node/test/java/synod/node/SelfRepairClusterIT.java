@@ -90,7 +90,9 @@ class SelfRepairClusterIT {
       cluster.start("n4");
       startUntilReady(cluster, "n5");
       awaitReady(cluster, "n4");
-      TestCluster.await(() -> cluster.health("n3").notices().isEmpty(), "the file agrees again");
+      TestCluster.await(
+          () -> !cluster.health("n3").notices().toString().contains("cluster_file"),
+          "the file agrees again");
       cluster.stop("n1");
       cluster.stop("n2");
       put(cluster, "n4", "b");

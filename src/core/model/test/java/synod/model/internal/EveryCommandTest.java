@@ -6,6 +6,8 @@ import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.bytes.ByteReader;
@@ -37,7 +39,7 @@ class EveryCommandTest {
           new Command.KeepAlive());
 
   private final List<Command> commands =
-      records(Command.class).map(EveryCommandTest::sample).toList();
+      records(Command.class).map(type -> command(type, 10)).toList();
 
   @Test
   void everyCommandHasItsOwnKindAndCode() {
@@ -105,6 +107,39 @@ class EveryCommandTest {
     }
   }
 
+  @Test
+  void everyWriteOfAKeyNeedsAPermission() {
+    AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
+    AccessControl.User guest = new AccessControl.User("", 1, new TreeSet<>());
+    AccessControl access =
+        new AccessControl(
+            1,
+            true,
+            new byte[1],
+            new TreeMap<>(Map.of("root", root, "guest", guest)),
+            new TreeMap<>());
+
+    assertThat(records(Command.KeyWrite.class).map(type -> command(type, 10)))
+        .isNotEmpty()
+        .allSatisfy(
+            write ->
+                assertThat(access.judge(new Principal("guest", 1), write))
+                    .as("AccessCheck's verdict on %s", write.kind())
+                    .isEqualTo(AccessControl.Verdict.DENIED));
+  }
+
+  @Test
+  void everyWriteOfAKeyRefusesAnEmptyKey() {
+    // The key is the first field, so that it gets the length 0.
+    assertThat(records(Command.KeyWrite.class).map(type -> command(type, 0)))
+        .isNotEmpty()
+        .allSatisfy(
+            write ->
+                assertThat(KvLimits.check(write).orElse(""))
+                    .as("KvLimits' refusal of %s with an empty key", write.kind())
+                    .contains("key"));
+  }
+
   private static Stream<Class<?>> records(Class<?> type) {
     return type.isRecord()
         ? Stream.of(type)
@@ -112,13 +147,13 @@ class EveryCommandTest {
   }
 
   /** Creates a command whose numbers and arrays all differ, so that swapped fields are noticed. */
-  private static Command sample(Class<?> type) {
+  private static Command command(Class<?> type, int first) {
     Class<?>[] fields =
         Stream.of(type.getRecordComponents())
             .map(RecordComponent::getType)
             .toArray(Class<?>[]::new);
     Object[] values = new Object[fields.length];
-    Arrays.setAll(values, i -> sample(fields[i], 10 + i));
+    Arrays.setAll(values, i -> sample(fields[i], first + i));
     try {
       return (Command) type.getDeclaredConstructor(fields).newInstance(values);
     } catch (ReflectiveOperationException e) {
