@@ -277,7 +277,7 @@ class ViewReaderTest {
         new ViewReader(
             loop,
             views,
-            () -> null,
+            Optional::empty,
             new ReaderThreads(threads, queued::add),
             new MemoryBudget(loop, 1 << 20),
             40_000);
@@ -336,7 +336,7 @@ class ViewReaderTest {
         new ViewReader(
             loop,
             views,
-            () -> null,
+            Optional::empty,
             new ReaderThreads(threads, threads),
             new MemoryBudget(loop, 1 << 20),
             1 << 20);
