@@ -6,7 +6,7 @@ import synod.storage.file.DiskUse;
 /**
  * What the node's guardian publishes about the data directory. It measures once a second.
  *
- * @param refusesAccepts whether the acceptor has been told that the disk is nearly full
+ * @param refusesAccepts whether the disk is so full that the acceptor refuses new values
  * @param whyNoRepair why the data cannot be moved aside for a repair; empty if it can
  */
 public record DiskStatus(DiskUse use, boolean refusesAccepts, Optional<String> whyNoRepair) {
