@@ -55,6 +55,7 @@ import synod.node.state.Publisher;
 import synod.node.state.ReadConfirmation;
 import synod.node.state.ReportTrigger;
 import synod.node.state.RequestQueue;
+import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
 import synod.paxos.Role;
 import synod.paxos.acceptor.AcceptorLog;
@@ -104,7 +105,7 @@ public final class NodeWiring {
   // Shared objects, which are not facts
   final ReadViews views = new ReadViews();
   final NodeEvents events = new NodeEvents();
-  final RequestQueue queue = new RequestQueue(() -> summary().isUp(Role.GATEWAY));
+  final RequestQueue queue = new RequestQueue(this::isGatewayUp);
   final FactWaiters waiters = new FactWaiters(() -> learner.status().get().revision());
   final AccessKnowledge access;
   private final ReportTrigger report = new ReportTrigger();
@@ -149,6 +150,10 @@ public final class NodeWiring {
         learner.status().get(),
         disk.get().refusesAccepts(),
         isStopping.get());
+  }
+
+  private boolean isGatewayUp() {
+    return roles.get().getOrDefault(Role.GATEWAY, RoleStatus.INITIAL).state() == RoleState.UP;
   }
 
   public NodeMonitor monitor() {
@@ -313,6 +318,8 @@ public final class NodeWiring {
             queue,
             views,
             this::summary,
+            membership.view().fact(),
+            roles.fact(),
             access,
             membership.limits().fact(),
             learner.replica().fact(),

@@ -134,7 +134,7 @@ final class Admission {
    * request can be answered without the learner, so clients should try another node immediately.
    */
   private Optional<String> stoppedLearner() {
-    RoleStatus learner = inputs.summary().get().roles().get(Role.LEARNER);
+    RoleStatus learner = inputs.roles().get().get(Role.LEARNER);
     if (learner == null) {
       return Optional.empty();
     } else if (learner.state() == RoleState.FAILED) {

@@ -1,6 +1,8 @@
 package synod.node.request;
 
+import java.util.Map;
 import java.util.function.Supplier;
+import synod.membership.MembershipView;
 import synod.node.config.NodeConfig;
 import synod.node.state.AccessKnowledge;
 import synod.node.state.AdmissionLimits;
@@ -9,18 +11,24 @@ import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaSize;
 import synod.node.state.ReplicaView;
 import synod.node.state.RequestQueue;
+import synod.node.state.RoleStatus;
+import synod.paxos.Role;
 import synod.store.ReadViews;
 
 /**
  * What the entrance for requests reads, and the queue in which it hands them to the gateway.
  *
  * @param views the read views of this node's replica
+ * @param summary explains a refusal. It is built at each read, so the checks that every request
+ *     passes use the single facts
  */
 public record RequestInputs(
     NodeConfig config,
     RequestQueue queue,
     ReadViews views,
     Supplier<NodeSummary> summary,
+    Fact<MembershipView> membership,
+    Fact<Map<Role, RoleStatus>> roles,
     AccessKnowledge access,
     Fact<AdmissionLimits> limits,
     Fact<ReplicaView> replica,

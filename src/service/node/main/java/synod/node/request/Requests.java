@@ -151,7 +151,7 @@ public final class Requests {
               : "this node runs no gateway; send the request to another member");
     }
     // The replica of such a node is no longer updated, and neither are its users and roles.
-    MemberState membership = inputs.summary().get().membership();
+    MemberState membership = inputs.membership().get().state();
     return membership.kind().isIsolated() || membership instanceof MemberState.Removed
         ? membership.problem()
         : Optional.empty();
