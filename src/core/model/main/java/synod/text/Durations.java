@@ -40,4 +40,14 @@ public final class Durations {
         ? duration.toSeconds() + "s"
         : duration.toMillis() + "ms";
   }
+
+  /** Formats a duration for a person, as in {@code 500 ms}, {@code 1.8 s} and {@code 10 s}. */
+  public static String readable(Duration duration) {
+    long millis = duration.toMillis();
+    if (millis < 1000) {
+      return millis + " ms";
+    }
+    long tenths = (millis + 50) / 100;
+    return tenths / 10 + (tenths % 10 == 0 ? "" : "." + tenths % 10) + " s";
+  }
 }

@@ -124,8 +124,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
     return target.equals("System.out") || target.equals("System.err");
   }
 
-  private static String message(ILoggingEvent event) {
-    return Launcher.CURRENT.adapt(String.valueOf(event.getFormattedMessage()));
+  /** Puts the launcher's name into advice, but not into a key that looks like a command. */
+  static String message(ILoggingEvent event, Launcher launcher) {
+    String text = String.valueOf(event.getFormattedMessage());
+    return Log.quotesClients(event.getLoggerName()) ? text : launcher.adapt(text);
   }
 
   /** Applies the limit of {@link Log} to the lines of Akka, Netty and all other libraries. */
@@ -206,7 +208,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
       field(line, "ts", time.format(event.getInstant()));
       field(line, "logger", event.getLoggerName());
       field(line, "node", System.getProperty("synod.node", ""));
-      field(line, "msg", message(event));
+      field(line, "msg", message(event, Launcher.CURRENT));
       field(line, "stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
       return line.append("}\n").toString();
     }
@@ -220,7 +222,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
   }
 
-  /** One line per event: time, level, node, logger and message, followed by any stack trace. */
+  /**
+   * One line per event: time, level and message, followed by any stack trace. A message that does
+   * not begin with the node's name is preceded by the node and the logger.
+   */
   static final class Line extends LayoutBase<ILoggingEvent> {
     private final DateTimeFormatter time =
         DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSXXX").withZone(ZoneId.systemDefault());
@@ -229,16 +234,17 @@ public final class Logging extends ContextAwareBase implements Configurator {
     public String doLayout(ILoggingEvent event) {
       String level = event.getLevel().toString();
       String logger = event.getLoggerName();
+      // Read the node name for each line, because logging may start before the name is known.
+      String node = System.getProperty("synod.node", "-");
+      String message = message(event, Launcher.CURRENT);
+      boolean namesNode = message.startsWith(node + " ") || message.startsWith(node + ": ");
       return new StringBuilder(time.format(event.getInstant()))
           .append(' ')
           .append(level)
           .append(" ".repeat(6 - level.length()))
-          // Read the node name for each line, because logging may start before the name is known.
-          .append(System.getProperty("synod.node", "-"))
-          .append(' ')
-          .append(logger.substring(logger.lastIndexOf('.') + 1))
-          .append(" - ")
-          .append(message(event))
+          .append(
+              namesNode ? "" : node + " " + logger.substring(logger.lastIndexOf('.') + 1) + " - ")
+          .append(message)
           .append(System.lineSeparator())
           .append(ThrowableProxyUtil.asString(event.getThrowableProxy()))
           .toString();

@@ -14,21 +14,26 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import synod.cli.io.Launcher;
+import synod.log.Log;
 
 class LoggingTest {
   private static String line(Level level, Throwable failure) {
     Logger logger = new LoggerContext().getLogger("synod.node.events");
     return new Logging.Line()
-        .doLayout(new LoggingEvent("", logger, level, "{} is up", failure, new Object[] {"n1"}));
+        .doLayout(
+            new LoggingEvent("", logger, level, "{} is up", failure, new Object[] {"a peer"}));
   }
 
   @Test
   void aLineHasTimeLevelNodeLoggerAndMessage() {
     assertThat(line(Level.INFO, null))
-        .matches("[-0-9]{10} [:0-9]{8}\\.\\d{3}(Z|[-+][:0-9]{5}) INFO  \\S+ events - n1 is up\\R");
+        .matches(
+            "[-0-9]{10} [:0-9]{8}\\.\\d{3}(Z|[-+][:0-9]{5}) INFO  \\S+ events - a peer is up\\R");
   }
 
   @Test
@@ -73,7 +78,7 @@ class LoggingTest {
   void aStackTraceFollowsWithItsCauses() {
     assertThat(line(Level.ERROR, new IllegalStateException("outer", new Error("inner"))))
         .containsPattern(
-            " ERROR \\S+ events - n1 is up\\Rjava.lang.IllegalStateException: outer\\R\\tat ")
+            " ERROR \\S+ events - a peer is up\\Rjava.lang.IllegalStateException: outer\\R\\tat ")
         .contains("Caused by: java.lang.Error: inner")
         .endsWith(System.lineSeparator());
   }
@@ -97,5 +102,28 @@ class LoggingTest {
     new Logging.Queued(pipe).doAppend(new LoggingEvent("", logger, Level.WARN, "slow", null, null));
     resumed.complete(null);
     assertThat(written.join()).isEqualTo("slow");
+  }
+
+  @Test
+  void aLineNamesItsNodeOnce() {
+    String message = System.getProperty("synod.node", "-") + " acceptor is up";
+    assertThat(new Logging.Line().doLayout(event("synod.events", message)))
+        .endsWith(" INFO  " + message + System.lineSeparator());
+  }
+
+  @Test
+  void adviceNamesTheLauncherButAKeyThatLooksLikeAdviceIsUnchanged() {
+    Launcher launcher = new Launcher("scripts/synod");
+    String text = "\"synod health\"";
+    assertThat(Logging.message(event("synod.events", text), launcher))
+        .isEqualTo("\"scripts/synod health\"");
+    for (String logger : List.of(Log.VERBOSE + ".requests", Log.AUDIT, Log.SLOW)) {
+      assertThat(Logging.message(event(logger, text), launcher)).isEqualTo(text);
+    }
+  }
+
+  private static LoggingEvent event(String logger, String message) {
+    return new LoggingEvent(
+        "", new LoggerContext().getLogger(logger), Level.INFO, message, null, null);
   }
 }

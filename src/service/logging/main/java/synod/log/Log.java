@@ -28,6 +28,12 @@ public final class Log {
   /** The parent of the loggers that show requests and their keys, at the level DEBUG. */
   public static final String VERBOSE = "synod.verbose";
 
+  /** The logger of failed logins, refused requests and changes of the users. */
+  public static final String AUDIT = "synod.audit";
+
+  /** The logger of slow requests. */
+  public static final String SLOW = "synod.slow";
+
   /** The default limit, which is far above the rate of any line in a healthy cluster. */
   private static final int MAX_LINES = 100;
 
@@ -40,6 +46,11 @@ public final class Log {
   private Log(Logger logger, LogRateLimiter limit) {
     this.logger = logger;
     this.limit = limit;
+  }
+
+  /** Whether the lines of a logger quote keys or names that clients have chosen. */
+  public static boolean quotesClients(String logger) {
+    return logger.startsWith(VERBOSE) || logger.equals(AUDIT) || logger.equals(SLOW);
   }
 
   public static Log of(Class<?> owner) {

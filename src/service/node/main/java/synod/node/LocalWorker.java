@@ -48,15 +48,14 @@ public final class LocalWorker implements Worker {
     }
     String node = replica.api().config().self().name();
     String request = Descriptions.of(operation);
-    String client = "its application";
+
     long start = System.nanoTime();
-    RequestLog.received(node, request, client);
+    RequestLog.received(node, request, "its application");
     execute(
         operation,
         timeout,
         outcome -> {
-          RequestLog.answered(
-              node, request, client, Descriptions.of(outcome), System.nanoTime() - start);
+          RequestLog.answered(node, request, Descriptions.of(outcome), System.nanoTime() - start);
           whenDone.accept(outcome);
         });
   }

@@ -19,7 +19,6 @@ public final class AuditLog {
   private static final int MAX_CHANGE_LINES = 1_000;
 
   private static final int MAX_CHARACTERS = 256;
-  private static final String NAME = "synod.audit";
 
   private final Log warnings;
   private final Log changeLog;
@@ -34,8 +33,8 @@ public final class AuditLog {
    * @param timer runs a task after a delay
    */
   public AuditLog(BiConsumer<Duration, Runnable> timer) {
-    warnings = Log.limited(NAME, MAX_LINES, timer);
-    changeLog = Log.limited(NAME, MAX_CHANGE_LINES, timer);
+    warnings = Log.limited(Log.AUDIT, MAX_LINES, timer);
+    changeLog = Log.limited(Log.AUDIT, MAX_CHANGE_LINES, timer);
   }
 
   public Counts counts() {

@@ -76,6 +76,12 @@ public final class Caller {
     return !needsToken() && principal().equals(Principal.NOBODY);
   }
 
+  /** Whether the caller has valid credentials, or needs none to read keys. */
+  public boolean isAuthenticated() {
+    Decision decision = check(Requirement.READ_KEYS);
+    return decision == Decision.ALLOWED || decision == Decision.DENIED;
+  }
+
   /** Decides whether the caller meets a requirement now. */
   public Decision check(Requirement needed) {
     if (needed == Requirement.NONE) {

@@ -13,7 +13,7 @@ public final class SlowRequests {
   /** The default of etcd's {@code --warning-unary-request-duration}. */
   static final Duration THRESHOLD = Duration.ofMillis(300);
 
-  private static final Log LOG = Log.of("synod.slow");
+  private static final Log LOG = Log.of(Log.SLOW);
 
   private SlowRequests() {}
 

@@ -32,20 +32,40 @@ class VerboseLogIT {
               "n1 forwards PUT apple to its own proposer",
               "n1 proposes PUT apple in slot N at 1.n1",
               "n1 accepts PUT apple in slot N at 1.n1",
-              "n1 learns that PUT apple is chosen in slot N at 1.n1 by the quorum n1",
+              "n1 learns that PUT apple is chosen in slot N at 1.n1 by n1",
               "n1 applies PUT apple from slot N",
-              "n1 answers PUT apple (6 B) from 127.0.0.1 (Java client) with ok for slot N after N ms",
+              "n1 answers PUT apple (6 B) with ok for slot N after N ms",
               "n1 receives GET apple from 127.0.0.1 (HTTP)",
-              "n1 answers GET apple from 127.0.0.1 (HTTP) with status 200 after N ms",
+              "n1 answers GET apple with status 200 after N ms",
               "n1 receives DELETE \"a\\x0a\" from 127.0.0.1 (etcd's API)",
               "n1 forwards DELETE \"a\\x0a\" to its own proposer",
               "n1 proposes DELETE \"a\\x0a\" in slot N at 1.n1",
               "n1 accepts DELETE \"a\\x0a\" in slot N at 1.n1",
-              "n1 learns that DELETE \"a\\x0a\" is chosen in slot N at 1.n1 by the quorum n1",
+              "n1 learns that DELETE \"a\\x0a\" is chosen in slot N at 1.n1 by n1",
               "n1 applies DELETE \"a\\x0a\" from slot N",
-              "n1 answers DELETE \"a\\x0a\" from 127.0.0.1 (etcd's API) with ok after N ms",
+              "n1 answers DELETE \"a\\x0a\" with ok after N ms",
               "n1 receives GET apple from its application",
-              "n1 answers GET apple from its application with the state at slot N after N ms");
+              "n1 answers GET apple with the state at slot N after N ms");
+    } finally {
+      node.close();
+    }
+  }
+
+  @Test
+  void unauthenticatedRequestsAreNotLogged(@TempDir Path directory) throws Exception {
+    OneNode node = new OneNode(directory);
+    try {
+      node.send("POST", "/v3/auth/user/add", "{\"name\": \"root\", \"password\": \"secret\"}");
+      node.send("POST", "/v3/auth/user/grant", "{\"user\": \"root\", \"role\": \"root\"}");
+      node.send("POST", "/v3/auth/enable", "{}");
+      try (CapturedLog log = new CapturedLog(Log.VERBOSE, Level.DEBUG)) {
+        node.send("PUT", "/v1/kv/apple", "red");
+        node.send("POST", "/anything", "");
+        node.send("POST", "/v3/auth/authenticate", "{\"name\": \"root\", \"password\": \"guess\"}");
+
+        assertThat(log.warnings())
+            .noneMatch(line -> line.getFormattedMessage().contains(" receives "));
+      }
     } finally {
       node.close();
     }

@@ -57,7 +57,8 @@ public final class NodeCommand implements Runnable {
     Config config = options.load();
     NodeConfig node = ConfigReader.read(config, name);
     System.setProperty("synod.node", name);
-    Log.of(NodeCommand.class).info("{} has read {}", name, options.files().sources());
+    Log log = Log.of(NodeCommand.class);
+    options.files().sources().forEach(source -> log.info("{} has read {}", name, source));
     if (verbose) {
       ((Logger) LoggerFactory.getLogger(Log.VERBOSE)).setLevel(Level.DEBUG);
     }

@@ -58,12 +58,12 @@ final class NodeProcess {
     String name = config.self().name();
     // The log pattern uses this property to include the node name in each line.
     System.setProperty("synod.node", name);
-    Log.of(NodeProcess.class)
-        .info(
-            "{} is starting with the data in {}. It serves once it has a quorum; a new cluster needs all of {}, unless it is bootstrapped.",
-            name,
-            config.dataDirectory(),
-            String.join(", ", config.quorums().acceptors()));
+    Log log = Log.of(NodeProcess.class);
+    log.info("{} is starting with the data in {}", name, config.dataDirectory());
+    log.info(
+        "{} serves once it has a quorum; a new cluster first waits for {}",
+        name,
+        String.join(", ", config.quorums().acceptors()));
     NodeProcess process = new NodeProcess(config);
     PidFile.awaitOwn()
         .ifPresent(file -> runAsDaemon("pid-file", () -> process.stopOnRequest(file)));
@@ -79,6 +79,7 @@ final class NodeProcess {
           return node;
         },
         whenReady);
+    log.info("{} has stopped", name);
     LogQueue.SHARED.flush();
     if (!process.stopRequested) {
       throw new CommandFailedException(name + " stopped unexpectedly; its log says why");
@@ -112,7 +113,7 @@ final class NodeProcess {
 
   private void stopOnRequest(PidFile file) {
     String reason = file.awaitStop();
-    Log.of(NodeProcess.class).info("The node stops, because {}.", reason);
+    Log.of(NodeProcess.class).info("{} stops, because {}", config.self().name(), reason);
     stop();
   }
 

@@ -73,14 +73,12 @@ public record ConfigFiles(
   }
 
   /** Names the files that {@link #load} reads, for a message. */
-  public String sources() {
-    return membersFile()
+  public List<String> sources() {
+    return List.of(
+        membersFile().map(file -> file.toAbsolutePath().toString()).orElse("the built-in members"),
+        settingsFile()
             .map(file -> file.toAbsolutePath().toString())
-            .orElse("the built-in members")
-        + " and "
-        + settingsFile()
-            .map(file -> file.toAbsolutePath().toString())
-            .orElse("the built-in settings");
+            .orElse("the built-in settings"));
   }
 
   /**

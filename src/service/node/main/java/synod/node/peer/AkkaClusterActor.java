@@ -141,7 +141,10 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
         stage = Stage.REMOVED;
       } else if (stage == Stage.JOINING) {
         stage = Stage.JOINED;
-        LOG.info("{} has joined the Akka cluster through {}", member.address(), joinedThrough);
+        LOG.info(
+            "{} has joined the Akka cluster through {}",
+            node.name(),
+            String.join(", ", joinedThrough));
       }
     } else if (member.status().equals(MemberStatus.removed())) {
       met.remove(AkkaProcess.of(member.getRoles()));

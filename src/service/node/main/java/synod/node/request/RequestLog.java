@@ -11,7 +11,8 @@ import synod.store.log.Descriptions;
 
 /**
  * The access log of all APIs: one line when a request arrives, and one when it is answered. Callers
- * ask {@link #isOn} before they describe a request with {@link Descriptions}. Thread-safe.
+ * ask {@link #isOn} before they describe a request with {@link Descriptions}. They leave the
+ * requests of unauthenticated clients to the audit log, which has a rate limit. Thread-safe.
  */
 public final class RequestLog {
   private static final Log LOG = Log.of(Log.VERBOSE + ".requests");
@@ -45,14 +46,8 @@ public final class RequestLog {
     LOG.debug("{} receives {} from {}", node, request, client);
   }
 
-  public static void answered(
-      String node, String request, String client, String answer, long nanos) {
+  public static void answered(String node, String request, String answer, long nanos) {
     LOG.debug(
-        "{} answers {} from {} with {} after {} ms",
-        node,
-        request,
-        client,
-        answer,
-        Math.round(nanos / 1e5) / 10.0);
+        "{} answers {} with {} after {} ms", node, request, answer, Math.round(nanos / 1e5) / 10.0);
   }
 }

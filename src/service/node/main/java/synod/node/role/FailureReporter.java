@@ -41,7 +41,7 @@ final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtoc
       throw restart;
     } catch (RuntimeException failure) {
       lifecycle.failed(failure);
-      LOG.error("{} failed and is restarted", role.label(), failure);
+      LOG.error("the {} has thrown this exception:", role.label(), failure);
       throw failure;
     }
   }

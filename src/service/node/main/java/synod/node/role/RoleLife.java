@@ -26,6 +26,7 @@ import synod.node.message.RoleProtocol;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.RoleLifecycle;
 import synod.paxos.Role;
+import synod.text.Durations;
 
 /**
  * One life of a role's actor, from a start or restart until the next failure. Each stage is a
@@ -130,13 +131,16 @@ final class RoleLife {
   }
 
   private Behavior<RoleProtocol> start() {
+    long downtime = lifecycle.downtimeLeft();
     if (number > 1) {
       LOG.info(
-          "{} {} was restarted by its supervisor, and is down until it has recovered",
+          "{} {} is restarted by its supervisor{}",
           env.node().name(),
-          role.label());
+          role.label(),
+          downtime > 0
+              ? ", but stays down for " + Durations.readable(Duration.ofNanos(downtime))
+              : "");
     }
-    long downtime = lifecycle.downtimeLeft();
     Behavior<RoleProtocol> first = downtime > 0 ? down(Duration.ofNanos(downtime)) : recover();
     RuntimeException storageFailure = lifecycle.storageFailure();
     if (storageFailure != null) {
@@ -243,7 +247,7 @@ final class RoleLife {
   /** Fails, so that the supervisor restarts the role as it would after any other failure. */
   private Behavior<RoleProtocol> onStop(RoleMessage.Stop stop) {
     lifecycle.stopped(stop.downtime());
-    throw new IntendedRestart("stopped by chaos for " + stop.downtime().toMillis() + " ms");
+    throw new IntendedRestart("stopped by chaos for " + Durations.readable(stop.downtime()));
   }
 
   private Behavior<RoleProtocol> onStorageLost(RoleMessage.StorageLost lost) {

@@ -57,7 +57,7 @@ final class StepLog {
     } else if (message instanceof Message.ChosenHere notice) {
       chosen = Descriptions.writes(notice.value());
     } else if (message instanceof Message.Submit batch) {
-      String remark = batch.id() > submitted ? "" : " again; a copy in a second slot has no effect";
+      String remark = batch.id() > submitted ? "" : " again; it takes effect only once";
       submitted = Math.max(submitted, batch.id());
       Descriptions.writes(EntryCodec.encode(0, List.of(batch.commands())))
           .ifPresent(
@@ -81,7 +81,7 @@ final class StepLog {
                       "{} accepts {} in slot {} at {}", node, text, entry.slot(), entry.ballot()));
     } else if (event instanceof ProtocolEvent.SlotChosen choice && chosen.isPresent()) {
       LOG.debug(
-          "{} learns that {} is chosen in slot {} at {} by the quorum {}",
+          "{} learns that {} is chosen in slot {} at {} by {}",
           node,
           chosen.get(),
           choice.slot(),

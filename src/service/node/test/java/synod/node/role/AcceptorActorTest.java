@@ -56,8 +56,7 @@ class AcceptorActorTest {
     assertThat(next(proposer, Message.class)).isEqualTo(new Message.Rejected(LOW, HIGH));
   }
 
-  @Test
-  void reportsWhatItRecoveredWhenItsDowntimeIsEndedEarly() {
+  private List<ProtocolEvent> recordEvents() {
     List<ProtocolEvent> events = new CopyOnWriteArrayList<>();
     node.context
         .events()
@@ -67,6 +66,28 @@ class AcceptorActorTest {
                 events.add(step.event());
               }
             });
+    return events;
+  }
+
+  @Test
+  void aRejectionIsSentAtOnceButReportedAfterThePromiseThatCausedIt() {
+    List<ProtocolEvent> events = recordEvents();
+    node.disk.hold();
+    acceptor.tell(paxos(new Message.Prepare(HIGH, 1)));
+    acceptor.tell(paxos(new Message.Prepare(LOW, 1)));
+    assertThat(next(proposer, Message.class)).isEqualTo(new Message.Rejected(LOW, HIGH));
+
+    node.disk.release();
+    TestCluster.await(() -> events.size() == 2, "both decisions are reported");
+    assertThat(events)
+        .containsExactly(
+            new ProtocolEvent.PromiseSent(HIGH, List.of()),
+            new ProtocolEvent.BallotRejected(LOW, HIGH));
+  }
+
+  @Test
+  void reportsWhatItRecoveredWhenItsDowntimeIsEndedEarly() {
+    List<ProtocolEvent> events = recordEvents();
     acceptor.tell(paxos(new Message.Accept(HIGH, 7, new byte[] {42})));
     next(proposer, Message.Accepted.class);
 
