@@ -171,12 +171,24 @@ class SharedHomeIT {
     succeed("install");
     assertThat(settings).content().doesNotContain("chaos");
 
-    succeed("install", "--chaos");
+    assertThat(succeed("install", "--chaos")).contains("chaos on");
+    assertThat(succeed("install")).contains("chaos on");
+
+    succeed("install", "--allow-chaos");
     assertThat(succeed("install", "--config", "/dev/null")).contains("chaos allowed");
     assertThat(settings).content().contains("synod.chaos.http = on");
 
     succeed("install", "--no-chaos");
     assertThat(settings).content().doesNotContain("chaos");
+  }
+
+  @Test
+  void theChoiceThatAnOlderReleaseHasStoredStartsNoFailures() throws IOException {
+    hosts("n1 lab1");
+    succeed("install");
+    Files.createFile(home.resolve("synod-n1/etc/chaos"));
+
+    assertThat(succeed("install")).contains("chaos allowed");
   }
 
   @Test

@@ -29,6 +29,7 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.LocalNode.ProcessState;
 import synod.cli.local.NewClusterOptions;
+import synod.cli.local.NodeFlag;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.RollingRestart;
 import synod.cli.node.RevisionOptions;
@@ -78,7 +79,17 @@ final class ClusterCommand {
       @Option(
               names = "--verbose",
               description = "Log each request with its key, and each step of Paxos.")
-          boolean verbose) {
+          boolean verbose,
+      @Option(
+              names = "--chaos",
+              description =
+                  "Make the acceptors fail at random, with the schedule of application.conf, until \"synod chaos off\".")
+          boolean chaos,
+      @Option(
+              names = "--allow-chaos",
+              description =
+                  "Allow \"synod chaos\" and the live page to stop roles. A local cluster allows that unless its settings forbid it.")
+          boolean allowsChaos) {
     long begin = System.nanoTime();
     LocalCluster cluster;
     try (options) {
@@ -88,14 +99,10 @@ final class ClusterCommand {
             if (cluster.nodes().stream().allMatch(LocalNode::isAlive)) {
               say("all %d nodes are running already", cluster.nodes().size());
             }
-            boolean isRunning = cluster.nodes().stream().anyMatch(LocalNode::isAlive);
-            if (verbose || !isRunning) {
-              cluster.setVerbose(verbose);
-            }
-            if (verbose && isRunning) {
-              say(
-                  "running nodes keep their log level; \"synod log-level synod.verbose debug\" changes it");
-            }
+            setFlag(cluster, NodeFlag.VERBOSE, verbose, "log-level synod.verbose debug");
+            setFlag(cluster, NodeFlag.CHAOS, chaos, "chaos on");
+            setFlag(cluster, NodeFlag.ALLOW_CHAOS, allowsChaos, command("rolling-restart"));
+            reportChaos(cluster, cluster.nodes().stream().filter(node -> !node.isAlive()).toList());
             reportOlderCode(cluster);
             cluster.start(cluster.startTimeout(), this::say);
           });
@@ -115,13 +122,45 @@ final class ClusterCommand {
     }
   }
 
+  /**
+   * Stores an option for the nodes. While any node runs, an option that is left out keeps its
+   * value.
+   *
+   * @param remedy the command that has the option's effect on running nodes
+   */
+  private void setFlag(LocalCluster cluster, NodeFlag flag, boolean isGiven, String remedy) {
+    boolean isRunning = cluster.nodes().stream().anyMatch(LocalNode::isAlive);
+    if (isGiven || !isRunning) {
+      cluster.set(flag, isGiven);
+    }
+    if (isGiven && isRunning) {
+      say(
+          "--%s does not change nodes that are running; for them, run \"synod %s\"",
+          flag.label(), remedy);
+    }
+  }
+
+  private void reportChaos(LocalCluster cluster, List<LocalNode> starting) {
+    if (cluster.has(NodeFlag.CHAOS) && !starting.isEmpty()) {
+      say(
+          "chaos is on for %s: acceptors fail at random until \"synod chaos off\"",
+          LocalCluster.names(starting));
+    }
+  }
+
+  /** Returns the arguments that run a subcommand on this cluster. */
+  private String command(String name) {
+    return "cluster "
+        + name
+        + (directory.equals(Path.of(LocalCluster.DIRECTORY)) ? "" : " --dir " + directory);
+  }
+
   private void reportOlderCode(LocalCluster cluster) {
     List<LocalNode> old = cluster.nodes().stream().filter(LocalNode::runsOlderCode).toList();
     if (!old.isEmpty()) {
       say(
-          "an older build still runs on %s; \"synod cluster rolling-restart%s\" switches to the new one",
-          LocalCluster.names(old),
-          directory.equals(Path.of(LocalCluster.DIRECTORY)) ? "" : " --dir " + directory);
+          "an older build still runs on %s; \"synod %s\" switches to the new one",
+          LocalCluster.names(old), command("rolling-restart"));
     }
   }
 
@@ -130,6 +169,7 @@ final class ClusterCommand {
     if (!LocalCluster.clusterFileHere().equals(Optional.of(file))) {
       say("other commands reach this cluster with --cluster %s", directory.resolve("cluster.conf"));
     }
+    say("the live page is at %s/", gateway.url());
     // The client port serves etcd's API too, and a running node is sure to own that port.
     say("etcdctl reaches this cluster with --endpoints=%s", gateway.url());
   }
@@ -231,6 +271,7 @@ final class ClusterCommand {
           }
           cluster.start(node, START_TIMEOUT, this::say);
           say("restarted %s", node.name());
+          reportChaos(cluster, List.of(node));
         });
     reportOlderCode(cluster);
   }
@@ -248,6 +289,7 @@ final class ClusterCommand {
             requireNone(
                 RollingRestart.run(
                     cluster, LocalNode::start, START_TIMEOUT, STOP_TIMEOUT, this::say)));
+    reportChaos(cluster, cluster.nodes());
   }
 
   private void each(List<String> names, Consumer<LocalNode> action) {

@@ -234,17 +234,22 @@ public final class LocalCluster {
                     "no node is named " + name + ": the nodes are " + names(nodes)));
   }
 
-  /** Sets whether the nodes that start from now on get the option {@code --verbose}. */
-  public void setVerbose(boolean isVerbose) {
+  /** Whether the nodes that start from now on get an option. */
+  public boolean has(NodeFlag flag) {
+    return Files.exists(files.flag(flag));
+  }
+
+  /** Sets whether the nodes that start from now on get an option. */
+  public void set(NodeFlag flag, boolean isOn) {
     try {
-      if (isVerbose) {
-        Files.writeString(files.verbose(), "");
+      if (isOn) {
+        Files.writeString(files.flag(flag), "");
       } else {
-        Files.deleteIfExists(files.verbose());
+        Files.deleteIfExists(files.flag(flag));
       }
     } catch (IOException e) {
       throw new CommandFailedException(
-          "can't write " + files.verbose() + ": " + Causes.message(e), e);
+          "can't write " + files.flag(flag) + ": " + Causes.message(e), e);
     }
   }
 

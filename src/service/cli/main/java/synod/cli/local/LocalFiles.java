@@ -26,7 +26,7 @@ import synod.storage.file.StorageRefusedException;
  * run/NODE.pid.stop  asks the node to stop, on a system without signals
  * run/NODE.host      the machine on which that process id is valid, since others may see the directory
  * run/tokens         the token that commands use for health checks if no tokens are configured
- * run/verbose        exists if the cluster was started with --verbose
+ * run/FLAG           exists if the cluster was started with that {@link NodeFlag}, such as run/verbose
  * run/lock           held by a command that starts or stops nodes
  * </pre>
  */
@@ -99,8 +99,8 @@ public record LocalFiles(Path directory) {
     return tokens();
   }
 
-  Path verbose() {
-    return run().resolve("verbose");
+  Path flag(NodeFlag flag) {
+    return run().resolve(flag.label());
   }
 
   Path lock() {
@@ -118,8 +118,10 @@ public record LocalFiles(Path directory) {
                 settings().toString(),
                 "--data",
                 data().toString()));
-    if (Files.exists(verbose())) {
-      arguments.add("--verbose");
+    for (NodeFlag flag : NodeFlag.values()) {
+      if (Files.exists(flag(flag))) {
+        arguments.add("--" + flag.label());
+      }
     }
     return arguments;
   }

@@ -57,7 +57,8 @@ class ConfigCommandTest {
   void chaosOverHttpNeedsItsOption() {
     assertThat(check("n1")).isZero();
     assertThat(out.toString()).containsPattern("synod.chaos.http .*\"off\"");
-    assertThat(check("n1", "--chaos")).isZero();
+    assertThat(check("n1", "--allow-chaos")).isZero();
+    assertThat(out.toString()).doesNotContainPattern("synod.chaos.roles .*acceptor");
     assertThat(out.toString()).containsPattern("synod.chaos.http +command line.*\"on\"");
   }
 
@@ -79,5 +80,13 @@ class ConfigCommandTest {
     assertThat(err.toString()).isEmpty();
     assertThat(check("n1", "--config", "nowhere.conf")).isEqualTo(2);
     assertThat(err.toString()).startsWith("synod: nowhere.conf: no such file");
+  }
+
+  @Test
+  void theChaosOptionAddsTheAcceptorToTheRolesThatFail() {
+    assertThat(check("n1", "--chaos", "-D", "synod.chaos.roles=[learner]")).isZero();
+    assertThat(out.toString())
+        .containsPattern("synod.chaos.roles .*acceptor.*learner")
+        .containsPattern("synod.chaos.http +command line");
   }
 }

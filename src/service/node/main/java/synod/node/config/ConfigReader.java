@@ -3,6 +3,7 @@ package synod.node.config;
 import static java.util.Objects.requireNonNull;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +51,7 @@ public final class ConfigReader {
   private static final String LIBRARY = "synod.storage.library-directory";
   private static final String BACKUP_DIRECTORY = "synod.backup.directory";
   private static final String BACKUP_INTERVAL = "synod.backup.interval";
+  private static final String CHAOS_ROLES = "synod.chaos.roles";
   private static final String DOWN_MIN = "synod.chaos.downtime-min";
   private static final String DOWN_MAX = "synod.chaos.downtime-max";
 
@@ -82,6 +85,19 @@ public final class ConfigReader {
    */
   public static NodeConfig read(Config config, String nodeName) {
     return new ConfigReader(config).read(nodeName);
+  }
+
+  /**
+   * Adds the acceptor to the roles that chaos stops at random.
+   *
+   * @throws ConfigurationException if the configured roles are not a list
+   */
+  public static Config withFailingAcceptor(Config config) {
+    ConfigReader reader = new ConfigReader(config);
+    Set<String> roles = new TreeSet<>(reader.settings.words(CHAOS_ROLES));
+    reader.failIfWrong();
+    roles.add(Role.ACCEPTOR.label());
+    return config.withValue(CHAOS_ROLES, ConfigValueFactory.fromIterable(roles, "--chaos"));
   }
 
   /**
@@ -344,7 +360,7 @@ public final class ConfigReader {
   private NodeConfig.Chaos chaos() {
     NodeConfig.Chaos chaos =
         new NodeConfig.Chaos(
-            roles(settings, "synod.chaos.roles"),
+            roles(settings, CHAOS_ROLES),
             settings.duration("synod.chaos.mean-time-between-failures"),
             settings.duration(DOWN_MIN),
             settings.duration(DOWN_MAX),

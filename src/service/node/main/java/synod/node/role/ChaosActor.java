@@ -10,10 +10,13 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.log.Log;
 import synod.node.admin.ChaosResult;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
@@ -24,6 +27,7 @@ import synod.node.runtime.NodeContext;
 import synod.node.state.NodeSummary;
 import synod.node.state.RoleState;
 import synod.paxos.Role;
+import synod.text.Durations;
 
 /**
  * The chaos scheduler: stops this node's roles by making them fail, at random times or on request.
@@ -32,6 +36,8 @@ import synod.paxos.Role;
  * and the intervals between its stops are drawn from an exponential distribution.
  */
 public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
+  private static final Log LOG = Log.of(ChaosActor.class);
+
   /** Timer message: a role is due to be stopped. */
   private record Due(Role role) implements ChaosMessage {}
 
@@ -59,6 +65,12 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
       randoms.put(role, new SplittableRandom(nodeSeed + role.ordinal()));
     }
     schedule.roles().forEach(this::scheduleNext);
+    if (!schedule.roles().isEmpty()) {
+      LOG.info("{}", describeSchedule());
+      if (node.config().security().chaosOverHttp()) {
+        LOG.info("{} ends these failures after \"synod chaos off\"", node.name());
+      }
+    }
   }
 
   public static Behavior<ChaosMessage> create(
@@ -95,7 +107,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     }
     Duration downtime = requestedDowntime != null ? requestedDowntime : drawDowntime(role);
     roles.get(role).send(new RoleMessage.Stop(downtime));
-    return new ChaosResult(true, target + " is stopped for " + downtime.toMillis() + " ms");
+    return new ChaosResult(true, target + " is stopped for " + Durations.readable(downtime));
   }
 
   private Behavior<ChaosMessage> onKillAfterProposing(ChaosMessage.KillAfterProposing kill) {
@@ -134,18 +146,28 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
             schedule.seed());
     timers.cancelAll();
     schedule.roles().forEach(this::scheduleNext);
+    LOG.info("{}", describeSchedule());
     change.replyTo().tell(new ChaosResult(true, describeSchedule()));
     return this;
   }
 
   private String describeSchedule() {
     if (schedule.roles().isEmpty()) {
-      return "chaos is off on " + node.name();
+      return node.name() + " has chaos off";
     }
-    String targets =
-        String.join(", ", schedule.roles().stream().map(Role::label).sorted().toList());
-    long mean = schedule.meanTimeBetweenFailures().toMillis();
-    return "chaos stops " + targets + " of " + node.name() + " every " + mean + " ms on average";
+    List<String> targets =
+        schedule.roles().stream().filter(node.config()::has).map(Role::label).sorted().toList();
+    if (targets.isEmpty()) {
+      return node.name() + " has chaos on, but runs none of the roles that it stops";
+    }
+    return String.format(
+        Locale.ROOT,
+        "%s has chaos on: it stops the %s about every %s, for %s to %s",
+        node.name(),
+        String.join(", ", targets),
+        Durations.readable(schedule.meanTimeBetweenFailures()),
+        Durations.readable(schedule.downtimeMin()),
+        Durations.readable(schedule.downtimeMax()));
   }
 
   private Behavior<ChaosMessage> onDescribe(ChaosMessage.Describe question) {

@@ -169,8 +169,8 @@ public final class Authorization {
   public static Problem chaosOff() {
     return new Problem(
         Problem.Type.CHAOS_OFF,
-        "chaos over HTTP is off. Restart the node with --chaos, or with synod.chaos.http = on."
-            + " With scripts/deploy, run install --chaos and then restart");
+        "chaos over HTTP is off. Restart the node with --allow-chaos, or with synod.chaos.http = on."
+            + " With scripts/deploy, run install --allow-chaos and then restart");
   }
 
   /** Returns the error response for a request that failed the role-based permission check. */
