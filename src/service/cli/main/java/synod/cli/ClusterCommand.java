@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,8 +32,10 @@ import synod.cli.local.LocalNode.ProcessState;
 import synod.cli.local.NewClusterOptions;
 import synod.cli.local.NodeFlag;
 import synod.cli.local.NodeLauncher;
+import synod.cli.local.OwnNodes;
 import synod.cli.local.RollingRestart;
 import synod.cli.node.RevisionOptions;
+import synod.node.config.ConfigurationException;
 import synod.paxos.Role;
 import synod.storage.backup.BackupFile;
 import synod.store.Renumbering.Revisions;
@@ -214,8 +217,29 @@ final class ClusterCommand {
       name = "stop",
       description = "Stop all nodes and wait until they have exited. Their data is kept.")
   void stop() {
-    LocalCluster cluster = open();
-    cluster.exclusively(() -> stop(cluster));
+    LocalFiles files = new LocalFiles(directory);
+    OwnNodes.startedByHand().ifPresent(this::sayHowToStop);
+    try {
+      LocalCluster cluster = open();
+      cluster.exclusively(() -> stop(cluster));
+    } catch (ConfigurationException e) {
+      throw new ConfigurationException(
+          Stream.concat(
+                  e.problems().stream(), Stream.of("no node was stopped. " + files.howToStop()))
+              .toList());
+    }
+    List<String> unlisted = files.runningNodes();
+    if (!unlisted.isEmpty()) {
+      throw new CommandFailedException(
+          "cannot stop %s, which the cluster file no longer lists. %s"
+              .formatted(String.join(", ", unlisted), files.howToStop()));
+    }
+  }
+
+  private void sayHowToStop(OwnNodes byHand) {
+    say(
+        "nodes that were started by hand keep running. Press Ctrl-C in their terminals, or run: kill %s",
+        String.join(" ", byHand.pids().stream().map(String::valueOf).toList()));
   }
 
   private void stop(LocalCluster cluster) {

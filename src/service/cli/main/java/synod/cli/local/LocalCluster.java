@@ -513,9 +513,9 @@ public final class LocalCluster {
         .findFirst()
         .map(
             machine ->
-                ("the cluster in %s was started on the machine %s. Use it or stop it there. If it"
-                        + " no longer runs there, delete %s/*.host")
-                    .formatted(directory(), machine, files.run()));
+                ("the cluster in %s was started on the machine %s. Stop it there: \"synod cluster stop --dir '%s'\"."
+                        + " If it no longer runs there: rm '%s'/*.host")
+                    .formatted(directory(), machine, directory(), files.run()));
   }
 
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {

@@ -1,18 +1,24 @@
 package synod.cli.local;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
+import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 import synod.node.config.ConfigFiles;
 import synod.storage.file.DurableFiles;
-import synod.storage.file.Identity;
-import synod.storage.file.StorageRefusedException;
 
 /**
  * Layout of a local cluster's directory.
@@ -25,6 +31,7 @@ import synod.storage.file.StorageRefusedException;
  * run/NODE.pid       the node's process id
  * run/NODE.pid.stop  asks the node to stop, on a system without signals
  * run/NODE.host      the machine on which that process id is valid, since others may see the directory
+ * run/NODE.origin    the directory in which that process was started, since this may be a copy
  * run/tokens         the token that commands use for health checks if no tokens are configured
  * run/FLAG           exists if the cluster was started with that {@link NodeFlag}, such as run/verbose
  * run/lock           held by a command that starts or stops nodes
@@ -69,18 +76,65 @@ public record LocalFiles(Path directory) {
     return run().resolve(node + ".host");
   }
 
-  /** Whether the node's recorded process exists on this machine. */
-  boolean isRunning(String node) throws IOException {
-    return StartedProcess.read(pid(node)).filter(StartedProcess::isAlive).isPresent();
+  Path origin(String node) {
+    return run().resolve(node + ".origin");
   }
 
-  /** The ID of the cluster that a node's data belongs to; empty if there is no such data. */
-  Optional<String> clusterId(String node) {
+  /** Records that the node's next process belongs to this machine and this directory. */
+  void claim(String node) throws IOException {
+    DurableFiles.replace(host(node), StartedProcess.machine() + "\n");
+    DurableFiles.replace(origin(node), String.join("\n", directoryIds()) + "\n");
+  }
+
+  /**
+   * Returns the path and the inode. A copy has neither of them, and a renamed directory keeps the
+   * inode.
+   */
+  private List<String> directoryIds() throws IOException {
+    Object inode = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
+    return Stream.concat(Stream.of(directory.toRealPath()), Stream.ofNullable(inode))
+        .map(Object::toString)
+        .toList();
+  }
+
+  /** Returns the process that was started for a node in this directory. It may have ended. */
+  Optional<StartedProcess> process(String node) throws IOException {
+    return isCopied(node) ? Optional.empty() : StartedProcess.read(pid(node));
+  }
+
+  private boolean isCopied(String node) throws IOException {
     try {
-      return Identity.read(data().resolve(node)).clusterId();
-    } catch (StorageRefusedException missingOrDamaged) {
-      return Optional.empty();
+      return Collections.disjoint(Files.readAllLines(origin(node)), directoryIds());
+    } catch (NoSuchFileException stoppedOrStartedByAnOlderRelease) {
+      return false;
     }
+  }
+
+  /** Whether the node's recorded process exists on this machine. */
+  boolean isRunning(String node) {
+    try {
+      return process(node).filter(StartedProcess::isAlive).isPresent();
+    } catch (IOException e) {
+      throw new CommandFailedException(node + ": " + Causes.message(e), e);
+    }
+  }
+
+  /**
+   * Returns the nodes whose recorded processes exist, even if the cluster file no longer lists
+   * them.
+   */
+  public List<String> runningNodes() {
+    return Stream.of(requireNonNullElse(run().toFile().list(), new String[0]))
+        .filter(file -> file.endsWith(".pid"))
+        .map(file -> file.substring(0, file.lastIndexOf('.')))
+        .filter(this::isRunning)
+        .sorted()
+        .toList();
+  }
+
+  /** Says how to stop the nodes if the command cannot. It relies on {@link PidFile}. */
+  public String howToStop() {
+    return "A node stops by itself when its pid file is gone: rm '" + run() + "'/*.pid";
   }
 
   Path tokens() {

@@ -29,7 +29,6 @@ import synod.http.live.StatusJson;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
-import synod.storage.file.DurableFiles;
 
 /**
  * One node of a local cluster, consisting of its files and its process, which is identified by a
@@ -117,19 +116,27 @@ public final class LocalNode implements HttpNode {
 
   public synchronized ProcessState state() {
     Optional<StartedProcess> process = process();
-    if (process.isEmpty()) {
+    if (otherMachine().isPresent()) {
+      return ProcessState.ELSEWHERE;
+    } else if (process.isEmpty()) {
       return ProcessState.STOPPED;
-    }
-    if (!process.get().isAlive()) {
-      return otherMachine().isPresent() ? ProcessState.ELSEWHERE : ProcessState.DEAD;
+    } else if (!process.get().isAlive()) {
+      return ProcessState.DEAD;
     }
     return process.get().isPaused() ? ProcessState.PAUSED : ProcessState.RUNNING;
   }
 
-  /** The machine on which the node was started and not stopped; empty if it is this machine. */
+  /**
+   * The machine on which the node was started and not stopped; empty if it is this machine. A
+   * laptop's name changes with its network, so the same boot counts as the same machine too.
+   */
   synchronized Optional<String> otherMachine() {
     try {
-      if (!Files.exists(files.host(name())) || isAlive()) {
+      if (!Files.exists(files.host(name()))
+          || isAlive()
+          || StartedProcess.read(files.pid(name()))
+              .filter(StartedProcess::isOfThisBoot)
+              .isPresent()) {
         return Optional.empty();
       }
       String recorded = Files.readString(files.host(name())).strip();
@@ -175,7 +182,7 @@ public final class LocalNode implements HttpNode {
               PidFile.VARIABLE,
               files.pid(name()).toString());
       forget();
-      DurableFiles.replace(files.host(name()), StartedProcess.machine() + "\n");
+      files.claim(name());
       Process process = launcher.start(name(), files.nodeArguments(), log(), environment);
       try {
         StartedProcess.of(process.toHandle()).write(files.pid(name()));
@@ -321,7 +328,7 @@ public final class LocalNode implements HttpNode {
             () ->
                 status()
                         .map(status -> requireNonNullElse(status.cluster().id(), ""))
-                        .equals(Optional.of(files.clusterId(name()).orElse("")))
+                        .equals(Optional.of(OwnNodes.clusterId(dataDirectory()).orElse("")))
                     ? Optional.empty()
                     : Optional.of("has not confirmed that it is the node at " + url()));
   }
@@ -386,6 +393,7 @@ public final class LocalNode implements HttpNode {
       Files.deleteIfExists(files.pid(name()));
       Files.deleteIfExists(PidFile.stopRequest(files.pid(name())));
       Files.deleteIfExists(files.host(name()));
+      Files.deleteIfExists(files.origin(name()));
     } catch (IOException e) {
       throw new CommandFailedException(name() + ": " + Causes.message(e), e);
     }
@@ -393,7 +401,7 @@ public final class LocalNode implements HttpNode {
 
   private Optional<StartedProcess> process() {
     try {
-      return StartedProcess.read(files.pid(name()));
+      return files.process(name());
     } catch (IOException e) {
       throw new CommandFailedException(name() + ": " + Causes.message(e), e);
     }

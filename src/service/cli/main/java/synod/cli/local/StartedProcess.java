@@ -85,6 +85,14 @@ record StartedProcess(long pid, String birth) {
     return handle().isPresent() && !hasEnded(stat(pid));
   }
 
+  /**
+   * Whether the process was started on this machine since its last boot; false if that is unknown.
+   */
+  boolean isOfThisBoot() {
+    String boot = boot();
+    return !boot.isEmpty() && birth.endsWith("@" + boot);
+  }
+
   /** Whether the process is frozen by SIGSTOP. */
   boolean isPaused() {
     List<String> stat = stat(pid);
@@ -118,7 +126,8 @@ record StartedProcess(long pid, String birth) {
 
   private void end(Predicate<ProcessHandle> request) throws IOException {
     if (handle().filter(request.negate()).isPresent() && isAlive()) {
-      throw new IOException("this user may not end the process " + pid);
+      throw new IOException(
+          "this user may not end the process " + pid + ". Its owner or root can: kill " + pid);
     }
   }
 

@@ -20,8 +20,8 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Installation;
 import synod.cli.io.UsageException;
-import synod.cli.local.ClusterIdentity;
 import synod.cli.local.LocalCluster;
+import synod.cli.local.OwnNodes;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
@@ -59,7 +59,7 @@ public final class ClusterAccess implements AutoCloseable {
       order = 51,
       paramLabel = "FILE",
       description =
-          "The cluster file. Defaults to the file that cluster start created in this directory, then"
+          "The cluster file. Defaults to the file that cluster start created in this directory (unless only nodes that were started by hand run here), then"
               + " /etc/synod/cluster.conf, then the cluster.conf of the source tree or package.")
   private @Nullable Path clusterFile;
 
@@ -126,6 +126,7 @@ public final class ClusterAccess implements AutoCloseable {
   private @Nullable Path key;
 
   private final KnownKeys knownKeys = new KnownKeys();
+  private @Nullable Selection selection;
   private @Nullable HttpNodes nodes;
   private @Nullable SynodClient client;
 
@@ -165,8 +166,7 @@ public final class ClusterAccess implements AutoCloseable {
    * @throws RefusedException if a listener cannot be identified as a node of that cluster
    */
   private void requireOwnCluster() {
-    Optional<ClusterIdentity> own =
-        given.isEmpty() ? clusterFile().flatMap(ClusterIdentity::of) : Optional.empty();
+    Optional<OwnNodes> own = given.isEmpty() ? selection().own() : Optional.empty();
     if (own.isEmpty()) {
       return;
     }
@@ -176,21 +176,21 @@ public final class ClusterAccess implements AutoCloseable {
           && !isMember(node, own.get())) {
         throw new RefusedException(
             Reason.INVALID,
-            ("%s of the cluster in %s is not running here, and something else listens at %s, so"
-                    + " the command was not sent. \"synod cluster status\" shows the cluster's"
-                    + " nodes. Select a running node with --node, another cluster's file with --cluster,"
-                    + " or any address with --http")
-                .formatted(node.name(), own.get().directory(), node.url()));
+            ("the command was not sent, because something else listens at %s."
+                    + " That is the address of %s, but no such node runs with the data in %s."
+                    + " Start your cluster with \"synod cluster start\", or select a running node with --node."
+                    + " If you know that the listener is yours, pass --http %s")
+                .formatted(node.url(), node.name(), own.get().data(), node.url()));
       }
     }
   }
 
-  private boolean isMember(HttpAddress node, ClusterIdentity own) {
+  private boolean isMember(HttpAddress node, OwnNodes own) {
     // The listener may be another user's, so it gets no credentials.
     Http anonymous = new Http(IDENTITY_TIMEOUT, Optional.empty(), trust());
     try {
       HttpAnswer status = anonymous.get(node.url() + "/v1/status");
-      return own.matches(status, configured().stream().map(Member::name).toList());
+      return own.isOfSameCluster(status);
     } catch (IOException e) {
       // A node that was shutting down is gone by now.
       return node.refusesConnections();
@@ -390,7 +390,7 @@ public final class ClusterAccess implements AutoCloseable {
     if (configured == null) {
       try {
         Config config =
-            new ConfigFiles(null, clusterFile().orElse(null), Map.of(), Installation.home())
+            new ConfigFiles(null, selection().file().orElse(null), Map.of(), Installation.home())
                 .loadCluster();
         configured = ConfigReader.nodes(config);
       } catch (ConfigurationException e) {
@@ -403,11 +403,34 @@ public final class ClusterAccess implements AutoCloseable {
     return configured;
   }
 
-  /** The cluster file; empty for the built-in one. */
-  private Optional<Path> clusterFile() {
-    return Optional.ofNullable(clusterFile)
-        .or(LocalCluster::clusterFileHere)
-        .or(() -> Optional.of(INSTALLED).filter(Files::exists));
+  /**
+   * The cluster that the commands use.
+   *
+   * @param file the cluster file; empty for the file of the source tree or package
+   * @param own the user's nodes that must be at the file's addresses; empty if any nodes may be
+   *     there
+   */
+  private record Selection(Optional<Path> file, Optional<OwnNodes> own) {}
+
+  private Selection selection() {
+    if (selection == null) {
+      selection = select();
+    }
+    return selection;
+  }
+
+  private Selection select() {
+    Optional<Path> file =
+        Optional.ofNullable(clusterFile)
+            .or(LocalCluster::clusterFileHere)
+            .or(() -> Optional.of(INSTALLED).filter(Files::exists));
+    Optional<OwnNodes> local = file.flatMap(OwnNodes::ofLocalCluster);
+    // A stopped local cluster must not hide the nodes that the user has started in terminals.
+    boolean isStopped = clusterFile == null && local.isPresent() && !local.get().isAnyRunning();
+    Optional<OwnNodes> byHand = isStopped ? OwnNodes.startedByHand() : Optional.empty();
+    return byHand.isPresent()
+        ? new Selection(Optional.empty(), byHand)
+        : new Selection(file, local);
   }
 
   private HttpAddress address(Member node) {

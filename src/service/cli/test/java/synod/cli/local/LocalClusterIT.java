@@ -210,6 +210,10 @@ class LocalClusterIT {
     cluster.node("n1").kill();
     assertThat(files.host("n1")).hasContent(StartedProcess.machine());
     Files.writeString(files.host("n1"), "lab7\n");
+    assertThat(cluster.node("n1").state())
+        .as("the same boot under another name")
+        .isEqualTo(LocalNode.ProcessState.DEAD);
+    new StartedProcess(4711, "1@another-boot").write(files.pid("n1"));
 
     assertThat(cluster.node("n1").state()).isEqualTo(LocalNode.ProcessState.ELSEWHERE);
     assertThatThrownBy(() -> cluster.exclusively(() -> cluster.stop(TIMEOUT)))

@@ -70,6 +70,44 @@ class TwoUsersIT {
   }
 
   @Test
+  void aCopyOfARunningClusterNeitherWritesToTheOriginalNorStopsIt() throws IOException {
+    Path copy = directory.resolve("copy");
+    for (String file :
+        List.of(
+            "cluster.conf",
+            "application.conf",
+            "run/n1.pid",
+            "run/n1.host",
+            "run/n1.origin",
+            "data/n1/identity",
+            "data/n1/LOCK")) {
+      Files.createDirectories(copy.resolve(file).getParent());
+      Files.copy(first.directory().resolve(file), copy.resolve(file));
+    }
+
+    assertThat(run("put key copy --cluster " + copy.resolve("cluster.conf")).said())
+        .contains("something else listens");
+    assertThat(run("cluster stop --dir " + copy).said()).contains("no node is running");
+    assertThat(run("get key" + in(first)).said()).isEqualTo("first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n7", "{"})
+  void aStopThatAnEditedFileHindersSaysHowToStopTheNodes(String newName) throws IOException {
+    LocalFiles files = new LocalFiles(first.directory());
+    String intact = Files.readString(files.cluster());
+    Files.writeString(files.cluster(), intact.replace("n1", newName));
+    try {
+      Ended failed = run("cluster stop --dir " + first.directory());
+
+      assertThat(failed.exitCode()).isNotZero();
+      assertThat(failed.said()).contains("rm '" + files.run() + "'/*.pid");
+    } finally {
+      Files.writeString(files.cluster(), intact);
+    }
+  }
+
+  @Test
   void theCheckOfAStartChangesNoKey() {
     assertThat(first.node("n1").checkPuts()).isEqualTo("the cluster accepts puts");
     assertThat(run("list synod/" + in(first)).said()).doesNotContain("check");

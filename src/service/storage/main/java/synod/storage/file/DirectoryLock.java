@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import synod.concurrent.Causes;
 
@@ -75,6 +76,34 @@ public final class DirectoryLock implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
+    }
+  }
+
+  /**
+   * Returns the ID of the process on this machine that has locked a directory; empty if there is
+   * none, or if this user cannot read the directory.
+   */
+  public static Optional<Long> holder(Path path) {
+    synchronized (HELD) {
+      try {
+        if (HELD.contains(path.toRealPath())) {
+          return Optional.of(ProcessHandle.current().pid());
+        }
+        Path file = path.resolve("LOCK");
+        long pid = Long.parseLong(Files.readString(file).strip());
+        // Testing a free lock holds it for a moment, which could fail the start of a node.
+        if (ProcessHandle.of(pid).isEmpty()) {
+          return Optional.empty();
+        }
+        // A copy of the directory has the process ID too, but not the lock.
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+          return channel.tryLock(UNLOCKED_BYTES, 1, true) == null
+              ? Optional.of(pid)
+              : Optional.empty();
+        }
+      } catch (IOException | NumberFormatException neverLockedOrUnreadable) {
+        return Optional.empty();
+      }
     }
   }
 

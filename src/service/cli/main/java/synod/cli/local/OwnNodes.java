@@ -1,0 +1,113 @@
+package synod.cli.local;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import synod.cli.io.HttpAnswer;
+import synod.cli.io.Installation;
+import synod.http.live.StatusJson;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigurationException;
+import synod.storage.file.DirectoryLock;
+import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
+
+/**
+ * The nodes that keep their data in one directory of this user. Commands use this class to
+ * distinguish these nodes from other programs at their ports, such as the nodes of another user, or
+ * of the folder from which this one was copied.
+ */
+public final class OwnNodes {
+  private final Path data;
+  private final Predicate<String> hasRecordedProcess;
+
+  private OwnNodes(Path data, Predicate<String> hasRecordedProcess) {
+    this.data = data;
+    this.hasRecordedProcess = hasRecordedProcess;
+  }
+
+  /** Returns the nodes of the local cluster with this cluster file; empty for any other file. */
+  public static Optional<OwnNodes> ofLocalCluster(Path clusterFile) {
+    LocalFiles files = new LocalFiles(clusterFile.resolveSibling(""));
+    boolean isLocal =
+        files.cluster().equals(clusterFile.toAbsolutePath().normalize())
+            && Files.isDirectory(files.run())
+            && Files.isDirectory(files.data());
+    return isLocal ? Optional.of(new OwnNodes(files.data(), files::isRunning)) : Optional.empty();
+  }
+
+  /**
+   * Returns the nodes that {@code synod node} runs in the working directory with the default files;
+   * empty if none is running.
+   */
+  public static Optional<OwnNodes> startedByHand() {
+    try {
+      Config config = new ConfigFiles(null, null, Map.of(), Installation.home()).load();
+      Path data = Path.of(config.getString("synod.data-directory")).toAbsolutePath();
+      return Optional.of(new OwnNodes(data, node -> false)).filter(OwnNodes::isAnyRunning);
+    } catch (ConfigurationException | ConfigException noNodeCanStartWithTheseFiles) {
+      return Optional.empty();
+    }
+  }
+
+  /** The directory that contains a data directory for each node. */
+  public Path data() {
+    return data;
+  }
+
+  /**
+   * Whether the node's process runs on this machine. Its port then needs no check, because a node
+   * exits if it cannot listen there.
+   */
+  public boolean isRunning(String node) {
+    return hasRecordedProcess.test(node) || DirectoryLock.holder(data.resolve(node)).isPresent();
+  }
+
+  public boolean isAnyRunning() {
+    return names().anyMatch(this::isRunning);
+  }
+
+  /** Returns the IDs of the processes that have the data open. */
+  public List<Long> pids() {
+    return names().flatMap(node -> DirectoryLock.holder(data.resolve(node)).stream()).toList();
+  }
+
+  /**
+   * Whether an answer to {@code /v1/status} comes from the cluster of a running node. The cluster
+   * ID of a stopped node proves nothing, because its data may be a copy.
+   */
+  public boolean isOfSameCluster(HttpAnswer status) {
+    try {
+      String id = status.read(StatusJson.class).cluster().id();
+      return names()
+          .filter(this::isRunning)
+          .flatMap(node -> clusterId(data.resolve(node)).stream())
+          .anyMatch(own -> own.equals(id));
+    } catch (IOException e) {
+      // The listener is another program, or a node that refuses to report its status.
+      return false;
+    }
+  }
+
+  private Stream<String> names() {
+    return Stream.of(requireNonNullElse(data.toFile().list(), new String[0])).sorted();
+  }
+
+  /** The ID of the cluster that a node's data belongs to; empty if there is no such data. */
+  static Optional<String> clusterId(Path dataDirectory) {
+    try {
+      return Identity.read(dataDirectory).clusterId();
+    } catch (StorageRefusedException missingOrDamaged) {
+      return Optional.empty();
+    }
+  }
+}
