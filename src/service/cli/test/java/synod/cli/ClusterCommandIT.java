@@ -91,10 +91,10 @@ class ClusterCommandIT {
 
     assertThat(run("status")).isZero();
     List<String> table = out.toString().lines().toList();
-    assertThat(table.get(0)).startsWith("NODE  STATE");
+    assertThat(table.get(0)).startsWith("NODE  PROCESS");
     assertThat(table.get(1))
-        .matches("n1 +running +\\d+ +http://127.0.0.1:\\d+ +yes +n2 \\(3\\) +8 +7 +17 +acceptor");
-    assertThat(table.get(2)).matches("n2 +dead +- +http://127.0.0.1:\\d+( +-)+");
+        .matches("n1 +running +\\d+ +http://127.0.0.1:\\d+ +acceptor down +n2 at 3.n2 +8 +7 +17");
+    assertThat(table.get(2)).matches("n2 +dead +- +http://127.0.0.1:\\d+ +unreachable( +-)+");
 
     assertThat(run("status", "--json")).isZero();
     JsonNode json = new ObjectMapper().readTree(out.toString());

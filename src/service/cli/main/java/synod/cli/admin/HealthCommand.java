@@ -20,6 +20,7 @@ import synod.cli.io.ExitCodes;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Launcher;
+import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.cli.remote.HttpNodes;
 import synod.cli.remote.NodeAnswers;
@@ -168,7 +169,7 @@ public final class HealthCommand extends StoreCommand {
           List.of(
               member.name(),
               member.kind().label(),
-              state(member),
+              StateNames.of(health, member.name()),
               member.votes() ? "yes" : "no",
               Objects.toString(member.slotsBehind(), "-"),
               age == null ? "-" : age / 60 + " min ago",
@@ -179,13 +180,6 @@ public final class HealthCommand extends StoreCommand {
     lines.addAll(findings(notices));
     lines.addAll(List.of("", Table.render(table)));
     return String.join(System.lineSeparator(), lines);
-  }
-
-  /** A member keeps the state "voting", which is its right to vote, while its acceptor is down. */
-  private static String state(MemberHealth member) {
-    return member.state().equals("voting") && !member.votes()
-        ? "cannot vote now"
-        : member.state().replace('_', ' ');
   }
 
   private static List<String> findings(Collection<Finding> listed) {

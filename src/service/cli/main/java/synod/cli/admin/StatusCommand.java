@@ -1,30 +1,31 @@
 package synod.cli.admin;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Launcher;
+import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
 import synod.cli.remote.StoreCommand;
 import synod.http.live.StatusJson;
-import synod.http.live.StatusJson.BallotJson;
 import synod.http.live.StatusJson.NodeJson;
 import synod.http.live.StatusJson.QuorumsJson;
 import synod.http.live.StatusJson.RoleJson;
+import synod.node.health.ClusterHealth;
+import synod.text.Durations;
 
 /** {@code status}: shows the status of each node. */
 @Command(
@@ -34,19 +35,7 @@ import synod.http.live.StatusJson.RoleJson;
 public final class StatusCommand extends StoreCommand {
   private static final List<String> HEADINGS =
       List.of(
-          "NODE",
-          "KIND",
-          "STATE",
-          "LEADER",
-          "ACCEPTED",
-          "CHOSEN",
-          "APPLIED",
-          "REVISION",
-          "ROUTES",
-          "AWAY");
-
-  /** The length of the longest state that the table shows in full. */
-  private static final int BRIEF = 24;
+          "NODE", "KIND", "STATE", "LEADER", "ACCEPTED", "CHOSEN", "APPLIED", "REVISION", "ROUTES");
 
   /** The states in which an acceptor does not vote, and that a quorum alone may not end. */
   private static final Set<String> WITHOUT_DATA =
@@ -66,12 +55,12 @@ public final class StatusCommand extends StoreCommand {
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
   }
 
-  /** Returns a line for each state that the table shortens, with the nodes that are in it. */
+  /** Returns a line for each detail that the table leaves out, with the nodes that report it. */
   private static List<String> explanations(List<NodeAnswer<StatusJson>> answers) {
     Map<String, List<String>> nodes = new LinkedHashMap<>();
     for (NodeAnswer<StatusJson> answer : answers) {
-      if (!state(answer).equals(briefState(answer))) {
-        nodes.computeIfAbsent(state(answer), any -> new ArrayList<>()).add(answer.node().name());
+      for (String detail : details(answer)) {
+        nodes.computeIfAbsent(detail, any -> new ArrayList<>()).add(answer.node().name());
       }
     }
     return nodes.entrySet().stream()
@@ -84,25 +73,35 @@ public final class StatusCommand extends StoreCommand {
     return answers.stream().flatMap(answer -> answer.body().stream()).toList();
   }
 
-  private static String state(NodeAnswer<StatusJson> answer) {
-    return answer
-        .body()
-        .map(status -> readiness(status) + differing(status) + overQuota(status))
-        .orElseGet(() -> requireNonNull(answer.problem()));
-  }
-
-  private static String readiness(StatusJson status) {
-    return status.ready() ? "ready" : requireNonNullElse(status.notReady(), "");
-  }
-
-  private static String briefState(NodeAnswer<StatusJson> answer) {
-    Optional<StatusJson> status = answer.body();
-    if (status.isPresent() && isUnsettled(status.get())) {
-      return status.get().cluster().membership().replace('_', ' ');
-    } else if (state(answer).length() <= BRIEF) {
-      return state(answer);
+  private static List<String> details(NodeAnswer<StatusJson> answer) {
+    if (!answer.isOk()) {
+      return List.of(requireNonNull(answer.problem()));
     }
-    return status.filter(StatusJson::ready).isPresent() ? "ready, but see below" : "see below";
+    StatusJson status = answer.body().orElseThrow();
+    List<String> details = new ArrayList<>();
+    Optional.ofNullable(status.notReady()).ifPresent(details::add);
+    status
+        .roles()
+        .forEach(
+            (name, role) ->
+                Optional.ofNullable(role.backInMillis())
+                    .map(
+                        millis ->
+                            "the "
+                                + name
+                                + " is back in "
+                                + Durations.readable(Duration.ofMillis(millis)))
+                    .ifPresent(details::add));
+    if (!status.differing().isEmpty()) {
+      details.add("its state differs from that of " + String.join(", ", status.differing()));
+    }
+    if (!status.overQuota().isEmpty()) {
+      details.add(
+          "refuses puts: the disk or the quota of "
+              + String.join(", ", status.overQuota())
+              + " is full");
+    }
+    return details;
   }
 
   /** Describes how many more acceptors may fail; empty if not all nodes were queried. */
@@ -121,19 +120,17 @@ public final class StatusCommand extends StoreCommand {
     int all = config.get().acceptors().size();
     QuorumsJson quorums = config.get().quorums();
     int needed = Math.max(quorums.phase1(), quorums.phase2());
-    String present = "%d of %d acceptors are up, and %d are a quorum: ".formatted(up, all, needed);
+    String present =
+        "In this cluster, %d of %d acceptors vote, and %d are a quorum. "
+            .formatted(up, all, needed);
     if (up < needed) {
       String outlook =
           statuses.stream().anyMatch(StatusCommand::lacksData)
               ? ". Not every member has usable data: \"synod health\" says what to do"
               : ", and no data is lost";
-      return Optional.of(present + "writes are blocked until a quorum is up" + outlook);
+      return Optional.of(present + "Writes are blocked until a quorum votes" + outlook);
     }
-    return Optional.of(
-        present
-            + (up == needed
-                ? "none of them may fail"
-                : up - needed + " more may fail without an outage"));
+    return Optional.of(present + ClusterHealth.tolerance((int) up - needed));
   }
 
   private static boolean votes(StatusJson status) {
@@ -151,12 +148,6 @@ public final class StatusCommand extends StoreCommand {
 
   private static boolean lacksData(StatusJson status) {
     return WITHOUT_DATA.contains(status.cluster().membership());
-  }
-
-  /** Whether the node's place in the cluster is the reason why it is not ready. */
-  private static boolean isUnsettled(StatusJson status) {
-    return status.notReady() != null
-        && !Set.of("voting", "replicating").contains(status.cluster().membership());
   }
 
   private static String kind(StatusJson status) {
@@ -187,20 +178,19 @@ public final class StatusCommand extends StoreCommand {
   private static List<String> cells(NodeAnswer<StatusJson> answer) {
     String name = answer.node().name();
     if (!answer.isOk()) {
-      return List.of(name, "-", briefState(answer), "-", "-", "-", "-", "-", "-", "-");
+      return List.of(name, "-", StateNames.UNREACHABLE, "-", "-", "-", "-", "-", "-");
     }
     StatusJson status = answer.body().orElseThrow();
     return List.of(
         name,
         kind(status),
-        briefState(answer),
-        ballot(status.leader()),
+        StateNames.of(status),
+        StateNames.leader(status.leader()),
         Long.toString(status.slots().accepted()),
         Long.toString(status.slots().chosen()),
         Long.toString(status.slots().applied()),
         kind(status).equals("witness") ? "-" : Long.toString(status.revision()),
-        routes(status.transport()),
-        away(status.roles()));
+        routes(status.transport()));
   }
 
   /**
@@ -218,31 +208,5 @@ public final class StatusCommand extends StoreCommand {
     }
     boolean usesAkka = fallbacks.size() < transport.routes().size();
     return usesAkka ? "akka, channel to " + String.join(" ", fallbacks) : "channel";
-  }
-
-  private static String differing(StatusJson status) {
-    String others = String.join(", ", status.differing());
-    return others.isEmpty() ? "" : ", its state differs from that of " + others;
-  }
-
-  private static String overQuota(StatusJson status) {
-    String nodes = String.join(", ", status.overQuota());
-    return nodes.isEmpty() ? "" : ", refuses puts: the disk or the quota of " + nodes + " is full";
-  }
-
-  private static String ballot(@Nullable BallotJson ballot) {
-    return ballot == null ? "none" : ballot.proposer() + ", round " + ballot.round();
-  }
-
-  private static String away(Map<String, RoleJson> roles) {
-    List<String> away = new ArrayList<>();
-    roles.forEach(
-        (name, role) -> {
-          if (!role.state().equals("up")) {
-            Long back = role.backInMillis();
-            away.add(name + " (" + (back == null ? role.state() : "back in " + back + " ms") + ")");
-          }
-        });
-    return String.join(", ", away);
   }
 }

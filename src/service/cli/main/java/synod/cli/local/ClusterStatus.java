@@ -3,33 +3,20 @@ package synod.cli.local;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
+import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.http.live.StatusJson;
-import synod.http.live.StatusJson.BallotJson;
 
 /** Renders the output of {@code cluster status}: each node's process state and reported status. */
 public final class ClusterStatus {
   private static final List<String> HEADINGS =
-      List.of(
-          "NODE",
-          "STATE",
-          "PID",
-          "URL",
-          "READY",
-          "LEADER",
-          "CHOSEN",
-          "APPLIED",
-          "REVISION",
-          "DOWN");
+      List.of("NODE", "PROCESS", "PID", "URL", "STATE", "LEADER", "CHOSEN", "APPLIED", "REVISION");
 
   private ClusterStatus() {}
 
@@ -72,26 +59,20 @@ public final class ClusterStatus {
     String process = pid.isPresent() ? Long.toString(pid.getAsLong()) : "-";
     List<String> cells =
         new ArrayList<>(List.of(node.name(), node.state().label(), process, node.url()));
-    int remaining = HEADINGS.size() - cells.size();
+
     cells.addAll(
         reported(node, LocalNode::status)
             .map(ClusterStatus::cells)
-            .orElse(Collections.nCopies(remaining, "-")));
+            .orElse(List.of(StateNames.UNREACHABLE, "-", "-", "-", "-")));
     return cells;
   }
 
   private static List<String> cells(StatusJson status) {
-    String ready = status.overQuota().isEmpty() ? "yes" : "yes, but no puts";
-    BallotJson leader = status.leader();
     return List.of(
-        status.ready() ? ready : "no",
-        leader == null ? "none" : leader.proposer() + " (" + leader.round() + ")",
+        StateNames.of(status) + (status.overQuota().isEmpty() ? "" : ", refuses puts"),
+        StateNames.leader(status.leader()),
         Long.toString(status.slots().chosen()),
         Long.toString(status.slots().applied()),
-        Long.toString(status.revision()),
-        status.roles().entrySet().stream()
-            .filter(role -> !role.getValue().state().equals("up"))
-            .map(Map.Entry::getKey)
-            .collect(Collectors.joining(",")));
+        Long.toString(status.revision()));
   }
 }

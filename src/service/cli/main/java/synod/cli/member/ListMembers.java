@@ -1,13 +1,12 @@
 package synod.cli.member;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.cli.remote.StoreCommand;
-import synod.http.live.StatusJson.QuorumsJson;
+import synod.http.live.HealthJson;
 
 @Command(
     name = "list",
@@ -16,8 +15,13 @@ final class ListMembers extends StoreCommand {
   @Override
   public int run() {
     MemberList members = MemberList.read(access().nodes(), timeout());
+    if (wantsJson()) {
+      return print(members.json(), "");
+    }
+    // The list says who has the right to vote, but not whose acceptor is running.
+    HealthJson health = ask("GET", "/v1/health").expect(HealthJson.class);
     List<List<String>> lines = new ArrayList<>();
-    lines.add(List.of("NODE", "HOST", "PEER PORT", "CLIENT PORT", "KIND", "VOTE", "STATE"));
+    lines.add(List.of("NODE", "HOST", "PEER PORT", "CLIENT PORT", "KIND", "HAS VOTE", "STATE"));
     for (MemberEntry member : members.all()) {
       lines.add(
           List.of(
@@ -27,27 +31,9 @@ final class ListMembers extends StoreCommand {
               member.hasClientPorts() ? Integer.toString(member.json().clientPort()) : "-",
               member.kind().label(),
               member.hasVote() ? "yes" : "no",
-              member.state()));
+              StateNames.of(health, member.name()) + member.remark()));
     }
-    return print(members.json(), Table.render(lines) + System.lineSeparator() + summary(members));
-  }
-
-  private static String summary(MemberList members) {
-    long up = members.all().stream().filter(MemberEntry::isVoting).count();
-    long acceptors = members.all().stream().filter(MemberEntry::hasVote).count();
-    QuorumsJson quorums = requireNonNull(members.body().quorums());
-    long needed = Math.max(quorums.phase1(), quorums.phase2());
-    String tolerance =
-        up < needed
-            ? needed + " are needed for writes to go on"
-            : up == needed ? "one more failure stops writes" : up - needed + " may fail";
-    return "epoch "
-        + members.epoch()
-        + ": "
-        + up
-        + " of "
-        + acceptors
-        + " acceptors vote; "
-        + tolerance;
+    String summary = "This is epoch " + members.epoch() + ". " + health.summary();
+    return print(members.json(), Table.render(lines) + System.lineSeparator() + summary);
   }
 }

@@ -7,6 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.Launcher;
+import synod.cli.io.StateNames;
+import synod.cli.io.Text;
 import synod.http.admin.MembersHandler.MemberJson;
 import synod.http.admin.MembersHandler.StateJson;
 import synod.membership.Member;
@@ -90,22 +92,25 @@ record MemberEntry(MemberJson json) {
     return hasClientPorts() || port == 0 ? this : withAddress(host(), json.peerPort(), port, port);
   }
 
-  /** Describes the state that the member reports. */
+  /** Describes the state of membership that the member reports. */
   String state() {
+    return reported().map(state -> state.name().replace('_', ' ')).orElse(StateNames.UNREACHABLE)
+        + remark();
+  }
+
+  /** Returns the text that follows the member's state: its lag, or where to find advice. */
+  String remark() {
     StateJson state = json.state();
     if (state == null) {
-      return "no answer";
-    }
-    String name = state.name().replace('_', ' ');
-    long lag = state.slotsBehind();
-    if (isIsolated(state)) {
-      return name + "; see " + HEALTH;
-    } else if (state.failed()) {
-      return name + ", but a role has stopped permanently; see " + HEALTH;
+      return "";
+    } else if (isIsolated(state) || state.failed()) {
+      return "; see " + HEALTH;
     } else if (otherDisk().isPresent()) {
-      return name + ", without the disk that has its vote; see " + HEALTH;
+      return ", without the disk that has its vote; see " + HEALTH;
     }
-    return lag == 0 ? name : name + ", " + lag + " slots behind";
+    return state.slotsBehind() == 0
+        ? ""
+        : ", " + Text.count(state.slotsBehind(), "slot") + " behind";
   }
 
   MemberEntry withName(String name) {

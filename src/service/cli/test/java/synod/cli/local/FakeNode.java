@@ -74,6 +74,7 @@ public final class FakeNode {
   private static String status(String name, boolean full) {
     return """
     {"node": "%s", "ready": true, "leading": %s, "leader": {"round": 3, "proposer": "n2"}, "revision": 17,
+     "cluster": {"membership": "voting"},
      "slots": {"accepted": 9, "chosen": 8, "applied": 7}, "lowSpace": %s,
      "roles": {"acceptor": {"state": "down"}, "learner": {"state": "up"}}}
     """

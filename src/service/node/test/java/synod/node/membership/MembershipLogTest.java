@@ -21,8 +21,7 @@ class MembershipLogTest {
         new ClusterHealth(Verdict.UNAVAILABLE, "", null, 3, 1, 2, 0, members, List.of(), List.of());
 
     assertThat(MembershipLog.describe(health))
-        .isEqualTo(
-            "1 of 3 acceptors vote, and 2 are needed; n2 cannot vote now; n3 is catching up");
+        .isEqualTo("1 of 3 acceptors vote, and 2 are needed; not voting: n2; catching up: n3");
   }
 
   private static MemberHealth voter(String name, String state, boolean votes) {

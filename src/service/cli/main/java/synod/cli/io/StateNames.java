@@ -1,0 +1,90 @@
+package synod.cli.io;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import synod.http.live.HealthJson;
+import synod.http.live.StatusJson;
+import synod.node.health.ClusterHealth;
+import synod.node.health.NotReady;
+import synod.paxos.Ballot;
+
+/**
+ * The words with which all commands describe a node. The first of these that applies is its state:
+ *
+ * <ol>
+ *   <li>{@code unreachable}, if it does not answer;
+ *   <li>its state of membership, such as {@code catching up}, if it lacks a right that it should
+ *       have;
+ *   <li>its roles that are not up, such as {@code acceptor down};
+ *   <li>{@code not ready}, if it cannot serve for another reason, such as a missing leader;
+ *   <li>{@code ready}.
+ * </ol>
+ *
+ * <p>The live page builds the same words from the same labels, in {@code model.js}.
+ */
+public final class StateNames {
+  public static final String UNREACHABLE = "unreachable";
+
+  private static final Set<String> SETTLED = Set.of("voting", "replicating");
+
+  /** The checks whose findings say why a member does not vote or serve. */
+  private static final Set<String> SERVICE_CHECKS =
+      Set.of("not_ready", "failed", "foreign", "data_lost");
+
+  private StateNames() {}
+
+  /** Returns a node's state by its own status. */
+  public static String of(StatusJson status) {
+    List<String> roles =
+        status.roles().entrySet().stream()
+            .filter(role -> !role.getValue().state().equals("up"))
+            .map(role -> role.getKey() + " " + role.getValue().state())
+            .toList();
+    return of(status.cluster().membership(), roles, status.ready());
+  }
+
+  /**
+   * Returns a member's state by its report to another node, which names at most one role that is
+   * not up.
+   */
+  public static String of(HealthJson health, String member) {
+    String membership =
+        health.members().stream()
+            .filter(each -> each.name().equals(member))
+            .map(ClusterHealth.MemberHealth::state)
+            .findFirst()
+            .orElse(ClusterHealth.SILENT);
+    if (membership.equals(ClusterHealth.SILENT)) {
+      return UNREACHABLE;
+    }
+    List<String> problems =
+        health.findings().stream()
+            .filter(
+                finding ->
+                    member.equals(finding.member()) && SERVICE_CHECKS.contains(finding.check()))
+            .map(ClusterHealth.Finding::problem)
+            .toList();
+    List<String> roles =
+        problems.stream().flatMap(problem -> NotReady.roleAndState(problem).stream()).toList();
+    return of(membership, roles, problems.isEmpty() && !health.verdict().equals("unavailable"));
+  }
+
+  private static String of(String membership, List<String> rolesNotUp, boolean isReady) {
+    if (!SETTLED.contains(membership)) {
+      return membership.replace('_', ' ');
+    } else if (!rolesNotUp.isEmpty()) {
+      return String.join(", ", rolesNotUp);
+    }
+    return isReady ? "ready" : "not ready";
+  }
+
+  /** Returns the leader with its ballot in the notation of the logs, as in {@code n4 at 1.n4}. */
+  public static String leader(StatusJson.@Nullable BallotJson leader) {
+    return leader == null
+        ? "none"
+        : leader.proposer()
+            + " at "
+            + new Ballot(leader.epoch(), leader.round(), leader.proposer(), 0);
+  }
+}
