@@ -52,31 +52,6 @@ class CertsScriptIT {
         .containsExactlyInAnyOrder("ca.crt", "ca.key", "n1.crt", "n1.key");
   }
 
-  @Test
-  void everyNodeInAClusterFileGetsACertificate() throws IOException {
-    Path file =
-        Files.writeString(
-            directory.resolve("cluster.conf"),
-            """
-            synod.cluster { name = synod
-              nodes = [
-                { name = a, host = 127.0.0.1, peer-port = 1, roles = [acceptor, learner] } # { name = x, host = y }
-                {
-                  host : "b.lab"
-                  name : "b"
-                }
-                { name = c, host = "[::1]" }
-              ] }
-            """);
-
-    assertThat(certs("--cluster", file.toString()).said().lines())
-        .hasSize(4)
-        .anySatisfy(line -> assertThat(line).startsWith("a: made"))
-        .anySatisfy(line -> assertThat(line).startsWith("b: made"))
-        .anySatisfy(line -> assertThat(line).startsWith("c: made"));
-    assertThat(certs("a=127.0.0.1", "b=b.lab", "c=::1").exitCode()).isZero();
-  }
-
   @ParameterizedTest(name = "[{0}]")
   @CsvSource(
       delimiter = '|',

@@ -116,7 +116,10 @@ class CommandsDocTest {
 
   private void describe(CommandSpec command) {
     String name = command.qualifiedName().substring("synod ".length());
-    String[] description = command.usageMessage().description();
+    String[] description =
+        Stream.of(command.usageMessage().description(), command.usageMessage().footer())
+            .flatMap(Stream::of)
+            .toArray(String[]::new);
     text.append("\n### ").append(name).append("\n\n");
     if (DEVELOPER_TOOLS.contains(name)) {
       text.append(prose(description[0]));

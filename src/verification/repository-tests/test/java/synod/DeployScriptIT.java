@@ -257,7 +257,7 @@ class DeployScriptIT {
             assertThat(line(running, node))
                 .contains("serves at https://" + network.address(node) + ":8080, pid "));
     assertThat(started.said()).contains("the cluster accepts puts");
-    assertThat(client("n1", "put", "deployed", "yes")).startsWith("revision 2");
+    assertThat(client("n1", "put", "deployed", "yes")).startsWith("OK, revision 2");
     assertThat(line(deploy(hosts, "start"), "n2")).contains("already running");
     assertThat(deploy(hosts, "install").exitCode()).isZero();
 
@@ -300,7 +300,7 @@ class DeployScriptIT {
     String[] restore = {"restore", path("backup"), "--bump-revision", "7000", "--mark-compacted"};
     assertThat(deploy(hosts, restore).exitCode()).isZero();
     assertThat(deploy(hosts, "start").exitCode()).isZero();
-    assertThat(client("n1", "put", "next", "one")).containsPattern("^revision 70\\d\\d\\b");
+    assertThat(client("n1", "put", "next", "one")).containsPattern("^OK, revision 70\\d\\d\\b");
 
     assertThat(client("n1", "member", "list")).containsPattern("n3 .* witness +yes +voting");
     kill("n1");
@@ -378,7 +378,7 @@ class DeployScriptIT {
 
     assertThat(deploy(left, "start").exitCode()).isZero();
     assertThat(client(SPARE, "get", "last")).isEqualTo("applied");
-    assertThat(client(SPARE, "put", "next", "one")).startsWith("revision ");
+    assertThat(client(SPARE, "put", "next", "one")).startsWith("OK, revision ");
   }
 
   private void kill(String node) throws IOException {

@@ -8,6 +8,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
 import java.util.Set;
+import synod.text.ByteOrderMark;
 
 /**
  * Reads files that contain secrets: tokens and private keys. Refuses world-readable and
@@ -37,7 +38,7 @@ public final class SecretFile {
       throw new IOException(file + ": is larger than " + (LARGEST >> 10) + " KiB");
     }
     try {
-      return Files.readString(file);
+      return ByteOrderMark.strip(Files.readString(file));
     } catch (CharacterCodingException e) {
       throw new IOException(file + ": is not a text file", e);
     }

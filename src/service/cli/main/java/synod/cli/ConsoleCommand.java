@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.ErrorText;
 import synod.cli.io.ExitCodes;
+import synod.cli.io.Launcher;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
@@ -31,6 +34,8 @@ import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
+import synod.http.live.HealthJson;
+import synod.text.ByteOrderMark;
 
 /** {@code console}: reads and runs commands from a terminal or a pipe. */
 @Command(
@@ -48,6 +53,8 @@ import synod.concurrent.Causes;
       "other:from a pipe: the exit code of the first command that failed"
     })
 public final class ConsoleCommand implements Callable<Integer> {
+  private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(3);
+
   @Spec private CommandSpec spec;
 
   @Mixin private ClusterAccess access;
@@ -100,7 +107,25 @@ public final class ConsoleCommand implements Callable<Integer> {
     try (Terminal terminal = builder.dumb(true).build()) {
       Console console = new Console(terminal, System.getenv("NO_COLOR") == null, history);
       connect(console::notice);
+      console.streams().line(clusterState());
+      console
+          .streams()
+          .line(
+              "Try \"put greeting hello\" and \"get greeting\". Type help for all commands, or exit.");
       return console.run(access);
+    }
+  }
+
+  private String clusterState() {
+    try {
+      return access
+          .nodes()
+          .sendAny("GET", "/v1/health", GREETING_TIMEOUT)
+          .expect(HealthJson.class)
+          .summary();
+    } catch (RefusedException e) {
+      return Launcher.CURRENT.adapt(
+          ErrorText.of("The cluster's state is unknown", access.explain(e)));
     }
   }
 
@@ -123,9 +148,11 @@ public final class ConsoleCommand implements Callable<Integer> {
     LineRunner runner = new LineRunner(access, printed, complain, List::of);
     PipedPuts puts = new PipedPuts(access::sharedClient, printed, complain, runner::run);
     List<Integer> exitCodes = new ArrayList<>();
-    for (String line = lines.readLine();
-        line != null && !runner.isOver();
-        line = lines.readLine()) {
+    for (String read = lines.readLine();
+        read != null && !runner.isOver();
+        read = lines.readLine()) {
+      // Files that were concatenated have a mark at the start of each.
+      String line = ByteOrderMark.strip(read);
       if (echo) {
         printed.line(line.isBlank() || line.startsWith("#") ? line : Console.PROMPT + line);
       }

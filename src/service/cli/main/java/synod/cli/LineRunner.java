@@ -60,7 +60,7 @@ final class LineRunner {
     try {
       return Optional.of(Words.of(line));
     } catch (UsageException e) {
-      complain.accept("synod: not run: " + e.getMessage() + " (help says more)");
+      complain.accept(UsageErrors.withHelp("synod", "not run: " + e.getMessage(), HELP));
       return Optional.empty();
     }
   }
@@ -113,7 +113,7 @@ final class LineRunner {
     CommandLine command = wrong.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
     String fault = UsageErrors.describe(wrong);
-    command.getErr().println(name + ": " + fault + " (help " + name + " says more)");
+    command.getErr().println(UsageErrors.withHelp(name, fault, HELP + " " + name));
     return ExitCode.USAGE;
   }
 
@@ -122,7 +122,7 @@ final class LineRunner {
     known.addAll(List.of(HELP, HISTORY));
     known.addAll(LEAVE);
     String meant = UsageErrors.suggestion(name, known);
-    complain.accept("synod: there is no command " + name + meant + " (help lists them)");
+    complain.accept(UsageErrors.withHelp("synod", "there is no command " + name + meant, HELP));
     return ExitCode.USAGE;
   }
 

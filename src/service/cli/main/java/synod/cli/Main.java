@@ -21,6 +21,7 @@ import synod.cli.io.AddedCommand;
 import synod.cli.io.Failures;
 import synod.cli.io.Http;
 import synod.cli.io.Launcher;
+import synod.cli.io.StandardOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Version;
 import synod.cli.local.NodeLauncher;
@@ -45,7 +46,10 @@ import synod.node.Endpoint;
     versionProvider = Version.class,
     description = "A Paxos key-value store that speaks etcd's API.",
     commandListHeading = "",
-    footer = "%nRun \"synod COMMAND --help\" for a command's options.",
+    footer = {
+      "%nRun \"synod help COMMAND\" for a command's options.",
+      "A command exits with 74 if its output is lost, and with 141 if its reader has gone."
+    },
     preprocessor = LeadingOptions.class,
     synopsisSubcommandLabel = "COMMAND")
 public final class Main {
@@ -128,8 +132,8 @@ public final class Main {
   }
 
   /**
-   * Prints a one-line usage error with a spelling suggestion. For a command group without a
-   * subcommand, it also lists the group's commands.
+   * Prints a usage error with a spelling suggestion. For a command group without a subcommand, it
+   * also lists the group's commands.
    */
   private static int explain(ParameterException wrong, String[] arguments) {
     CommandLine command = wrong.getCommandLine();
@@ -139,7 +143,7 @@ public final class Main {
     if (wrong instanceof UnmatchedArgumentException
         || !group
         || command.getCommand() instanceof Callable) {
-      err.println(name + ": " + UsageErrors.describe(wrong) + " (" + name + " --help says more)");
+      err.println(UsageErrors.withHelp(name, UsageErrors.describe(wrong), name + " --help"));
     } else {
       err.println(name + ": " + wrong.getMessage());
       command.usage(err);
@@ -189,9 +193,27 @@ public final class Main {
     Locale.setDefault(Locale.ROOT);
   }
 
-  public static void main(String[] args) {
-    if (args.length == 0 || !List.of("node", "etcd", "rehearse").contains(args[0])) {
-      // The standard output of the other commands is for their results.
+  /** Turns {@code help member add} into {@code member add --help}. */
+  private static String[] withHelpAsOption(String[] args) {
+    return args.length > 0 && args[0].equals("help")
+        ? Stream.concat(Stream.of(args).skip(1), Stream.of("--help"))
+            .distinct()
+            .toArray(String[]::new)
+        : args;
+  }
+
+  private static boolean runsNode(String[] args) {
+    return args.length > 0
+        && List.of("node", "etcd", "rehearse").contains(args[0])
+        && Stream.of(args).noneMatch(word -> word.matches("--?(help|version)|-[hV]"));
+  }
+
+  public static void main(String[] typed) {
+    String[] args = withHelpAsOption(typed);
+    StandardOutput output = new StandardOutput();
+    // A node's output is its log, without which it keeps serving. Other commands print results.
+    if (!runsNode(args)) {
+      output.install();
       System.getProperties().putIfAbsent("synod.log.target", "System.err");
       System.getProperties().putIfAbsent("synod.log.level", "WARN");
     }
@@ -199,7 +221,7 @@ public final class Main {
     if (args.length > 0 && args[0].equals("etcd")) {
       // Bypass picocli, whose classes can't be stored in the class data archive. The etcd command
       // parses its own flags.
-      System.exit(EtcdCommand.execute(List.of(args).subList(1, args.length)));
+      System.exit(output.exitCode(EtcdCommand.execute(List.of(args).subList(1, args.length))));
     }
     CommandLine synod = commandLineFor(Streams.standard(), args);
     int exitCode = synod.execute(args);
@@ -211,7 +233,7 @@ public final class Main {
         && isClient(parsed.subcommand().commandSpec().commandLine())) {
       Http.stopAll();
     }
-    System.exit(exitCode);
+    System.exit(output.exitCode(exitCode));
   }
 
   /** Whether a command connects to a running cluster, instead of starting nodes. */

@@ -6,10 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import synod.cli.admin.BackupCommand;
 import synod.cli.admin.BootstrapCommand;
 import synod.cli.admin.ChaosCommand;
@@ -87,7 +89,17 @@ final class StoreCommands {
           type.getAnnotation(Command.class).name(),
           () -> {
             CommandLine top = new CommandLine(type).setSubcommandsCaseInsensitive(true);
-            leaves(top).forEach(line -> line.<StoreCommand>getCommand().bind(access, streams));
+            for (CommandLine line : leaves(top)) {
+              line.<StoreCommand>getCommand().bind(access, streams);
+              // Exit codes and the footers, which are about pipes, apply only in a shell.
+              line.getHelpSectionMap()
+                  .keySet()
+                  .removeAll(
+                      Set.of(
+                          UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST_HEADING,
+                          UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST,
+                          UsageMessageSpec.SECTION_KEY_FOOTER));
+            }
             return top;
           });
     }

@@ -4,11 +4,17 @@ import java.util.Collection;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
+import synod.cli.io.ErrorText;
 import synod.cli.io.Spelling;
 
 /** Describes mistakes in a command's arguments, for both the command line and the console. */
 final class UsageErrors {
   private UsageErrors() {}
+
+  /** Lays out a usage error, and ends it with a line that names the help. */
+  static String withHelp(String command, String fault, String help) {
+    return ErrorText.of(command, fault) + System.lineSeparator() + "  See \"" + help + "\".";
+  }
 
   /** Returns what is wrong, with a likely correction if there is one. */
   static String describe(ParameterException wrong) {
@@ -24,7 +30,7 @@ final class UsageErrors {
       return "there is no command " + typed + suggestion(typed, command.subcommands().keySet());
     }
     String hint =
-        command.positionalParameters().isEmpty() ? "" : "; quote an argument that contains spaces";
+        command.positionalParameters().isEmpty() ? "" : ". Quote an argument that contains spaces";
     return "unexpected argument " + typed + hint;
   }
 
@@ -32,6 +38,6 @@ final class UsageErrors {
   static String suggestion(String typed, Collection<String> known) {
     // Other stores call a put "set", which is spelled almost like its opposite.
     String meant = typed.equals("set") && known.contains("put") ? "put" : typed;
-    return Spelling.nearest(meant, known).map(near -> "; did you mean " + near + "?").orElse("");
+    return Spelling.nearest(meant, known).map(near -> ". Did you mean " + near + "?").orElse("");
   }
 }

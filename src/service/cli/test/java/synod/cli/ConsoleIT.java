@@ -115,8 +115,8 @@ class ConsoleIT {
     pipe("put k two words\nput k v --timeuot 3s\n", "--cluster", file.toString());
     assertThat(err.toString())
         .contains(
-            "put: unexpected argument words; quote an argument that contains spaces",
-            "put: unknown option --timeuot; did you mean --timeout?");
+            "put: unexpected argument words.\n  Quote an argument that contains spaces",
+            "put: unknown option --timeuot.\n  Did you mean --timeout?");
   }
 
   @Test
@@ -131,12 +131,12 @@ class ConsoleIT {
     assertThat(exitCode).isZero();
     assertThat(printed())
         .isEqualTo(
-            "revision 1, version 1, slot 17\n"
-                + "revision 2, version 1, slot 17\n"
+            "OK, revision 1, version 1, slot 17\n"
+                + "OK, revision 2, version 1, slot 17\n"
                 + "1\n"
                 + "a\t1\n"
                 + "b\ttwo\\nlines\n"
-                + "revision 3, slot 17\n");
+                + "OK, revision 3, slot 17\n");
   }
 
   @Test
@@ -146,7 +146,7 @@ class ConsoleIT {
     assertThat(err.toString()).isEmpty();
     assertThat(exitCode).isZero();
     assertThat(printed())
-        .isEqualTo("revision 1, version 1, slot 17\n1\nA\t1\nrevision 2, slot 17\n");
+        .isEqualTo("OK, revision 1, version 1, slot 17\n1\nA\t1\nOK, revision 2, slot 17\n");
   }
 
   @Test
@@ -157,9 +157,9 @@ class ConsoleIT {
         .containsExactly(
             "# note",
             "synod> put a 1",
-            "revision 1, version 1, slot 17",
+            "OK, revision 1, version 1, slot 17",
             "synod> put b 2",
-            "revision 2, version 1, slot 17",
+            "OK, revision 2, version 1, slot 17",
             "synod> get c",
             "synod: there is no key c");
   }
@@ -184,7 +184,7 @@ class ConsoleIT {
   void anUnknownCommandIsReported() {
     FakeNode node = node(request -> APPLIED);
     assertThat(pipe("wat\nput\nput k --file -\nhelp wat\n", "--http", node.address())).isEqualTo(2);
-    assertThat(err.toString().lines())
+    assertThat(err.toString().replace("\n  ", " ").lines())
         .satisfiesExactly(
             unknown -> assertThat(unknown).contains("wat", "help"),
             missing -> assertThat(missing).contains("KEY", "help put"),
@@ -273,7 +273,7 @@ class ConsoleIT {
     }
     assertThat(node.values()).containsExactly("{\"b\":\"C:\\new!\"}");
     assertThat(printed())
-        .contains("revision 7, version 2, slot 17", "KEY", "   1  put a {", "   3  history")
+        .contains("OK, revision 7, version 2, slot 17", "KEY", "   1  put a {", "   3  history")
         .doesNotContain("\u001b");
     assertThat(history).content().contains("put a", "history");
     assertThat(Files.getPosixFilePermissions(history)).containsOnly(OWNER_READ, OWNER_WRITE);

@@ -66,7 +66,7 @@ class MainTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--json gett a | there is no command gett; did you mean get?",
+        "--json gett a | there is no command gett. Did you mean get?",
         "--data d node n1 | write --data after node",
         "status --http https://a:1 | needs a CA certificate",
         "status --http http://a:1/v1 | takes HOST:PORT or a URL",
@@ -74,7 +74,7 @@ class MainTest {
       })
   void aMisplacedOrInvalidArgumentIsNamed(String line, String message) {
     assertThat(synod.execute(line.split(" "))).isEqualTo(2);
-    assertThat(err.toString()).contains(message).hasLineCount(1);
+    assertThat(err.toString().replaceAll("\\R  ", " ")).contains(message).hasLineCount(1);
   }
 
   @ParameterizedTest

@@ -117,7 +117,7 @@ public final class Synod implements AutoCloseable {
    */
   public static Synod start(String name, Config settings, Supplier<List<Endpoint>> endpoints) {
     Config config = ConfigFiles.embedded(settings);
-    NodeConfig node = ConfigReader.read(config, name);
+    NodeConfig node = ConfigReader.read(config, name, warning -> LOG.warn("{}", warning));
     return start(node, ConfigReader.akkaConfig(config, node), endpoints);
   }
 

@@ -22,6 +22,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 import synod.cli.etcd.FlagTable.Flag;
 import synod.cli.io.CommandFailedException;
 import synod.concurrent.Causes;
+import synod.text.ByteOrderMark;
 
 /**
  * Reads etcd's configuration file, in YAML or JSON, as flags. Only the syntax tree is built, so
@@ -66,7 +67,7 @@ final class ConfigurationFile {
     LoaderOptions options = new LoaderOptions();
     options.setMergeOnCompose(true);
     try {
-      String text = Files.readString(file);
+      String text = ByteOrderMark.strip(Files.readString(file));
       // JSON may be indented with tabs, which YAML forbids. JSON has no literal tabs anywhere else.
       String yaml = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
       Node root = new Yaml(options).compose(new StringReader(yaml));

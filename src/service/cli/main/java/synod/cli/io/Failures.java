@@ -14,7 +14,7 @@ import synod.storage.file.StorageRefusedException;
 import synod.storage.snapshot.SnapshotException;
 
 /**
- * Prints a command's failure as one line per error. A stack trace is printed only for a bug in this
+ * Prints a command's failure as {@link ErrorText}. A stack trace is printed only for a bug in this
  * program.
  */
 public final class Failures implements IExecutionExceptionHandler {
@@ -27,7 +27,7 @@ public final class Failures implements IExecutionExceptionHandler {
   /** Prints the failure and returns the exit code; rethrows a failure that indicates a bug. */
   public static <E extends Exception> int report(E failure, PrintWriter err) throws E {
     if (failure instanceof ConfigurationException configuration) {
-      configuration.problems().forEach(problem -> err.println("synod: " + problem));
+      configuration.problems().forEach(problem -> err.println(ErrorText.of(problem)));
       return ExitCode.USAGE;
     }
     if (failure instanceof CommandFailedException
@@ -36,7 +36,7 @@ public final class Failures implements IExecutionExceptionHandler {
         || failure instanceof SnapshotException
         || failure instanceof IOException
         || failure instanceof UncheckedIOException) {
-      err.println("synod: " + Causes.message(failure));
+      err.println(ErrorText.of(Causes.message(failure)));
       return ExitCode.SOFTWARE;
     }
     throw failure;

@@ -59,6 +59,6 @@ public final class DeleteCommand extends WriteCommand {
     HttpAnswer answer = access().nodes().write("DELETE", target, timeout());
     ListHandler.Deleted done = answer.expectWritten(ListHandler.Deleted.class);
     String keys = Text.count(done.deleted(), "key");
-    return print(answer.json(), "deleted " + keys + ", revision " + done.revision());
+    return print(answer.json(), "OK, deleted " + keys + ", revision " + done.revision());
   }
 }

@@ -12,10 +12,10 @@ import synod.client.WriteOptions;
 /** {@code put}: sets a key. */
 @Command(
     name = "put",
-    description = {
-      "Set a key. If the value begins with a dash, put -- before it, as in put k -- -1.",
-      "Without VALUE and --file, the value is read from standard input: date | ${ROOT-COMMAND-NAME} put now"
-    },
+    description =
+        "Set a key. If the value begins with a dash, put -- before it, as in put k -- -1.",
+    footer =
+        "Without VALUE, or with --file -, the value is read from standard input: date | ${ROOT-COMMAND-NAME} put now",
     exitCodeList = {
       "0:stored",
       "1:definitely not stored",
@@ -34,10 +34,7 @@ public final class PutCommand extends WriteCommand {
       description = "The value to store.")
   private @Nullable String value;
 
-  @Option(
-      names = "--file",
-      paramLabel = "FILE",
-      description = "Read the value from a file, or from standard input if FILE is -.")
+  @Option(names = "--file", paramLabel = "FILE", description = "Read the value from a file.")
   private @Nullable String file;
 
   @ArgGroup private When when = new When();
@@ -88,7 +85,9 @@ public final class PutCommand extends WriteCommand {
             ? new byte[0]
             : ValueFile.read("-", streams().in());
     if (bytes.length == 0) {
-      throw new UsageException("no value: give a VALUE or --file, or pipe one in; '' is empty");
+      throw new UsageException(
+          "no value. Give a VALUE ('' is empty) or --file"
+              + (streams().in() == null ? "" : ", or pipe one in"));
     }
     return bytes;
   }

@@ -71,7 +71,11 @@ public abstract class WriteCommand extends StoreCommand {
    * @param version the key's version, or 0 if the key was deleted
    */
   public static String text(long revision, long version, long slot) {
-    return "revision " + revision + (version == 0 ? "" : ", version " + version) + ", slot " + slot;
+    return "OK, revision "
+        + revision
+        + (version == 0 ? "" : ", version " + version)
+        + ", slot "
+        + slot;
   }
 
   private ObjectNode json(WriteResult result) {

@@ -81,7 +81,7 @@ public final class EditedFiles {
             .collect(Collectors.joining());
     if (!changes.isEmpty()) {
       // A mistake must be reported before it is copied, and with the line that the user has edited.
-      ConfigReader.read(edited, ConfigReader.nodes(edited).get(0).name());
+      ConfigReader.read(edited, ConfigReader.nodes(edited).get(0).name(), say);
       say.accept(
           "the new cluster gets the changed settings of "
               + file

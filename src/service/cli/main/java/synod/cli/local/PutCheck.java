@@ -18,7 +18,7 @@ import synod.node.security.LocalAccess;
  * condition that never holds, which passes all limits and goes through the log like any other.
  */
 public final class PutCheck {
-  private static final String TARGET = "/v1/kv/synod/check-whether-puts-are-accepted";
+  private static final String TARGET = "/v1/kv/synod/check-puts";
   private static final int CONDITION_FAILED = 412;
   private static final Set<Integer> NOT_PERMITTED = Set.of(401, 403);
   private static final Set<Integer> MAY_PASS = Set.of(503, 504);

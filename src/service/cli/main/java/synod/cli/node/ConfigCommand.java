@@ -2,8 +2,10 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -11,10 +13,13 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.cli.io.ErrorText;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 import synod.node.config.Addresses;
+import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.EffectiveSetting;
@@ -26,8 +31,22 @@ import synod.node.config.NodeConfig;
     mixinStandardHelpOptions = true,
     description = "Check a configuration without starting anything.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = ConfigCommand.Check.class)
+    subcommands = {ConfigCommand.Check.class, ConfigCommand.Hosts.class})
 public final class ConfigCommand {
+  /** Prints {@code NAME=HOST} for each node of a cluster file, for {@code scripts/certs}. */
+  @Command(name = "hosts", hidden = true)
+  static final class Hosts implements Runnable {
+    @Spec private CommandSpec spec;
+
+    @Parameters(paramLabel = "FILE")
+    private Path file;
+
+    @Override
+    public void run() {
+      ConfigReader.nodes(new ConfigFiles(null, file, Map.of()).loadCluster())
+          .forEach(node -> spec.commandLine().getOut().println(node.name() + "=" + node.host()));
+    }
+  }
 
   /**
    * Prints a node's effective configuration, or the errors that would prevent the node from
@@ -62,13 +81,13 @@ public final class ConfigCommand {
       Config config = node.load();
       List<EffectiveSetting> settings = EffectiveSetting.of(config);
       String fingerprint = null;
-      List<String> problems = List.of();
+      List<String> problems = new ArrayList<>();
       try {
-        NodeConfig read = ConfigReader.read(config, node.name());
+        NodeConfig read = ConfigReader.read(config, node.name(), problems::add);
         Addresses.requireReachable(read);
         fingerprint = read.fingerprint();
       } catch (ConfigurationException e) {
-        problems = e.problems();
+        problems.addAll(e.problems());
       }
 
       PrintWriter out = spec.commandLine().getOut();
@@ -77,13 +96,13 @@ public final class ConfigCommand {
         out.println(JsonOutput.tree(new Found(node.name(), settings, fingerprint, problems)));
       } else {
         out.println(table(settings));
-        if (fingerprint != null) {
+        if (problems.isEmpty()) {
           out.println();
           out.println(
               "%s can be started with this configuration. Its fingerprint is %s, which must be the same on every node."
                   .formatted(node.name(), fingerprint));
         }
-        problems.forEach(problem -> err.println("synod: " + problem));
+        problems.forEach(problem -> err.println(ErrorText.of(problem)));
       }
       out.flush();
       err.flush();

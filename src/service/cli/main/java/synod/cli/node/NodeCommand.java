@@ -55,9 +55,10 @@ public final class NodeCommand implements Runnable {
   public void run() {
     String name = options.name();
     Config config = options.load();
-    NodeConfig node = ConfigReader.read(config, name);
+
     System.setProperty("synod.node", name);
     Log log = Log.of(NodeCommand.class);
+    NodeConfig node = ConfigReader.read(config, name, warning -> log.warn("{}", warning));
     options.files().sources().forEach(source -> log.info("{} has read {}", name, source));
     if (verbose) {
       ((Logger) LoggerFactory.getLogger(Log.VERBOSE)).setLevel(Level.DEBUG);

@@ -216,7 +216,7 @@ public final class ClusterAccess implements AutoCloseable {
       List<HttpAddress> addresses = addresses();
       if (addresses.stream().allMatch(HttpAddress::refusesConnections)) {
         List<String> urls = addresses.stream().map(HttpAddress::describe).toList();
-        throw HttpNodes.unreachable("at " + String.join(", ", urls));
+        throw HttpNodes.unreachable(String.join(", ", urls));
       }
       client = connect(timeout);
     }

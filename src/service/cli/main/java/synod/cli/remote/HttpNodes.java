@@ -27,6 +27,7 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.concurrent.Causes;
 import synod.model.Reason;
+import synod.text.Durations;
 
 /**
  * Client for the nodes' HTTP API, with failover. Each request is sent to the nodes in turn,
@@ -137,7 +138,7 @@ public final class HttpNodes {
       for (HttpAddress node : turns) {
         Duration left = Duration.ofNanos(deadline - System.nanoTime());
         if (left.toMillis() < 1) {
-          throw refused("not served within " + timeout.toMillis() + " ms", troubles);
+          throw refused("not served within " + Durations.readable(timeout), troubles);
         }
         // Reads can be retried, so reserve time to try another node if this node doesn't respond.
         Duration limit =
@@ -169,7 +170,7 @@ public final class HttpNodes {
         }
       }
       if (unreachable == turns.size()) {
-        throw unreachable("(" + text(troubles) + ")");
+        throw unreachable("all nodes (" + text(troubles) + ")");
       }
       CancellableWaits.pause(PAUSE);
     }
@@ -201,7 +202,7 @@ public final class HttpNodes {
   static RefusedException unreachable(String tried) {
     return new RefusedException(
         Reason.UNAVAILABLE,
-        "no node can be reached %s; start the cluster, or for other addresses use --http HOST:PORT (with \"synod etcd\", a client URL)"
+        "no node can be reached. The command has tried %s. Start the cluster, or name other addresses with --http HOST:PORT (with \"synod etcd\", a client URL)"
             .formatted(tried));
   }
 

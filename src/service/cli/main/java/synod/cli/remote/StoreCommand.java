@@ -15,6 +15,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CancelledException;
 import synod.cli.io.DurationConverter;
+import synod.cli.io.ErrorText;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.Streams;
@@ -25,7 +26,7 @@ import synod.client.exception.UnknownOutcomeException;
 
 /**
  * Base class of all commands that use a running cluster. Provides the timeout and JSON options.
- * Each kind of failure is reported as one line on standard error and has a distinct exit code.
+ * Each kind of failure is reported on standard error and has a distinct exit code.
  */
 @Command(
     sortOptions = false,
@@ -77,9 +78,11 @@ public abstract class StoreCommand implements Callable<Integer> {
     try {
       return run();
     } catch (RefusedException e) {
-      return fail(ExitCode.SOFTWARE, access().explain(e));
+      printError(ErrorText.of(access().explain(e)));
+      return ExitCode.SOFTWARE;
     } catch (UnknownOutcomeException e) {
-      return fail(ExitCodes.UNKNOWN_OUTCOME, "outcome unknown: " + access().explain(e));
+      printError(ErrorText.of("outcome unknown: " + access().explain(e)));
+      return ExitCodes.UNKNOWN_OUTCOME;
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     } catch (CancelledException e) {
@@ -102,8 +105,12 @@ public abstract class StoreCommand implements Callable<Integer> {
 
   /** Prints one line to standard error. */
   public final void say(String message) {
+    printError("synod: " + ErrorText.visible(message));
+  }
+
+  private void printError(String text) {
     PrintWriter err = spec.commandLine().getErr();
-    err.println("synod: " + message);
+    err.println(text);
     err.flush();
   }
 

@@ -160,7 +160,7 @@ class OneNodeStoreIT {
         IntStream.range(0, 20).mapToObj("put fair/%1$d %1$d\n"::formatted).collect(joining());
     Ended ended = pipe(puts + "put '' nothing\nput fair/last 1\n");
     assertThat(ended.exitCode()).isEqualTo(1);
-    assertThat(ended.err()).hasLineCount(1).contains("the key");
+    assertThat(ended.err()).containsOnlyOnce("synod: ").contains("the key");
     assertThat(count("fair/")).isEqualTo(21);
   }
 
@@ -170,9 +170,9 @@ class OneNodeStoreIT {
   void membersAreAddedUpdatedAndRemoved() throws Exception {
     assertThat(run("member", "list").out())
         .containsPattern(
-            "n1 +127.0.0.1 +%d +%d +voter +yes +voting"
+            "n1 +127.0.0.1 +%d +%d +voter +yes +ready"
                 .formatted(self.peerPort(), self.clientPort()))
-        .endsWith(": 1 of 1 acceptors vote; one more failure stops writes\n");
+        .endsWith(": 1 of 1 acceptors vote, and n1 leads. The next failure can cause an outage.\n");
     assertThat(run("member", "add", "n2").err())
         .contains("n2 is not a member yet: give its address");
     assertThat(run("member", "add", "n2", "--host", "127.0.0.1").err())
@@ -192,7 +192,7 @@ class OneNodeStoreIT {
                     ConfigFactory.parseString(forN3).withFallback(ConfigFiles.DEFAULT.load()), "n2")
                 .has(Role.ACCEPTOR))
         .isTrue();
-    assertThat(run("member", "list").out()).containsPattern("n3 .* voter +no +no answer");
+    assertThat(run("member", "list").out()).containsPattern("n3 .* voter +no +unreachable");
     assertThat(run("member", "promote", "n3", "--wait", "1ms").err())
         .contains("n3 gets its vote once it runs and has caught up");
     assertThat(run("member", "add", "n3", "--kind", "witness").err())
@@ -206,7 +206,7 @@ class OneNodeStoreIT {
     assertThat(run("member", "update", "n2", "--host", "127.0.0.3").out())
         .endsWith(": n2 has its new address\n");
     assertThat(run("member", "list").out())
-        .containsPattern("n2 +127.0.0.3 .* replica +no +no answer");
+        .containsPattern("n2 +127.0.0.3 .* replica +no +unreachable");
 
     assertThat(run("member", "remove", "n2").out()).endsWith(": n2 may be switched off\n");
     assertThat(run("member", "remove", "n2").out()).endsWith(": no member is named n2\n");

@@ -115,8 +115,9 @@ class OneShotIT {
     return out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
   }
 
+  /** Returns each error on one line, together with its advice. */
   private String complaint() {
-    return err.toString().replace(System.lineSeparator(), "\n");
+    return err.toString().replace(System.lineSeparator(), "\n").replace("\n  ", " ");
   }
 
   private static String closedAddress() throws IOException {
@@ -156,7 +157,7 @@ class OneShotIT {
   void putSendsTheValueAndPrintsItsRevision() {
     FakeNode node = gateway(STORED);
     assertThat(run("put", "a/b ü", "v")).isZero();
-    assertThat(printed()).isEqualTo("revision 7, version 2, slot 17\n");
+    assertThat(printed()).isEqualTo("OK, revision 7, version 2, slot 17\n");
     Command.Put put = (Command.Put) node.commands().get(0);
     assertThat(put.key()).isEqualTo(utf8("a/b ü"));
     assertThat(put.value()).isEqualTo(utf8("v"));
@@ -231,7 +232,7 @@ class OneShotIT {
   void deletingByPrefixPrintsTheNumberOfKeys() {
     FakeNode node = node(Reply.json(200, "{\"revision\":7,\"deleted\":2}"));
     assertThat(run("delete", "a b/", "--prefix")).isZero();
-    assertThat(printed()).isEqualTo("deleted 2 keys, revision 7\n");
+    assertThat(printed()).isEqualTo("OK, deleted 2 keys, revision 7\n");
 
     assertThat(run("delete", "k", "--prefix", "--prev")).isEqualTo(2);
     assertThat(node.received)
@@ -246,14 +247,14 @@ class OneShotIT {
       value = {
         "put k v --lease xyz          | xyz is not a lease id",
         "list a --from b             | give a PREFIX, or --from and --to",
-        "put k two words             | unexpected argument words; quote an argument that contains",
-        "pst k v                     | there is no command pst; did you mean put?",
-        "set k v                     | there is no command set; did you mean put?",
-        "put k v --timeuot 3s        | unknown option --timeuot; did you mean --timeout?",
-        "member promte n2            | there is no command promte; did you mean promote?",
-        "frobnicate                  | there is no command frobnicate (synod --help",
+        "put k two words             | unexpected argument words. Quote an argument that contains",
+        "pst k v                     | there is no command pst. Did you mean put?",
+        "set k v                     | there is no command set. Did you mean put?",
+        "put k v --timeuot 3s        | unknown option --timeuot. Did you mean --timeout?",
+        "member promte n2            | there is no command promte. Did you mean promote?",
+        "frobnicate                  | there is no command frobnicate See \"synod --help",
       })
-  void aMistakeGetsOneLineThatSaysWhatWasMeant(String line, String complaint) {
+  void aMistakeGetsOneErrorThatSaysWhatWasMeant(String line, String complaint) {
     assertThat(runAsIs(line.split(" "))).isEqualTo(2);
     assertThat(complaint()).contains(complaint).hasLineCount(1);
     assertThat(printed()).isEmpty();
@@ -371,7 +372,7 @@ class OneShotIT {
       assertThat(runAsIs("put", "k", "v", "--http", away + "," + serving.address())).isZero();
     }
     assertThat(runAsIs("put", "k", "v", "--http", away)).isEqualTo(1);
-    assertThat(complaint()).contains("no node can be reached", away, "use --http HOST:PORT");
+    assertThat(complaint()).contains("no node can be reached", away, "with --http HOST:PORT");
   }
 
   /** The node may just be slow, as on a busy machine, so the command retries until its timeout. */
@@ -387,7 +388,7 @@ class OneShotIT {
       assertThat(runAsIs("delete", "--prefix", "k", "--http", busy, "--timeout", "1200ms"))
           .isEqualTo(1);
       assertThat(complaint())
-          .contains("not served within 1200 ms", "accepts no connection at http://" + busy);
+          .contains("not served within 1.2 s", "accepts no connection at http://" + busy);
     } finally {
       for (Socket other : others) {
         other.close();
@@ -410,7 +411,7 @@ class OneShotIT {
   void aCommandGivesUpAtItsDeadline() {
     FakeNode node = node(Reply.problem(503, "unavailable", ""));
     assertThat(run("delete", "--prefix", "k", "--timeout", "2500ms")).isEqualTo(1);
-    assertThat(complaint()).contains("2500 ms", "because of the test");
+    assertThat(complaint()).contains("2.5 s", "because of the test");
     assertThat(node.received).hasSizeGreaterThan(1);
   }
 
@@ -541,7 +542,7 @@ class OneShotIT {
     Reply status =
         Reply.of(
             StatusJson.class,
-            "{\"transport\":{\"name\":\"akka\"},"
+            "{\"transport\":{\"name\":\"akka\"},\"cluster\":{\"membership\":\"voting\"},"
                 + "\"ready\":true,\"leader\":{\"round\":4,\"proposer\":\"n2\"},\"slots\":{\"accepted\":9,"
                 + "\"chosen\":8,\"applied\":7},\"revision\":6,\"roles\":{\"learner\":{\"state\":\"up\"},"
                 + "\"acceptor\":{\"state\":\"down\",\"backInMillis\":120}}}");
@@ -549,11 +550,10 @@ class OneShotIT {
     String away = closedAddress();
     assertThat(runAsIs("status", "--http", node.address() + "," + away)).isZero();
     assertThat(printed().lines())
-        .hasSize(4)
+        .hasSize(5)
         .allMatch(line -> line.length() <= Table.WIDTH)
-        .anyMatch(
-            line -> line.matches(".* ready +n2, round 4 +9 +8 +7 +6 +akka +acceptor \\(back in"))
-        .anyMatch(line -> line.matches(" +120 ms\\)"))
+        .anyMatch(line -> line.matches(".* acceptor down +n2 at 4.n2 +9 +8 +7 +6 +akka"))
+        .anyMatch(line -> line.endsWith(": the acceptor is back in 120 ms"))
         .anyMatch(line -> line.contains("can't be reached"));
 
     assertThat(runAsIs("status", "--http", away)).isEqualTo(1);
@@ -682,15 +682,16 @@ class OneShotIT {
     Reply up = Reply.of(StatusJson.class, status.formatted("n1"));
     String two = node(up).address() + "," + node(up).address();
     runAsIs("status", "--http", two + "," + node(up).address());
-    assertThat(printed()).endsWith("are a quorum: 1 more may fail without an outage\n");
+    assertThat(printed()).endsWith("are a quorum. It can tolerate 1 more failure.\n");
     runAsIs("status", "--http", two + "," + closedAddress());
     assertThat(printed())
-        .endsWith("2 of 3 acceptors are up, and 2 are a quorum: none of them may fail\n");
+        .endsWith(
+            "2 of 3 acceptors vote, and 2 are a quorum. The next failure can cause an outage.\n");
     runAsIs("status", "--http", two);
     assertThat(printed().split("are a quorum")).as("not all nodes were asked").hasSize(3);
     FakeNode withoutVote = node(Reply.of(StatusJson.class, status.formatted("n4")));
     runAsIs("status", "--http", two + "," + withoutVote.address());
-    assertThat(printed()).endsWith("none of them may fail\n");
+    assertThat(printed()).endsWith("The next failure can cause an outage.\n");
   }
 
   @Test
@@ -715,7 +716,8 @@ class OneShotIT {
         .extracting(Received::method)
         .containsExactly("GET", "GET", "GET", "PUT", "GET");
     assertThat(node.received.get(3).text()).contains("\"disk\":\"new\"");
-    assertThat(complaint()).contains("waiting: n2 has not reported yet that it votes (no answer)");
+    assertThat(complaint())
+        .contains("waiting: n2 has not reported yet that it votes (unreachable)");
     assertThat(printed()).isEqualTo("epoch 5: n2 votes with its current disk\n");
   }
 
@@ -763,14 +765,17 @@ class OneShotIT {
     assertThat(printed())
         .containsPattern("voter +fenced")
         .containsPattern("witness +ready")
-        .contains(": it is claimed", "1 of 2 acceptors are up", "\"synod health\" says what to do");
+        .contains(": it is claimed", "1 of 2 acceptors vote", "\"synod health\" says what to do");
   }
 
   @Test
   void clusterWideCommandsReachCurrentMembersDespiteAnOutdatedFile(@TempDir Path files)
       throws IOException {
     FakeNode successor =
-        node(Reply.of(StatusJson.class, "{\"ready\":true,\"detail\":\"chaos is off\"}"));
+        node(
+            Reply.of(
+                StatusJson.class,
+                "{\"ready\":true,\"cluster\":{\"membership\":\"voting\"},\"detail\":\"chaos is off\"}"));
     String members =
         """
         {"config":{"epoch":2,"nodes":[{"name":"n4","host":"127.0.0.1","clientPort":%s}]}}
@@ -860,7 +865,7 @@ class OneShotIT {
         "chaos kill acceptor on n9    | n9",
         "chaos kill king on n1        | king"
       })
-  void aWrongCommandLineIsNamedInOneLine(String arguments, String named) {
+  void aWrongCommandLineIsNamedInOneError(String arguments, String named) {
     assertThat(runAsIs(arguments.split(" "))).isEqualTo(2);
     assertThat(complaint()).contains(named).contains("--help").hasLineCount(1);
     assertThat(printed()).isEmpty();

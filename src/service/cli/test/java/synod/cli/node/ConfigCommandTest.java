@@ -89,4 +89,14 @@ class ConfigCommandTest {
         .containsPattern("synod.chaos.roles .*acceptor.*learner")
         .containsPattern("synod.chaos.http +command line");
   }
+
+  @Test
+  void aDurationWithoutAUnitFailsTheCheck(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("my.conf"), "\uFEFFsynod.chaos.mean-time-between-failures = 10");
+
+    assertThat(check("n1", "--config", file.toString())).isEqualTo(2);
+    assertThat(err.toString()).contains("10 has no unit", "my.conf: 1");
+  }
 }

@@ -333,7 +333,7 @@ class SecureClusterIT {
         .isZero();
     assertThat(run("", with(nodesAndTrust, "get", "k", "--token-file", readToken.toString())))
         .isZero();
-    assertThat(out.toString(UTF_8)).startsWith("revision ").endsWith("v");
+    assertThat(out.toString(UTF_8)).startsWith("OK, revision ").endsWith("v");
 
     assertThat(run("", with(nodesAndTrust, "put", "k", "w", "--token-file", readToken.toString())))
         .isEqualTo(1);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,7 +85,20 @@ public final class ConfigReader {
    * @throws ConfigurationException listing all problems
    */
   public static NodeConfig read(Config config, String nodeName) {
-    return new ConfigReader(config).read(nodeName);
+    return read(config, nodeName, warning -> {});
+  }
+
+  /**
+   * Like {@link #read(Config, String)}, but also reports likely mistakes, such as a duration
+   * without a unit. They are reported before any exception, which they may explain.
+   */
+  public static NodeConfig read(Config config, String nodeName, Consumer<String> warn) {
+    ConfigReader reader = new ConfigReader(config);
+    try {
+      return reader.read(nodeName);
+    } finally {
+      reader.settings.warnings().forEach(warn);
+    }
   }
 
   /**

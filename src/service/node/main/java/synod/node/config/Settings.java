@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,7 @@ final class Settings {
   private final String prefix;
 
   private final List<String> problems;
+  private final List<String> warnings = new ArrayList<>();
   private final Set<String> asked = new HashSet<>();
   private final Set<String> bad = new HashSet<>();
 
@@ -55,6 +57,14 @@ final class Settings {
   /** Returns all problems in the order in which they were found. */
   List<String> problems() {
     return problems;
+  }
+
+  /**
+   * Returns the likely mistakes that do not prevent a start, because earlier releases accepted
+   * them.
+   */
+  List<String> warnings() {
+    return warnings;
   }
 
   /** Reports a problem with a setting, which is then no longer {@link #valid}. */
@@ -132,7 +142,7 @@ final class Settings {
 
   /** Reads a positive duration of any length. */
   Duration longDuration(String path) {
-    Duration duration = read(path, Config::getDuration, Duration.ZERO, "a time, as in 8 hours");
+    Duration duration = anyDuration(path, "a time, as in 8 hours");
     if (valid(path) && duration.compareTo(Duration.ZERO) <= 0) {
       problem(path, shown(path) + " must be positive");
     }
@@ -141,11 +151,29 @@ final class Settings {
 
   /** Reads a duration between 1 ms and 1 hour. */
   Duration duration(String path) {
-    Duration duration = read(path, Config::getDuration, Duration.ZERO, "a time, as in 60 ms");
+    Duration duration = anyDuration(path, "a time, as in 60 ms");
     if (valid(path)
         && (duration.compareTo(Duration.ofMillis(1)) < 0
             || duration.compareTo(Duration.ofHours(1)) > 0)) {
       problem(path, shown(path) + " must lie between 1 ms and 1 hour");
+    }
+    return duration;
+  }
+
+  private Duration anyDuration(String path, String what) {
+    Duration duration = read(path, Config::getDuration, Duration.ZERO, what);
+    // Only files are checked, because a Duration that a program has passed is a bare number too.
+    if (valid(path) && file(path).isPresent() && config.getString(path).matches("[0-9. ]+")) {
+      String number = config.getString(path).strip();
+      warnings.add(
+          String.format(
+              Locale.ROOT,
+              "%s: %s has no unit, so it means milliseconds%s. Write \"%s ms\" or \"%s s\"",
+              path,
+              number,
+              where(path),
+              number,
+              number));
     }
     return duration;
   }

@@ -57,7 +57,8 @@ public final class Lines {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       if (!text.isBlank()) {
-        parser.line(text, number);
+        // An editor may have added a byte order mark.
+        parser.line(text.startsWith("\uFEFF") ? text.substring(1) : text, number);
       }
       return Optional.empty();
     } catch (CharacterCodingException notText) {
