@@ -83,12 +83,43 @@ class LivePageIT {
   void itShowsAStoppedAcceptorWithinASecondAndItsReturn() throws Exception {
     open("n1");
     send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"3s\"}");
-    browser.await("picture", "n3(Leader, not voting|Acceptor down) .\\d", Duration.ofSeconds(1));
+    browser.await("picture", "n3(Leader, acceptor down|Acceptor down) .\\d", Duration.ofSeconds(1));
     browser.await(
         "summary",
         "is available.* 1 of 3 acceptors is down .n3.. One more failure will block writes",
         TIMEOUT);
     browser.await(role("n3", "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  @Test
+  void aLaptopShowsChaosTheStoppedAcceptorAndTheReplayAtOnce() throws Exception {
+    open("n1");
+    show("Paxos");
+    browser.size(1366, 650);
+    try {
+      browser.await("chaos-state", "Chaos off", TIMEOUT);
+      int top = browser.id("follow").getLocation().getY();
+      send(
+          "PUT",
+          "n2",
+          "/v1/chaos",
+          "{\"roles\":[\"acceptor\"],\"meanTimeBetweenFailures\":\"1h\"}");
+      send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"10m\"}");
+      browser.await("chaos-state", "Chaos on", TIMEOUT);
+      browser.await("alerts", "the acceptor is down", TIMEOUT);
+      assertThat(browser.id("follow").getLocation().getY()).isEqualTo(top);
+      browser.await("availability", "^The cluster is available\\.$", TIMEOUT);
+
+      browser.id("follow").click();
+      browser.await("strip", "down", TIMEOUT);
+      browser.await(
+          "['#summary', '#alerts', '#steps li:nth-child(5)'].map((each) => document.querySelector(each)?.getBoundingClientRect()).every((box) => box?.top >= 0 && box.bottom <= innerHeight)",
+          TIMEOUT);
+    } finally {
+      send("PUT", "n2", "/v1/chaos", "{\"roles\":[]}");
+      send("POST", "n3", "/v1/chaos/restart", "{\"role\":\"acceptor\"}");
+      browser.size(1280, 900);
+    }
   }
 
   @Test
@@ -99,7 +130,7 @@ class LivePageIT {
     browser.id("downtime").clear();
     browser.id("downtime").sendKeys("1s");
     browser.driver().findElement(By.cssSelector("#stop-dialog [value=stop]")).click();
-    browser.await("order-answer", "the learner of n3 is stopped for 1000 ms", TIMEOUT);
+    browser.await("order-answer", "the learner of n3 is stopped for 1 s", TIMEOUT);
     browser.await(role("n3", "learner") + " === 'up'", TIMEOUT);
   }
 
@@ -476,7 +507,7 @@ class LivePageIT {
     leader.pause();
     try {
       browser.await("summary", "(?!" + old + ")n. leads.* 1 of 3 acceptors is down", TIMEOUT);
-      assertThat(browser.text("picture")).contains("Down");
+      assertThat(browser.text("picture")).contains("Unreachable");
 
       browser.id("election").click();
       browser.await("step", "hears from no leader", TIMEOUT);
@@ -485,7 +516,7 @@ class LivePageIT {
       stepUntil(Keys.ARROW_LEFT, "leads at ballot");
       stepUntil(Keys.ARROW_LEFT, "prepares ballot");
       assertThat(browser.text("picture")).contains("Candidate", "prepare → " + old);
-      assertThat(browser.text("picture")).doesNotContain("Down");
+      assertThat(browser.text("picture")).doesNotContain("Unreachable");
       stepUntil(Keys.ARROW_LEFT, "hears from no leader");
       assertThat(browser.driver().executeScript("return Math.min(..." + TIMERS + ")"))
           .isEqualTo(0L);
@@ -496,7 +527,7 @@ class LivePageIT {
 
       browser.id("position").sendKeys(Keys.END);
       assertThat(browser.text("moment")).isEqualTo("now");
-      assertThat(browser.text("picture")).contains("Down");
+      assertThat(browser.text("picture")).contains("Unreachable");
     } finally {
       leader.resume();
     }
@@ -549,8 +580,8 @@ class LivePageIT {
         .containsExactly(
             "No report yet: Waiting for reports.",
             "No recent report: The cluster is available.",
-            "Down: The cluster is available, but degraded.",
-            "Down: Writes are blocked.");
+            "Unreachable: The cluster is available, but degraded.",
+            "Unreachable: Writes are blocked.");
   }
 
   @Test

@@ -7,7 +7,7 @@ import { Player } from './player.js';
 import { Plots } from './plots.js';
 import { Sequence } from './sequence.js';
 import { Strip, latest } from './strip.js';
-import { summarize } from './summary.js';
+import { availability, summarize } from './summary.js';
 import { Timeline } from './timeline.js';
 import { startViews } from './views.js';
 
@@ -76,6 +76,7 @@ export class Board {
     setAttribute(document.body, 'data-outdated', String(isLive && this.outage !== null));
     setText(byId('verdict'), verdict);
     setText(byId('reason'), reason);
+    setText(byId('availability'), availability(verdict));
     setAttribute(byId('summary'), 'data-tone', tone);
     if (known[0] === 'unknown') {
       return;

@@ -1,6 +1,9 @@
 // Chaos controls: stop a role at once, and switch the scheduler of one node or of all on and off.
 
-import { byId, el, list, setHidden, setText } from './dom.js';
+import { byId, el, list, setAttribute, setHidden, setText } from './dom.js';
+
+/** Interval at which the schedules are read. No event reports that another client has changed them. */
+const REFRESH_MILLIS = 2000;
 
 /** Describes the nodes' schedules, and groups nodes that have the same schedule. */
 function describeSchedules(nodes, answers) {
@@ -17,6 +20,7 @@ export class Controls {
     this.api = api;
     this.model = model;
     this.aim = null;
+    this.refreshAt = 0;
     byId('stop-dialog').addEventListener('close', () => byId('stop-dialog').returnValue === 'stop' && this.stop(...this.aim, byId('downtime').value));
     byId('chaos-dialog').addEventListener('close', () => this.configure());
     byId('chaos-open').addEventListener('click', () => {
@@ -34,6 +38,25 @@ export class Controls {
   offer() {
     setHidden(byId('chaos-open'), !this.model.may('chaos'));
     setHidden(byId('chaos-hint'), !this.model.may('chaos'));
+  }
+
+  schedules(nodes) {
+    return Promise.allSettled(nodes.map((node) => this.api.json('GET', `/v1/chaos?node=${encodeURIComponent(node)}`)));
+  }
+
+  /** Shows in the status line whether any node stops roles at random. */
+  async refresh() {
+    const nodes = [...this.model.nodes.keys()].filter((name) => this.model.contact(name) === 'heard');
+    if (Date.now() < this.refreshAt || nodes.length === 0 || !this.model.may('chaos')) {
+      return;
+    }
+    this.refreshAt = Infinity;
+    const answers = await this.schedules(nodes);
+    this.refreshAt = Date.now() + REFRESH_MILLIS;
+    const isOn = answers.some(({ value }) => value?.roles.length > 0);
+    setText(byId('chaos-state'), isOn ? 'Chaos on' : answers.some(({ value }) => value) ? 'Chaos off' : '');
+    setAttribute(byId('chaos-state'), 'data-on', String(isOn));
+    setAttribute(byId('chaos-state'), 'title', describeSchedules(nodes, answers));
   }
 
   aimAt(node, role) {
@@ -58,7 +81,7 @@ export class Controls {
   async showRunning() {
     const nodes = this.chosenNodes();
     setText(byId('chaos-now'), 'Reading the current schedule…');
-    const answers = await Promise.allSettled(nodes.map((node) => this.api.json('GET', `/v1/chaos?node=${encodeURIComponent(node)}`)));
+    const answers = await this.schedules(nodes);
     if (nodes.join() !== this.chosenNodes().join()) {
       return;
     }

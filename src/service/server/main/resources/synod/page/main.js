@@ -131,6 +131,9 @@ board.start(() => {
     configure();
   }
   drawConnection();
+  if (connection.state === 'live') {
+    controls.refresh();
+  }
   keys.refresh();
   leases.refresh();
   usage.refresh();

@@ -58,6 +58,8 @@ export class Members {
     }
     const found = alerts(model);
     setHidden(byId('alerts'), found.length === 0);
+    const count = model.health()?.findings.length ?? 0;
+    setText(byId('alerts').firstChild, `${count} alert${count === 1 ? '' : 's'}`);
     const lines = byId('alerts').querySelector('ul');
     if (lines.textContent !== found.join('')) {
       lines.replaceChildren(...found.map((text) => el('li', {}, text)));

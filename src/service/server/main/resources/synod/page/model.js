@@ -11,9 +11,8 @@ export const ROLES = ['acceptor', 'proposer', 'learner', 'gateway'];
 /** The states of membership in which a node serves no data, and its peers no longer relay its reports. */
 const ISOLATED = ['fenced', 'diverged'];
 
-/** The descriptions of the states of membership in which a node lacks a right that it should have. */
-const UNSETTLED = { forming: 'Forming', applying: 'Applying', checking: 'Starting', provisional: 'Provisional', catching_up: 'Catching up',
-  damaged: 'Damaged', removed: 'Removed' };
+/** The states of membership in which a node has every right that it should have. */
+const SETTLED = ['voting', 'replicating'];
 
 export class Model {
   /** @param now returns the time in milliseconds since 1970; the player supplies its own clock */
@@ -225,6 +224,17 @@ export class Model {
     return { state: reported.state, backIn };
   }
 
+  /** Whether a node's acceptor was down at a time, as far as the news show. */
+  wasAcceptorDown(name, micros) {
+    const changes = this.news.filter(({ node, role, kind }) => node === name && role === 'acceptor' && kind.startsWith('role-'));
+    const latest = changes.findLast(({ atMicros }) => atMicros <= micros);
+    if (latest) {
+      return latest.kind !== 'role-up';
+    }
+    // The acceptor may have stopped before the page was opened.
+    return changes.length > 0 ? changes[0].kind === 'role-up' : this.node(name).status?.roles.acceptor?.state === 'down';
+  }
+
   /** The status of the node that leads with the highest ballot; null if none. */
   leader() {
     let best = null;
@@ -242,7 +252,7 @@ export class Model {
     return (this.leader() ?? this.nodes.get(this.servedBy)?.status)?.health ?? null;
   }
 
-  /** Describes a node in a few words: { text, tone } with tone: leader, good, degraded, away, unknown. */
+  /** Describes a node in the words of the commands (see StateNames.java), or by its kind if it is well: { text, tone } with tone: leader, good, degraded, away, unknown. */
   standing(name) {
     const membership = this.membership(name);
     if (this.isIsolated(name)) {
@@ -250,23 +260,23 @@ export class Model {
     }
     const contact = this.contact(name);
     if (contact !== 'heard' && membership === 'applying') {
-      return { text: UNSETTLED.applying, tone: 'degraded' };
+      return { text: capitalized(membership), tone: 'degraded' };
     }
     if (contact !== 'heard') {
-      return contact === 'down' ? { text: 'Down', tone: 'away' } : { text: contact === 'silent' ? 'No recent report' : 'No report yet', tone: 'unknown' };
+      return contact === 'down' ? { text: 'Unreachable', tone: 'away' } : { text: contact === 'silent' ? 'No recent report' : 'No report yet', tone: 'unknown' };
     }
     const leads = this.leader()?.node === name;
     const away = ROLES.filter((role) => !['up', 'none'].includes(this.role(name, role).state));
-    if (away.length === 0 && membership in UNSETTLED) {
-      return { text: leads ? `Leader, ${UNSETTLED[membership].toLowerCase()}` : UNSETTLED[membership], tone: 'degraded' };
+    if (away.length === 0 && !SETTLED.includes(membership)) {
+      return { text: capitalized(`${leads ? 'leader, ' : ''}${membership.replace('_', ' ')}`), tone: 'degraded' };
     }
     if (away.length === 0) {
-      const kind = this.isWitness(name) ? 'Witness' : this.config.acceptors.includes(name) ? 'Voter' : 'Non-voter';
+      const kind = this.isWitness(name) ? 'Witness' : this.config.acceptors.includes(name) ? 'Voter' : 'Replica';
       return { text: leads ? 'Leader' : this.node(name).isCandidate ? 'Candidate' : kind, tone: leads ? 'leader' : 'good' };
     }
     const { state, backIn } = this.role(name, away[0]);
     const fault = away.length > 1 ? `${away.length} roles down` : `${away[0]} ${state === 'data_lost' ? 'lost its data' : state}`;
-    const text = leads ? `leader, ${away.join() === 'acceptor' ? 'not voting' : fault}` : fault;
+    const text = leads ? `leader, ${fault}` : fault;
     return { text: capitalized(text) + (backIn && away.length === 1 ? ` (${Math.ceil(backIn / 1000)}\u00a0s)` : ''), tone: 'degraded' };
   }
 

@@ -116,6 +116,7 @@ export class Sequence {
     byId('steps').replaceChildren(...lines);
     setText(byId('motion-note'), `Slot ${this.slot.slot}${this.slot.ballot ? `, ballot ${this.slot.ballot}` : ''}: ${steps.length} steps. Times count from the first accept, on each node's clock.`);
     const isCalm = matchMedia('(prefers-reduced-motion: reduce)').matches;
+    byId('motion').scrollIntoView({ block: 'nearest' });
     let at = 0;
     const advance = () => {
       if (at === steps.length) {

@@ -65,6 +65,10 @@ function markOf(name, slot, model) {
   if (votersOf(slot).includes(name)) {
     return slot.chosen?.acceptedBy.includes(name) ? ['on quorum', 'quorum'] : ['on', 'voted'];
   }
+  const votedAt = (slot.chosen ?? slot.votes.at(-1))?.atMicros;
+  if (votedAt && model.wasAcceptorDown(name, votedAt)) {
+    return ['down', 'down'];
+  }
   if (lacksVotes(slot, model) && model.config.acceptors.includes(name)) {
     return ['unreported', ''];
   }

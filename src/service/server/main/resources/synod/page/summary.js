@@ -2,6 +2,12 @@
 
 import { list } from './dom.js';
 
+const AVAILABLE = 'The cluster is available.';
+const DEGRADED = 'The cluster is available, but degraded.';
+
+/** Returns what a screen reader announces for a verdict. It does not change with the failures that the cluster tolerates. */
+export const availability = (verdict) => (verdict === DEGRADED ? AVAILABLE : verdict);
+
 /** Returns [tone, verdict, reason] with tone: good, degraded, stalled, waiting, unknown. */
 export function summarize(model) {
   const known = [...model.nodes.values()].map((node) => node.status).filter(Boolean);
@@ -47,8 +53,8 @@ export function summarize(model) {
   const more = down.length > 0 ? ' more' : '';
   const tolerance = unknown.length > 0 ? missing
     : spare <= 0 ? `One${more} failure will block writes.` : `The cluster can tolerate ${spare}${more} failure${spare > 1 ? 's' : ''}.`;
-  // The alerts below call the cluster degraded, so the headline uses the same word.
+  // The alerts call the cluster degraded, so the headline uses the same word.
   const isDegraded = down.length > 0 || (model.health()?.verdict ?? 'healthy') !== 'healthy';
-  const verdict = isDegraded ? 'The cluster is available, but degraded.' : 'The cluster is available.';
+  const verdict = isDegraded ? DEGRADED : AVAILABLE;
   return [isDegraded || unknown.length > 0 ? 'degraded' : 'good', verdict, `${leader.node} leads, and ${state}. ${tolerance}`];
 }

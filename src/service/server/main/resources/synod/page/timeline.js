@@ -30,7 +30,7 @@ export function words(event) {
     case 'role-failed-permanently': return `${event.role} of ${event.node} failed permanently: ${event.reason}`;
     case 'role-up': return `${event.role} of ${event.node} is up`;
     case 'silent': return `${event.node} has stopped reporting`;
-    case 'down': return `${event.node} is down: no reporting node has a connection to it`;
+    case 'down': return `${event.node} is unreachable: no reporting node has a connection to it`;
     case 'heard': return `${event.node} is reporting again`;
     case 'space': return event.low ? `the disk of ${event.node} is nearly full` : `the disk of ${event.node} has free space again`;
     case 'quota': return event.at.length ? `${event.node} refuses puts: the quota of ${event.at.join(', ')} is exceeded` : `${event.node} accepts puts again`;
@@ -62,7 +62,7 @@ export function bars(news, now) {
       const ballot = ballotOf(event.ballot);
       // The loser of an election may collect its promises later than the winner does.
       if (!open.has('leader') || isAbove(ballot, open.get('leader').ballot)) {
-        begin('leader', { lane: 'leader', from: event.at, label: `${event.node}, ballot ${event.ballot.split('.')[0]}`, kind: 'reign', node: event.node, ballot });
+        begin('leader', { lane: 'leader', from: event.at, label: `${event.node} at ${event.ballot}`, kind: 'reign', node: event.node, ballot });
       }
     } else if (event.kind === 'stepped-down' && open.get('leader')?.node === event.node) {
       end('leader', event.at);
@@ -73,7 +73,7 @@ export function bars(news, now) {
     } else if (event.kind === 'silent') {
       begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'no report', kind: 'silent' });
     } else if (event.kind === 'down') {
-      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'down', kind: 'down' });
+      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'unreachable', kind: 'down' });
     } else if (event.kind === 'heard') {
       end(`${event.node} contact`, event.at);
     }
