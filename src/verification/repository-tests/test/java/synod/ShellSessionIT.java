@@ -55,12 +55,16 @@ class ShellSessionIT {
     String said =
         shell(
             """
-    scripts/node n1 --local >n1.log & trap 'kill $!; wait' EXIT
-    until grep -qs 'serves at' n1.log; do kill -0 $! && sleep 0.1 || exit; done
-    scripts/client put colour red --timeout 30s && scripts/cluster stop
-    """);
+            scripts/node n1 --local >n1.log & trap 'kill $!; wait' EXIT
+            until grep -qs 'serves at' n1.log; do kill -0 $! && sleep 0.1 || exit; done
+            scripts/client put colour red --timeout 30s && scripts/cluster stop
+            mkdir -p copy/data/n1 && cp data/n1/{LOCK,identity} copy/data/n1
+            cd copy && ! ../scripts/client put colour blue
+            """);
 
-    assertThat(said).startsWith("OK").contains("Press Ctrl-C in their terminals");
+    assertThat(said)
+        .startsWith("OK")
+        .contains("Press Ctrl-C in their terminals", "something else listens");
   }
 
   @Test
@@ -86,6 +90,7 @@ class ShellSessionIT {
   void helpTakesTheNameOfACommand() throws Exception {
     assertThat(shell("scripts/client help member add"))
         .startsWith("Usage: scripts/synod member add");
+    assertThat(shell("! scripts/client help nope")).contains("there is no command nope");
   }
 
   @Test

@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +20,9 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.ErrorText;
 import synod.cli.io.Installation;
+import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.local.ClusterStatus;
 import synod.cli.local.EditedFiles;
@@ -155,7 +156,9 @@ final class ClusterCommand {
   private String command(String name) {
     return "cluster "
         + name
-        + (directory.equals(Path.of(LocalCluster.DIRECTORY)) ? "" : " --dir " + directory);
+        + (directory.equals(Path.of(LocalCluster.DIRECTORY))
+            ? ""
+            : " --dir " + Text.shellWord(directory));
   }
 
   private void reportOlderCode(LocalCluster cluster) {
@@ -218,16 +221,21 @@ final class ClusterCommand {
       description = "Stop all nodes and wait until they have exited. Their data is kept.")
   void stop() {
     LocalFiles files = new LocalFiles(directory);
-    OwnNodes.startedByHand().ifPresent(this::sayHowToStop);
+    OwnNodes.startedByHand().filter(OwnNodes::isAnyRunning).ifPresent(this::sayHowToStop);
+    LocalCluster cluster;
+    List<String> running;
     try {
-      LocalCluster cluster = open();
-      cluster.exclusively(() -> stop(cluster));
-    } catch (ConfigurationException e) {
-      throw new ConfigurationException(
-          Stream.concat(
-                  e.problems().stream(), Stream.of("no node was stopped. " + files.howToStop()))
-              .toList());
+      cluster = open();
+      running = files.runningNodes();
+    } catch (ConfigurationException | CommandFailedException unusableFiles) {
+      if (!files.recordedNodes().isEmpty()) {
+        spec.commandLine()
+            .getErr()
+            .println(ErrorText.of("no node was stopped. " + files.howToStop()));
+      }
+      throw unusableFiles;
     }
+    cluster.exclusively(() -> stop(cluster, running));
     List<String> unlisted = files.runningNodes();
     if (!unlisted.isEmpty()) {
       throw new CommandFailedException(
@@ -242,12 +250,11 @@ final class ClusterCommand {
         String.join(" ", byHand.pids().stream().map(String::valueOf).toList()));
   }
 
-  private void stop(LocalCluster cluster) {
-    List<LocalNode> running = cluster.nodes().stream().filter(LocalNode::isAlive).toList();
+  private void stop(LocalCluster cluster, List<String> running) {
     if (running.isEmpty()) {
       say("no node is running in %s", cluster.directory());
     } else {
-      say("stopping %s", LocalCluster.names(running));
+      say("stopping %s", String.join(", ", running));
     }
     requireNone(cluster.stop(STOP_TIMEOUT));
   }

@@ -14,7 +14,8 @@ import picocli.CommandLine.ParameterException;
 
 /**
  * Moves options that precede a command to their place after it, so that {@code synod --http ADDRESS
- * member list} is parsed as {@code synod member list --http ADDRESS}.
+ * member list} is parsed as {@code synod member list --http ADDRESS}. The word {@code help} counts
+ * as the option {@code --help}.
  */
 final class LeadingOptions implements IParameterPreprocessor {
   @Override
@@ -24,8 +25,14 @@ final class LeadingOptions implements IParameterPreprocessor {
     List<String> ordered = new ArrayList<>();
     List<String> moved = new ArrayList<>();
     CommandSpec command = root;
+    boolean wantsHelp = false;
     while (!stack.isEmpty() && !command.subcommands().isEmpty()) {
       String word = stack.peek();
+      if (word.equals("help")) {
+        wantsHelp = true;
+        stack.pop();
+        continue;
+      }
       CommandLine next = command.subcommands().get(word);
       if (next != null) {
         // The launcher script uses the first argument to select JVM flags for nodes and benchmarks.
@@ -50,6 +57,11 @@ final class LeadingOptions implements IParameterPreprocessor {
     // An error about a missing or misspelled command is more useful than "unknown option".
     if (command.subcommands().isEmpty()) {
       ordered.addAll(moved);
+    }
+    if (wantsHelp
+        && !stack.contains("--help")
+        && (stack.isEmpty() || command.subcommands().isEmpty())) {
+      ordered.add("--help");
     }
     for (int i = ordered.size() - 1; i >= 0; i--) {
       stack.push(ordered.get(i));

@@ -45,8 +45,8 @@ import synod.storage.file.ExternalFiles;
  */
 public final class Logging extends ContextAwareBase implements Configurator {
   /**
-   * These loggers keep warning for as long as a peer is down, quarantined or behind a closed port,
-   * or unauthenticated clients hold all connections. The node itself reports each of these
+   * These loggers keep warning for as long as a peer is down, slow, quarantined or behind a closed
+   * port, or unauthenticated clients hold all connections. The node itself reports each of these
    * conditions once.
    */
   private static final List<String> REPETITIVE =
@@ -54,6 +54,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
           "akka.cluster.Cluster",
           "akka.io.SelectionHandler",
           "akka.io.TcpListener",
+          "akka.remote.PhiAccrualFailureDetector",
           "akka.remote.artery.ArteryTransport",
           "akka.remote.artery.Association",
           "akka.stream.Materializer");

@@ -193,23 +193,13 @@ public final class Main {
     Locale.setDefault(Locale.ROOT);
   }
 
-  /** Turns {@code help member add} into {@code member add --help}. */
-  private static String[] withHelpAsOption(String[] args) {
-    return args.length > 0 && args[0].equals("help")
-        ? Stream.concat(Stream.of(args).skip(1), Stream.of("--help"))
-            .distinct()
-            .toArray(String[]::new)
-        : args;
-  }
-
   private static boolean runsNode(String[] args) {
     return args.length > 0
         && List.of("node", "etcd", "rehearse").contains(args[0])
         && Stream.of(args).noneMatch(word -> word.matches("--?(help|version)|-[hV]"));
   }
 
-  public static void main(String[] typed) {
-    String[] args = withHelpAsOption(typed);
+  public static void main(String[] args) {
     StandardOutput output = new StandardOutput();
     // A node's output is its log, without which it keeps serving. Other commands print results.
     if (!runsNode(args)) {

@@ -34,7 +34,8 @@ abstract class EveryNodeCommand extends StoreCommand {
     int exitCode = ExitCode.OK;
     for (NodeAnswer<?> answer : answers) {
       if (!answer.isOk()) {
-        exitCode = fail(ExitCode.SOFTWARE, answer.node().name() + ": " + answer.problem());
+        exitCode = ExitCode.SOFTWARE;
+        sayError(answer.node().name() + ": " + answer.problem());
       }
     }
     return exitCode;

@@ -14,7 +14,7 @@ import synod.concurrent.Causes;
  * success on a full disk. Thread-safe.
  */
 public final class StandardOutput extends OutputStream {
-  private final OutputStream target = new FileOutputStream(FileDescriptor.out);
+  private final FileOutputStream target = new FileOutputStream(FileDescriptor.out);
 
   /** The exit code for the first failed write; 0 until a write fails. */
   private volatile int failure;
@@ -47,8 +47,7 @@ public final class StandardOutput extends OutputStream {
     try {
       target.write(bytes, offset, length);
     } catch (IOException e) {
-      // Java reports the error number only as text.
-      if ("Broken pipe".equals(e.getMessage())) {
+      if (isPipe()) {
         failure = ExitCodes.READER_GONE;
       } else {
         System.err.println("synod: the output is lost: " + Causes.message(e));
@@ -57,6 +56,18 @@ public final class StandardOutput extends OutputStream {
       // Shutdown hooks may print, so the thread that waits for them must not hold the stream's
       // locks.
       new Thread(() -> System.exit(failure), "output-lost").start();
+    }
+  }
+
+  /**
+   * Java reports a broken pipe only in translated text, but a pipe differs from a file in that it
+   * has no position.
+   */
+  private boolean isPipe() {
+    try {
+      return target.getChannel().position() < 0;
+    } catch (IOException noPosition) {
+      return true;
     }
   }
 }

@@ -1,6 +1,7 @@
 package synod.cli.io;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Locale;
 import synod.http.io.PercentEncoding;
 
@@ -67,5 +68,11 @@ public final class Text {
   /** Formats milliseconds as whole seconds, as in {@code 30 s}. */
   public static String seconds(long millis) {
     return millis / 1000 + " s";
+  }
+
+  /** Returns a path as a user must type it into a shell. */
+  public static String shellWord(Path path) {
+    String text = path.toString();
+    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

@@ -46,7 +46,7 @@ public final class EditedFiles {
       return Optional.empty();
     }
     for (Member node : ConfigReader.nodes(files.loadCluster())) {
-      if (!node.host().matches("localhost|127\\.[0-9.]+|::1")) {
+      if (!OwnNodes.isOnLoopback(node)) {
         throw new CommandFailedException(
             "%s lists %s at %s, but a local cluster runs on loopback addresses. To start one without that file, pass --nodes"
                 .formatted(file, node.name(), node.host()));

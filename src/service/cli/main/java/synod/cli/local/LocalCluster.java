@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Text;
 import synod.concurrent.Causes;
 import synod.concurrent.Poll;
 import synod.http.live.StatusJson;
@@ -513,9 +514,13 @@ public final class LocalCluster {
         .findFirst()
         .map(
             machine ->
-                ("the cluster in %s was started on the machine %s. Stop it there: \"synod cluster stop --dir '%s'\"."
-                        + " If it no longer runs there: rm '%s'/*.host")
-                    .formatted(directory(), machine, directory(), files.run()));
+                ("the cluster in %s was started on the machine %s. Stop it there: \"synod cluster stop --dir %s\"."
+                        + " If it no longer runs there: rm %s/*.host")
+                    .formatted(
+                        directory(),
+                        machine,
+                        Text.shellWord(directory()),
+                        Text.shellWord(files.run())));
   }
 
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Text;
 import synod.concurrent.Causes;
 import synod.node.config.ConfigFiles;
 import synod.storage.file.DurableFiles;
@@ -124,17 +125,23 @@ public record LocalFiles(Path directory) {
    * them.
    */
   public List<String> runningNodes() {
+    return recordedNodes().stream().filter(this::isRunning).toList();
+  }
+
+  /** Returns the nodes that have a pid file. */
+  public List<String> recordedNodes() {
     return Stream.of(requireNonNullElse(run().toFile().list(), new String[0]))
         .filter(file -> file.endsWith(".pid"))
         .map(file -> file.substring(0, file.lastIndexOf('.')))
-        .filter(this::isRunning)
         .sorted()
         .toList();
   }
 
   /** Says how to stop the nodes if the command cannot. It relies on {@link PidFile}. */
   public String howToStop() {
-    return "A node stops by itself when its pid file is gone: rm '" + run() + "'/*.pid";
+    return "A node stops by itself when its pid file is gone: rm "
+        + Text.shellWord(run())
+        + "/*.pid";
   }
 
   Path tokens() {

@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.Installation;
 import synod.http.live.StatusJson;
+import synod.membership.Member;
 import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.Identity;
@@ -47,16 +49,25 @@ public final class OwnNodes {
 
   /**
    * Returns the nodes that {@code synod node} runs in the working directory with the default files;
-   * empty if none is running.
+   * empty unless these files describe a cluster on loopback addresses, and one of its nodes has
+   * data there.
    */
   public static Optional<OwnNodes> startedByHand() {
     try {
       Config config = new ConfigFiles(null, null, Map.of(), Installation.home()).load();
       Path data = Path.of(config.getString("synod.data-directory")).toAbsolutePath();
-      return Optional.of(new OwnNodes(data, node -> false)).filter(OwnNodes::isAnyRunning);
+      List<Member> nodes = ConfigReader.nodes(config);
+      boolean isHere =
+          nodes.stream().allMatch(OwnNodes::isOnLoopback)
+              && nodes.stream().anyMatch(node -> Files.isDirectory(data.resolve(node.name())));
+      return isHere ? Optional.of(new OwnNodes(data, node -> false)) : Optional.empty();
     } catch (ConfigurationException | ConfigException noNodeCanStartWithTheseFiles) {
       return Optional.empty();
     }
+  }
+
+  static boolean isOnLoopback(Member node) {
+    return node.host().matches("localhost|127\\.[0-9.]+|::1");
   }
 
   /** The directory that contains a data directory for each node. */

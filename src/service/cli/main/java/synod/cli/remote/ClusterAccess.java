@@ -178,7 +178,7 @@ public final class ClusterAccess implements AutoCloseable {
             Reason.INVALID,
             ("the command was not sent, because something else listens at %s."
                     + " That is the address of %s, but no such node runs with the data in %s."
-                    + " Start your cluster with \"synod cluster start\", or select a running node with --node."
+                    + " Start your own nodes, or select a running node with --node."
                     + " If you know that the listener is yours, pass --http %s")
                 .formatted(node.url(), node.name(), own.get().data(), node.url()));
       }
@@ -424,10 +424,14 @@ public final class ClusterAccess implements AutoCloseable {
         Optional.ofNullable(clusterFile)
             .or(LocalCluster::clusterFileHere)
             .or(() -> Optional.of(INSTALLED).filter(Files::exists));
+    if (file.isEmpty()) {
+      return new Selection(file, OwnNodes.startedByHand());
+    }
     Optional<OwnNodes> local = file.flatMap(OwnNodes::ofLocalCluster);
     // A stopped local cluster must not hide the nodes that the user has started in terminals.
     boolean isStopped = clusterFile == null && local.isPresent() && !local.get().isAnyRunning();
-    Optional<OwnNodes> byHand = isStopped ? OwnNodes.startedByHand() : Optional.empty();
+    Optional<OwnNodes> byHand =
+        isStopped ? OwnNodes.startedByHand().filter(OwnNodes::isAnyRunning) : Optional.empty();
     return byHand.isPresent()
         ? new Selection(Optional.empty(), byHand)
         : new Selection(file, local);

@@ -78,10 +78,10 @@ public abstract class StoreCommand implements Callable<Integer> {
     try {
       return run();
     } catch (RefusedException e) {
-      printError(ErrorText.of(access().explain(e)));
+      sayError(access().explain(e));
       return ExitCode.SOFTWARE;
     } catch (UnknownOutcomeException e) {
-      printError(ErrorText.of("outcome unknown: " + access().explain(e)));
+      sayError("outcome unknown: " + access().explain(e));
       return ExitCodes.UNKNOWN_OUTCOME;
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
@@ -106,6 +106,11 @@ public abstract class StoreCommand implements Callable<Integer> {
   /** Prints one line to standard error. */
   public final void say(String message) {
     printError("synod: " + ErrorText.visible(message));
+  }
+
+  /** Prints an error to standard error, with its advice on further lines. */
+  public final void sayError(String message) {
+    printError(ErrorText.of(message));
   }
 
   private void printError(String text) {

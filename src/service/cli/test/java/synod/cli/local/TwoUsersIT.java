@@ -101,7 +101,7 @@ class TwoUsersIT {
       Ended failed = run("cluster stop --dir " + first.directory());
 
       assertThat(failed.exitCode()).isNotZero();
-      assertThat(failed.said()).contains("rm '" + files.run() + "'/*.pid");
+      assertThat(failed.said()).contains("rm ", files.run().toString(), "/*.pid");
     } finally {
       Files.writeString(files.cluster(), intact);
     }

@@ -162,10 +162,9 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
 
   private ActorRef<Command> lookUp(AkkaPeer peer) {
     LOG.info(
-        "{} has not reached {} through the Receptionist, and now asks at {}",
+        "{} asks {} directly, because the Receptionist does not list it yet",
         node.name(),
-        peer.name(),
-        peer.address());
+        peer.name());
     return ActorRefResolver.get(getContext().getSystem()).resolveActorRef(peer.address() + PATH);
   }
 
