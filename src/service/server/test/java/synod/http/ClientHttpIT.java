@@ -561,7 +561,13 @@ class ClientHttpIT {
     Matcher examples =
         Pattern.compile("```java\n(.+?)```", Pattern.DOTALL)
             .matcher(Files.readString(Repository.path("docs/java.md")));
-    assertThat(examples.results().map(example -> withoutSpaces(example.group(1))))
+    // An example consists of imports and an excerpt, in which "// ..." marks an omission.
+    Pattern gap = Pattern.compile("(?m)(?<=^import .{1,100};)$|// \\.\\.\\.$");
+    assertThat(
+            examples
+                .results()
+                .flatMap(example -> gap.splitAsStream(example.group(1)))
+                .map(part -> withoutSpaces(part)))
         .isNotEmpty()
         .allMatch(program::contains);
 
