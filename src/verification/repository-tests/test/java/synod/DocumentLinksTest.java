@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.testsupport.Repository;
 
 /**
@@ -73,15 +73,16 @@ class DocumentLinksTest {
    * Checks that each code block appears in the source file that the nearest preceding link points
    * to.
    */
-  @Test
-  void theRulesOfThePaperAreQuotedAsTheyAppearInTheCode() throws IOException {
-    Path document = Repository.path("docs", "paxos.md");
+  @ParameterizedTest
+  @ValueSource(strings = {"README.md", "docs/paxos.md"})
+  void codeIsQuotedAsItAppearsInItsFile(String name) throws IOException {
+    Path document = Repository.path(name);
     String text = Files.readString(document);
     List<MatchResult> blocks = CODE_BLOCK.matcher(text).results().toList();
     assertThat(blocks).isNotEmpty();
     for (MatchResult block : blocks) {
       String before = text.substring(0, block.start());
-      String file = before.substring(before.lastIndexOf("](../src/") + 2);
+      String file = before.substring(before.lastIndexOf("](", before.lastIndexOf(".java)")) + 2);
       assertThat(Files.readString(document.resolveSibling(file.substring(0, file.indexOf(')')))))
           .contains(block.group(1));
     }

@@ -39,8 +39,9 @@ class DocumentedCommandsIT {
             .map(block -> block.group(2).replaceAll("(?m)^(.*) # fails$", "if $1; then false; fi"))
             .toList();
     assertThat(blocks).isNotEmpty();
-    Files.createSymbolicLink(directory.resolve("scripts"), Repository.path("scripts"));
-    Files.createSymbolicLink(directory.resolve("examples"), Repository.path("examples"));
+    for (String name : List.of("scripts", "examples", "target")) {
+      Files.createSymbolicLink(directory.resolve(name), Repository.path(name));
+    }
     Files.writeString(
         directory.resolve("commands"), "ip link set lo up\n" + String.join("", blocks));
 

@@ -95,7 +95,7 @@ final class Story implements AutoCloseable {
     stage.await("all acceptors", () -> narrator.upAcceptors().size() == nodes.size());
     Ballot ballot = awaitLeader();
     reason(
-        "a quorum has promised to reject all ballots below %s in all those slots, so %s needs only phase 2 for each write.",
+        "no earlier leader can get a value chosen any more. A quorum has promised to reject every ballot below %s. That promise covers all open slots, so %s needs only phase 2 for each write.",
         ballot, ballot.proposer());
     akka.join();
   }
@@ -122,7 +122,7 @@ final class Story implements AutoCloseable {
       written("DELETE " + key, node(i + 2), client.delete(node(i + 2), key));
     }
     reason(
-        "a write returns only when a quorum has it on disk (the first %d voters are named), and a GET waits until its replica has applied every slot that was chosen before.",
+        "the client gets its answer only after %d acceptors have the write on disk. A GET waits until its node has applied every write that was chosen before the GET began.",
         quorums.phase2());
   }
 
@@ -137,7 +137,8 @@ final class Story implements AutoCloseable {
     // With one more acceptor down, the next write needs the vote of the restarted acceptor.
     stopVoter();
     put(new Capital("oman", "Muscat"));
-    reason("any two quorums share an acceptor, and a restart loses no promise or vote.");
+    reason(
+        "the remaining acceptors were still a quorum. Any later quorum includes one of them, so a later leader will find the write. A restarted acceptor reads its promise and its votes from disk.");
   }
 
   void majorityStops() {
@@ -163,7 +164,8 @@ final class Story implements AutoCloseable {
     stage.restart(down.get(0), Role.ACCEPTOR);
     completed(capital, write);
     down.forEach(node -> stage.restart(node, Role.ACCEPTOR));
-    reason("without a quorum nothing was chosen or acknowledged: the write was only delayed.");
+    reason(
+        "the leader waited. It cannot get a value chosen without a quorum, so the client got no answer until enough acceptors were back.");
   }
 
   void leaderStops() {
@@ -181,7 +183,7 @@ final class Story implements AutoCloseable {
       Optional<Entry> vote = narrator.proposedAgain();
       if (vote.isPresent()) {
         reason(
-            "a value can be chosen although nobody has learned it, but then every quorum of promises reports it, so the new leader had to propose the value of %s again in slot %d.",
+            "the new leader first asked a quorum for its votes. If a value is chosen, every quorum contains a vote for it. The leader found the vote at %s, so it proposed the same value again in slot %d.",
             vote.get().ballot(), vote.get().slot());
         return;
       }
@@ -208,7 +210,7 @@ final class Story implements AutoCloseable {
         options.seed());
     timeline.lines(from, to).forEach(line -> screen.line(Tone.PLAIN, line));
     reason(
-        "the same rules held for %s and %s; the gaps are only delays.",
+        "a failure can delay a write, but cannot change a chosen value. The nodes followed the same rules through %s and %s.",
         Text.count(timeline.slotsSince(from), "chosen slot"),
         Text.count(timeline.electionsSince(from), "election"));
   }
