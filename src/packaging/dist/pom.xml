@@ -157,6 +157,33 @@
               </execution>
             </executions>
           </plugin>
+          <!-- The package has no sources, so a guide's link into the source tree becomes plain text. Maven's own filters have no patterns. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>${maven.antrun.plugin.version}</version>
+            <executions>
+              <execution>
+                <id>guides</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <delete dir="${project.build.directory}/guides"/>
+                    <copy todir="${project.build.directory}/guides">
+                      <fileset dir="${project.basedir}/../../.." includes="docs/**,CHANGELOG.md,SECURITY.md"/>
+                    </copy>
+                    <replaceregexp flags="g" encoding="UTF-8" replace="\1"
+                        match="\[([^\]\[]*)\]\((\.\./)*(src|examples|scripts|\.ci|\.github|pom\.xml|Dockerfile|compose\.yaml|CONTRIBUTING\.md|RELEASING\.md)([/#][^)]*)?\)">
+                      <fileset dir="${project.build.directory}/guides" includes="**/*.md"/>
+                    </replaceregexp>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <!-- The package for machines that don't build: target/synod-VERSION.tar.gz. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

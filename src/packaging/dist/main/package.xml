@@ -38,29 +38,11 @@
         <include>examples/capitals.txt</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
-        <include>CHANGELOG.md</include>
-        <include>SECURITY.md</include>
-        <!-- The guides for operators. The others are about the source tree and the Java libraries. -->
-        <include>docs/alerts.md</include>
-        <include>docs/alerts.yml</include>
-        <include>docs/grafana-dashboard.json</include>
-        <include>docs/capacity.md</include>
-        <include>docs/limits.md</include>
-        <include>docs/commands.md</include>
-        <include>docs/deployment.md</include>
-        <include>docs/etcd.md</include>
-        <include>docs/etcd-flags.md</include>
-        <include>docs/guarantees.md</include>
-        <include>docs/http.md</include>
-        <include>docs/membership.md</include>
-        <include>docs/metrics.md</include>
-        <include>docs/migration.md</include>
-        <include>docs/monitoring.md</include>
-        <include>docs/operations.md</include>
-        <include>docs/recovery.md</include>
-        <include>docs/security.md</include>
-        <include>docs/versions.md</include>
       </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/guides</directory>
+      <outputDirectory/>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/main/licences</directory>

@@ -56,6 +56,17 @@ class DebianPackageIT {
             "left: [/var/lib/synod synod 700] with n1");
   }
 
+  @Test
+  void everyLinkInThePackagedGuidesLeadsSomewhere() throws Exception {
+    assertThat(shell("tar -xzf '%s' -C '%s'".formatted(builtPackage(), directory)).exitCode())
+        .isZero();
+    try (Stream<Path> files = Files.walk(directory)) {
+      assertThat(files.filter(file -> file.toString().endsWith(".md")))
+          .anyMatch(file -> file.endsWith("docs/operations.md"))
+          .allSatisfy(DocumentLinksTest::checkLinks);
+    }
+  }
+
   private static Path builtPackage() throws IOException {
     try (Stream<Path> files = Files.list(Files.createDirectories(Repository.path("target")))) {
       return files

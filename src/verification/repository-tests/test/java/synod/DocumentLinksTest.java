@@ -45,6 +45,10 @@ class DocumentLinksTest {
   @ParameterizedTest
   @MethodSource("documents")
   void everyLinkLeadsSomewhere(Path document) throws IOException {
+    checkLinks(document);
+  }
+
+  static void checkLinks(Path document) throws IOException {
     String text = CODE.matcher(withoutBlocks(document)).replaceAll("");
     for (MatchResult link : LINK.matcher(text).results().toList()) {
       String target = link.group(1);
