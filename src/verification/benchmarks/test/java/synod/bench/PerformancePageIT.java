@@ -80,6 +80,7 @@ class PerformancePageIT {
             "| PUT 100 B ×64, TLS | 6,000 (2,000) | 3.00 (",
             "| 2,000, TLS, 512 MiB | **1,900** (2,000) | **100** (0) | - (6.00) | **9.00** (3.00) | **20.0** (4.00) | 400 (500) |",
             "**The part `fleet` is incomplete:** it was not run",
+            "These figures are of Synod 1 and etcd 3.5.",
             "## Tuning");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
