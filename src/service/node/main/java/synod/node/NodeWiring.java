@@ -182,8 +182,13 @@ public final class NodeWiring {
   }
 
   private void triggerReports() {
-    Stream.of(proposer, learner.status(), roles, disk)
+    Stream.of(proposer, roles, disk)
         .forEach(publisher -> publisher.fact().listen((before, after) -> announceSummary()));
+    // The rest of this fact changes with every slot.
+    onChange(
+        learner.status(),
+        status -> List.of(status.leader(), status.isLeaderHeard()),
+        this::announceSummary);
     onChange(learner.position(), position -> position.reached().number(), report::fire);
     onChange(learner.position(), position -> position.leaderHistory() == null, report::fire);
     onChange(learner.position(), LogPosition::damage, report::fire);
