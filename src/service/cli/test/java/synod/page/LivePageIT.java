@@ -486,7 +486,7 @@ class LivePageIT {
     try {
       browser.await("connection", "live, from n[23]", TIMEOUT);
       browser.await("summary", "is available.* 1 of 3 acceptors is down .n1.", TIMEOUT);
-      browser.await("members", "n1Down[a-z]*–––––––127", TIMEOUT);
+      browser.await("members", "n1Unreachable[a-z]*–––––––127", TIMEOUT);
       show("Paxos");
       browser.id("follow").click();
       browser.await("steps", "is chosen", TIMEOUT);

@@ -147,7 +147,7 @@ class RealClusterIT {
                 "list",
                 "--cluster",
                 new LocalFiles(cluster.directory()).cluster().toString()))
-        .containsPattern("n3 .* witness +yes +voting");
+        .containsPattern("n3 .* witness +yes +ready");
 
     cluster.node("n1").kill();
     assertThat(get(cluster.node("n2"), "k")).isEqualTo("kept");

@@ -75,7 +75,7 @@ class SecureLocalClusterIT {
     assertThat(out.toString().lines().skip(1))
         .singleElement()
         .asString()
-        .matches("n1 +running +\\d+ +" + url + " +yes +n1 \\(\\d+\\) .*");
+        .matches("n1 +running +\\d+ +" + url + " +ready +n1 at \\d+\\.n1 .*");
 
     Certificates others = Certificates.make(directory.resolve("others"), "n1=127.0.0.1");
     Path ca = directory.resolve("certs/ca.crt");

@@ -1,12 +1,10 @@
 package synod.node.peer.channel;
 
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.log.Log;
-import synod.text.Durations;
 
 /**
  * Logs what an event loop is doing while one turn runs long. A separate thread takes the samples,
@@ -116,13 +114,13 @@ final class TurnWatchdog {
   }
 
   private void report(Finding finding, Thread watched) {
-    String format = "{} has been busy for {}, which delays its other work; it is in {}";
-    String time = Durations.readable(Duration.ofNanos(System.nanoTime() - lastSeen));
+    String format = "{} has been busy for {} ms, which delays its other work; it is in {}";
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastSeen);
     String place = describe(watched.getStackTrace());
     if (finding == Finding.STALLED) {
-      LOG.warn(format, watched.getName(), time, place);
+      LOG.warn(format, watched.getName(), millis, place);
     } else {
-      LOG.info(format, watched.getName(), time, place);
+      LOG.info(format, watched.getName(), millis, place);
     }
   }
 
