@@ -134,7 +134,7 @@ final class WriteBatcher {
                 Reason.UNAVAILABLE, "no leader took the request in time; it was not applied"));
         queueOf(this).remove(this);
       } else {
-        context.reply(this, new Outcome.Unknown("the write may or may not be applied"));
+        context.reply(this, new Outcome.Unknown("the node did not learn the result in time"));
         forget(this);
         if (submission.tags().isEmpty()) {
           timedOut.put(tag, submission.charge());
@@ -147,7 +147,7 @@ final class WriteBatcher {
     Outcome abandoned(String reason) {
       return submission == null
           ? new Outcome.Refused(Reason.UNAVAILABLE, reason + "; nothing was sent")
-          : new Outcome.Unknown(reason + "; the write may or may not be applied");
+          : new Outcome.Unknown(reason + "; the node has not learned the result");
     }
   }
 
@@ -359,7 +359,7 @@ final class WriteBatcher {
       context.reply(
           write,
           new Outcome.Unknown(
-              "the gateway's session expired; the write may or may not be applied"));
+              "the gateway's session expired, so the node cannot learn the result"));
     } else if (write.caller == INTERNAL && result instanceof Result.SessionOpened opened) {
       session = opened.session();
       opening = false;
