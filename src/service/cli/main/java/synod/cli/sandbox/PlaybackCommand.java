@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
+import synod.text.ByteOrderMark;
 
 /** {@code synod playback}: serves the live page with data from a recording instead of a cluster. */
 @Command(
@@ -20,7 +20,7 @@ import synod.cli.io.CommandFailedException;
     description = "Replay a recorded run in a browser, without a cluster.")
 public final class PlaybackCommand implements AddedCommand {
   /** The first line of a recording, as recorder.js writes it. */
-  private static final byte[] HEADER = "{\"synodRecording\":1}".getBytes(UTF_8);
+  private static final String HEADER = "{\"synodRecording\":1}";
 
   private static final String ADVICE =
       "; to make a recording, press Record at the top of a cluster's page";
@@ -43,7 +43,8 @@ public final class PlaybackCommand implements AddedCommand {
    */
   public static PageServer serve(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
+      String start = new String(in.readNBytes(2 * HEADER.length()), UTF_8);
+      if (!ByteOrderMark.strip(start).startsWith(HEADER)) {
         throw new CommandFailedException(file + " is not a recording" + ADVICE);
       }
     } catch (IOException e) {

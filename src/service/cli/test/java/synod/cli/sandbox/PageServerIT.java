@@ -48,4 +48,13 @@ class PageServerIT {
     assertThatThrownBy(() -> PlaybackCommand.serve(file))
         .hasMessageContaining("is not a recording");
   }
+
+  @Test
+  void aRecordingMayBeginWithAByteOrderMark(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("run"), "\uFEFF{\"synodRecording\":1}\n");
+    try (PageServer server = PlaybackCommand.serve(file);
+        InputStream data = URI.create(server.url()).resolve("/data").toURL().openStream()) {
+      assertThat(data).hasBinaryContent(Files.readAllBytes(file));
+    }
+  }
 }
