@@ -14,7 +14,6 @@ public enum Limit {
   RESPONSES("Find the clients that do not read their responses, or give the node a larger heap."),
 
   /** The memory for the connections of clients that have not shown valid credentials yet. */
-  /** The memory of unauthenticated clients. The name is also the label of its metrics. */
   STRANGERS("Block the source of a flood with a firewall, or give the node a larger heap."),
 
   /** The number of new connections that wait until the node has time for their handshakes. */
