@@ -223,10 +223,12 @@ final class Call {
 
   /** Returns the outcome to report when the client stops retrying this call. */
   Outcome givenUp(Reason reason, String detail) {
-    boolean mayBeApplied = isWrite() && (unknown || !unresolved.isEmpty());
-    return mayBeApplied
-        ? new Outcome.Unknown("the write may or may not be applied: " + detail)
-        : new Outcome.Refused(reason, detail);
+    if (isWrite() && (unknown || !unresolved.isEmpty())) {
+      return new Outcome.Unknown("the write may or may not be applied: " + detail);
+    }
+    // Unless the message says otherwise, an outage reads like an unknown outcome.
+    String verdict = isWrite() && reason == Reason.UNAVAILABLE ? "the write was not applied: " : "";
+    return new Outcome.Refused(reason, verdict + detail);
   }
 
   void finish(Outcome outcome) {

@@ -367,6 +367,19 @@ class ClientCoreTest {
   }
 
   @Test
+  void aWriteThatTimesOutWithoutASessionSaysThatItWasNotApplied() {
+    cluster.client("n1");
+    execute(put("a"), ofMillis(100));
+    Request opening = cluster.receive("n1").only();
+    cluster.reply(new Reply(opening.id(), new Outcome.Unknown("for a test")));
+    cluster.pass(ofMillis(100));
+    assertThat(outcome())
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            r -> assertThat(r.detail()).startsWith("the write was not applied: timed out"));
+  }
+
+  @Test
   void aWriteThatSomeNodeMayHaveTakenIsUnknownAtItsDeadline() {
     cluster.client("n1", "n2");
     execute(put("a"), ofSeconds(1));
