@@ -25,7 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.io.AddressRotation;
@@ -90,16 +89,8 @@ public final class Http {
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
     // The Java client connects directly too, and all commands must reach the same nodes.
     builder.proxy(HttpClient.Builder.NO_PROXY);
-    tls.ifPresentOrElse(builder::sslContext, () -> disableTls(builder));
+    tls.ifPresent(builder::sslContext);
     return builder.build();
-  }
-
-  /**
-   * Sets an empty TLS context, which plain HTTP never uses. Otherwise the client would create the
-   * default context, and loading its trusted CAs takes a fifth of a short command's run time.
-   */
-  private static void disableTls(HttpClient.Builder builder) {
-    builder.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
   }
 
   public static HttpRequest.Builder request(String url) {
@@ -259,15 +250,5 @@ public final class Http {
         .filter(shown -> !shown.isEmpty())
         .ifPresent(shown -> request.setHeader("Authorization", "Bearer " + shown));
     return request.build();
-  }
-
-  /**
-   * Stops all HTTP clients before this process exits. Otherwise the JVM would wait 300 ms for the
-   * client threads, which are in native code. Java 17 has no method to close an HTTP client.
-   */
-  public static void stopAll() {
-    Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().matches("HttpClient-\\d+-SelectorManager"))
-        .forEach(Thread::interrupt);
   }
 }
