@@ -8,6 +8,7 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.conditions.ArchConditions.accessTargetWhere;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
@@ -57,6 +58,18 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule packagesFormNoCycle =
       slices().matching("synod.(**)").should().beFreeOfCycles();
+
+  /** JDK 26 and later warn when reflection sets a final field, and plan to forbid it. */
+  @ArchTest
+  static final ArchRule picocliSetsNoFinalField =
+      fields()
+          .that()
+          .areAnnotatedWith(
+              DescribedPredicate.describe(
+                  "an annotation of picocli",
+                  annotation -> annotation.getRawType().getPackageName().equals("picocli")))
+          .should()
+          .notBeFinal();
 
   /**
    * The Paxos classes must use only the JDK, because the actors, the simulator and the explorer all

@@ -35,7 +35,7 @@ class ConfigOptions {
       names = "-D",
       paramLabel = "KEY=VALUE",
       description = "Override one setting, as in -D synod.limits.pipeline-depth=4.")
-  private final Map<String, String> settings = new HashMap<>();
+  private Map<String, String> settings = new HashMap<>();
 
   /** Sets a setting for which an option is the short form. */
   final void override(String path, String value) {

@@ -44,7 +44,7 @@ public final class EtcdCommand implements Runnable {
 
   @Spec private CommandSpec spec;
 
-  @Unmatched private final List<String> flags = new ArrayList<>();
+  @Unmatched private List<String> flags = new ArrayList<>();
 
   @Override
   public void run() {
