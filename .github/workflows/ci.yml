@@ -72,6 +72,26 @@ jobs:
             src/*/*/target/*-reports
           retention-days: 14
 
+  newest-jdk:
+    name: JDK ${{ matrix.release }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        # "ga" is the latest release, and "ea" is the early-access build of the next one.
+        release: ${{ fromJSON((github.event_name == 'schedule' || inputs.nightly) && '["ga", "ea"]' || '["ga"]') }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: oracle-actions/setup-java@v1
+        with:
+          website: jdk.java.net
+          release: ${{ matrix.release }}
+      - run: scripts/dev/other-jdk "$JAVA_HOME"
+      - run: scripts/test
+
   laptop:
     name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
