@@ -25,9 +25,7 @@ fi
 
 # A short command ends before an optimizing compiler would pay off, and before most of what it runs is worth compiling at all.
 SHORT_JVM_FLAGS=(-Xms16m -Xmx128m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3
-  -XX:-UsePerfData '-Xlog:cds*=off'
-  # See node.jvmopts.
-  -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+  -XX:-UsePerfData '-Xlog:cds*=off')
 NODE_JVM_FLAGS=("@$SYNOD_ROOT/scripts/node.jvmopts")
 LOCAL_JVM_FLAGS=("${NODE_JVM_FLAGS[@]}" "@$SYNOD_ROOT/scripts/local.jvmopts")
 read -r -d '' -a USER_JVM_FLAGS <<<"${SYNOD_JAVA_OPTS:-}" || true

@@ -47,13 +47,13 @@ with_build_lock() {
   ) 9<"$SYNOD_ROOT"
 }
 
-# In Maven and in the nodes of tests, the optimizing compiler and the verification of bytecode would take a large share of the time.
-SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
+# In Maven and in the nodes of tests, the optimizing compiler would take a large share of the time.
+SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1'
 
 run_maven() {
   local JVM_FLAGS
   choose_flags "${MAVEN_OPTS:-}" "$SHORT_LIVED_FLAGS" -XX:+UseSerialGC
-  MAVEN_OPTS="${JVM_FLAGS[*]} ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
+  MAVEN_OPTS="${JAVA_COMMAND[*]:1} ${JVM_FLAGS[*]} ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
 }
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.

@@ -127,7 +127,7 @@ class DeployScriptIT {
             StrictModes no
             UsePAM no
             PidFile none
-            SetEnv JAVA_HOME=%s "SYNOD_JAVA_OPTS=-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+            SetEnv JAVA_HOME=%s "SYNOD_JAVA_OPTS=-XX:TieredStopAtLevel=1"
             """
                 .formatted(
                     network.address(node),

@@ -30,9 +30,6 @@ final class ActorWorker implements Worker {
             loglevel = ERROR
             stdout-loglevel = OFF
             daemonic = on
-            # The console needs neither serialization nor the receptionist, which are slow to start.
-            library-extensions = []
-            actor.typed.library-extensions = []
             jvm-exit-on-fatal-error = off
             coordinated-shutdown.run-by-jvm-shutdown-hook = off
           }

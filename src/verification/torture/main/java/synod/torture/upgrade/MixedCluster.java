@@ -35,8 +35,7 @@ import synod.testsupport.ChildProcesses;
 final class MixedCluster {
   /** Small snapshots make a restarted node fetch one, and the other flags save CPU time. */
   private static final String JVM_FLAGS =
-      "-Dsynod.snapshots.after-bytes=1MiB -Dsynod.compare-interval=2s -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
-          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+      "-Dsynod.snapshots.after-bytes=1MiB -Dsynod.compare-interval=2s -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
   /** Nodes drop a message that they cannot decode, so only their logs may show the problem. */
   private static final Pattern FAULT =
