@@ -17,7 +17,8 @@ extraArgs: []
 # Further JVM flags. With -XX:TieredStopAtLevel=1, a restarted member takes thousands of clients back sooner, but has less throughput once warm.
 javaOptions: ""
 
-# The heap may grow to half of the memory limit, and needs at least 192 MiB. A limit of 1Gi holds about 800,000 keys of 44 bytes.
+# The heap may grow to half of the memory limit, up to 4 GiB (-Xmx changes that). It needs at least 192 MiB.
+# A limit of 1Gi holds about 800,000 keys of 44 bytes.
 resources:
   requests:
     cpu: 250m

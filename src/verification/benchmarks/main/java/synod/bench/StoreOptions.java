@@ -41,7 +41,7 @@ class StoreOptions {
       paramLabel = "SIZE",
       converter = CapacityCommand.Sizes.class,
       description =
-          "The maximum heap of each of Synod's nodes, such as 512MiB (default: half of the memory).")
+          "The maximum heap of each of Synod's nodes, such as 512MiB (default: half of the memory, up to 4 GiB).")
   private Long heapBytes;
 
   private Security security;

@@ -106,9 +106,7 @@ final class NodeProcess {
 
   private static void afterStart() {
     CancellableWaits.pause(SETTLING);
-    runAsDaemon("heap-growth", HeapGrowth::control);
     CdsArchiver.runIfNeeded();
-    StartupHeap.releaseWhenIdle();
   }
 
   private void stopOnRequest(PidFile file) {
