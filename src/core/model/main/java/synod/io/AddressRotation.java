@@ -5,15 +5,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Chooses among the addresses of one host name, such as a headless service in Kubernetes. An
  * address stays in use until it fails or the name no longer has it, and then the next address takes
- * its turn. Thread-safe.
+ * its turn.
+ *
+ * <p>The address that worked last is remembered. It fails while its server restarts, but is still
+ * the best guess, whereas the next address may drop all packets. Thread-safe.
  */
 public final class AddressRotation {
   /** The first address is in use. */
   private final Deque<InetAddress> addresses = new ArrayDeque<>();
+
+  private Optional<InetAddress> lastWorking = Optional.empty();
 
   /**
    * Takes the result of a lookup, and returns the address to use. The order of known addresses is
@@ -37,5 +43,42 @@ public final class AddressRotation {
     if (address.equals(addresses.peekFirst())) {
       addresses.add(addresses.removeFirst());
     }
+  }
+
+  /** Returns the first address that is not excluded, and gives it the last turn. */
+  public synchronized Optional<InetAddress> nextExcept(Set<InetAddress> excluded) {
+    Optional<InetAddress> next =
+        addresses.stream().filter(address -> !excluded.contains(address)).findFirst();
+    next.ifPresent(
+        address -> {
+          addresses.remove(address);
+          addresses.add(address);
+        });
+    return next;
+  }
+
+  /** Records that the server was reached at an address. */
+  public synchronized void worked(InetAddress address) {
+    lastWorking = Optional.of(address);
+  }
+
+  /** Returns the address that worked last, unless the name no longer has it. */
+  public synchronized Optional<InetAddress> lastWorking() {
+    return lastWorking.filter(addresses::contains);
+  }
+
+  /** Uses the address that worked last again. The other addresses keep their order. */
+  public synchronized void returnToLastWorking() {
+    lastWorking()
+        .ifPresent(
+            address -> {
+              addresses.remove(address);
+              addresses.addFirst(address);
+            });
+  }
+
+  /** Returns whether the latest lookup has found an address. */
+  public synchronized boolean contains(InetAddress address) {
+    return addresses.contains(address);
   }
 }

@@ -10,6 +10,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.testsupport.Certificates;
+import synod.testsupport.DeadAddress;
 import synod.testsupport.FakeNameServer;
 import synod.testsupport.FakeNameServer.Scenario;
 import synod.testsupport.RemoteGateway;
@@ -29,6 +33,7 @@ class HostNamesIT {
   @ValueSource(
       classes = {
         DeadAndFrozenAddressesAreSkipped.class,
+        TheAddressThatWorkedIsRetriedBesideDeadOnes.class,
         TlsVerifiesTheNameAtEveryAddress.class,
         ASilentNameServerDelaysNoTimeout.class,
         TheClientFailsOverWithoutANameServer.class,
@@ -61,6 +66,36 @@ class HostNamesIT {
 
         read(SynodClient.connect(settings(frozen.getLocalPort()).build()));
       }
+    }
+  }
+
+  /** Trying the dead addresses in turn would take longer than the request's timeout. */
+  static final class TheAddressThatWorkedIsRetriedBesideDeadOnes implements Scenario {
+    private final List<DeadAddress> dead = new ArrayList<>();
+
+    @Override
+    public void run(FakeNameServer names, Path directory) throws Exception {
+      names.answer(NAME, "127.0.0.2");
+      RemoteGateway first = gateway("127.0.0.2", 0);
+      int port = first.port();
+      for (int i = 3; i < 13; i++) {
+        names.answer(NAME, "127.0.0." + i);
+        dead.add(new DeadAddress("127.0.0." + i, port));
+      }
+      SynodClient client =
+          SynodClient.connect(settings(port).attemptTimeout(Duration.ofSeconds(2)).build());
+      read(client);
+
+      first.close();
+      Future<?> answer;
+      try (ServerSocket restarting =
+          new ServerSocket(port, 50, InetAddress.getByName("127.0.0.2"))) {
+        answer = client.get("key");
+        restarting.accept().close();
+      }
+      gateway("127.0.0.2", port);
+
+      answer.get(20, TimeUnit.SECONDS);
     }
   }
 

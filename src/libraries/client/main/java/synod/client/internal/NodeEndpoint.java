@@ -1,10 +1,11 @@
 package synod.client.internal;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.ChannelInitializer;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,11 @@ final class NodeEndpoint {
 
   /** The time after which a lookup is late. It is well below the default timeout of an attempt. */
   private static final long LOOKUP_MILLIS = 250;
+
+  /**
+   * How long a connection attempt may be pending before the address that worked last is tried too.
+   */
+  private static final long FALLBACK_MILLIS = 250;
 
   private final Node node;
   private final EventLoopGroup thread;
@@ -111,35 +118,93 @@ final class NodeEndpoint {
       if (address.isEmpty()) {
         connection.end(lookupFailure);
       } else if (connection.address().isEmpty()) {
-        connection.assign(address.get(), lookupFailure == null);
-        dial(connection, address.get());
+        new Dial(connection, address.get(), lookupFailure == null).start();
       }
     }
   }
 
-  private void dial(NodeConnection connection, InetAddress address) {
-    new Bootstrap()
-        .group(thread)
-        .channel(NioSocketChannel.class)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-        .handler(
-            new ChannelInitializer<SocketChannel>() {
-              @Override
-              protected void initChannel(SocketChannel channel) {
-                TcpKeepAlive.enable(
-                    (option, value) ->
-                        channel.config().setOption(NioChannelOption.of(option), value));
-                connection.begin(channel);
-              }
-            })
-        .connect(address, node.port())
-        .addListener(
-            connected -> {
-              if (!connected.isSuccess()) {
-                connection.end(connected.cause());
-              }
-            });
+  /**
+   * Finds a socket for one connection. The chosen address may drop all packets, so the address that
+   * worked last is tried again in the meantime. Only the first socket that connects is used.
+   */
+  private final class Dial {
+    private final NodeConnection connection;
+    private final InetAddress chosen;
+    private final boolean isConfirmed;
+    private boolean isOver;
+
+    Dial(NodeConnection connection, InetAddress chosen, boolean isConfirmed) {
+      this.connection = connection;
+      this.chosen = chosen;
+      this.isConfirmed = isConfirmed;
+    }
+
+    void start() {
+      connection.assign(chosen, isConfirmed);
+      connect(
+          chosen,
+          cause -> {
+            isOver = true;
+            connection.end(cause);
+          });
+      addresses.lastWorking().filter(last -> !last.equals(chosen)).ifPresent(this::fallBackLater);
+    }
+
+    private void fallBackLater(InetAddress last) {
+      Runnable fallBack =
+          () -> {
+            if (!isOver) {
+              connect(last, cause -> fallBackLater(last));
+            }
+          };
+      thread.schedule(fallBack, FALLBACK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void connect(InetAddress address, Consumer<Throwable> onFailure) {
+      new Bootstrap()
+          .group(thread)
+          .channel(NioSocketChannel.class)
+          .option(ChannelOption.TCP_NODELAY, true)
+          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+          .handler(
+              new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelActive(ChannelHandlerContext context) {
+                  if (isOver) {
+                    context.close();
+                  } else {
+                    use(address, context.channel());
+                    context.fireChannelActive();
+                  }
+                }
+              })
+          .connect(address, node.port())
+          .addListener(
+              connected -> {
+                if (!connected.isSuccess() && !isOver) {
+                  onFailure.accept(connected.cause());
+                }
+              });
+    }
+
+    private void use(InetAddress address, Channel channel) {
+      isOver = true;
+      addresses.worked(address);
+      if (!address.equals(chosen)) {
+        addresses.failed(chosen);
+        addresses.returnToLastWorking();
+        connection.assign(address, isConfirmed);
+      }
+      try {
+        TcpKeepAlive.enable(
+            (option, value) -> channel.config().setOption(NioChannelOption.of(option), value));
+        connection.begin(channel);
+      } catch (RuntimeException e) {
+        // The connection is not in the pipeline, so it would not notice the failure.
+        channel.close();
+        connection.end(e);
+      }
+    }
   }
 
   /** Sends later batches to the host's next address, if it has several. */

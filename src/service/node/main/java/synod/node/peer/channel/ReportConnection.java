@@ -8,7 +8,11 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
@@ -19,8 +23,12 @@ import synod.membership.Membership;
 
 /**
  * This node's connection to one address, on which it receives reports. It reconnects until it is
- * closed, and resolves the host name for every attempt. An attempt that brings no report moves on
- * to the name's next address. Confined to the loop's thread.
+ * closed, and resolves the host name for every attempt. Confined to the loop's thread.
+ *
+ * <p>A node that has lost its disk must be reached within {@link Membership#LISTEN} of its start,
+ * but an attempt at a dead IP address takes longer than that. Attempts therefore overlap: each
+ * round tries the IP address that worked last and one other address of the name. The first report
+ * ends the search.
  */
 final class ReportConnection {
   private static final Log LOG = Log.of(ReportConnection.class);
@@ -36,8 +44,15 @@ final class ReportConnection {
   private final ReportChannels channels;
   private final Address address;
   private final AddressRotation addresses = new AddressRotation();
+  private final Map<InetAddress, Channel> attempts = new HashMap<>();
   private ReportSubscription subscription;
-  private @Nullable Channel channel;
+
+  /** The attempt that delivers reports; null during the search. */
+  private @Nullable Channel reporting;
+
+  /** The IP address of the last refusal. A failure at another address does not withdraw it. */
+  private @Nullable InetAddress refusing;
+
   private @Nullable Future<?> retry;
   private boolean isClosed;
 
@@ -49,13 +64,15 @@ final class ReportConnection {
   }
 
   void update(ReportSubscription next) {
-    if (!next.equals(subscription) && channel != null) {
-      channel.writeAndFlush(next.toBytes());
+    if (!next.equals(subscription)) {
+      List.copyOf(attempts.values()).stream()
+          .filter(Channel::isActive)
+          .forEach(attempt -> attempt.writeAndFlush(next.toBytes()));
     }
     subscription = next;
   }
 
-  /** Ends the pause between two attempts, because the node at the address is known to run. */
+  /** Ends the pause between two rounds, because the node at the address is known to run. */
   void retryNow() {
     if (retry != null && retry.cancel(false)) {
       connect();
@@ -65,96 +82,103 @@ final class ReportConnection {
   void close() {
     isClosed = true;
     channels.refusals.remove(address);
-    if (channel != null) {
-      channel.close();
-    }
+    List.copyOf(attempts.values()).forEach(Channel::close);
   }
 
   private void connect() {
     retry = null;
-    channels.port.resolve(address.host(), address.port(), addresses, this::dial);
+    channels.port.resolve(address.host(), address.port(), addresses, this::beginRound);
   }
 
-  private void dial(InetSocketAddress resolved) {
-    if (isClosed) {
-      return;
-    } else if (resolved.isUnresolved()) {
-      unreachable();
+  private void beginRound(InetSocketAddress resolved) {
+    if (isClosed || reporting != null) {
       return;
     }
+    if (resolved.isUnresolved()) {
+      channels.refusals.remove(address);
+    } else {
+      addresses.lastWorking().filter(last -> !attempts.containsKey(last)).ifPresent(this::dial);
+      // All addresses may lead to the same node, where further attempts would displace the first.
+      if (attempts.size() < ReportChannels.MAX_PER_CONTACT) {
+        addresses.nextExcept(attempts.keySet()).ifPresent(this::dial);
+      }
+    }
+    retryLater();
+  }
+
+  private void dial(InetAddress target) {
     int maxBytes = ReportChannels.MAX_REPORT_BYTES;
-    Handler handler = new Handler();
     ChannelFuture dialed =
         channels.port.connect(
-            resolved,
+            new InetSocketAddress(target, address.port()),
             maxBytes,
             new ReadTimeoutHandler(channels.silenceNanos, TimeUnit.NANOSECONDS),
             new IdleStateHandler(
                 channels.silenceNanos / PROBES_PER_SILENCE, 0, 0, TimeUnit.NANOSECONDS),
             new FrameCodec(maxBytes),
-            handler);
-    dialed
-        .channel()
-        .closeFuture()
-        .addListener(
-            closed -> {
-              if (!handler.hasReported) {
-                addresses.failed(resolved.getAddress());
-              }
-            });
-    // If no socket could be created, Netty notifies the listener on another thread.
-    dialed.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            dialed.channel().closeFuture().addListener(closed -> ended());
-          } else if (!channels.port.loop().isShuttingDown()) {
-            channels.port.loop().execute(this::unreachable);
-          }
-        });
-  }
-
-  private void ended() {
-    if (channel != null) {
-      channel = null;
-      channels.listener.disconnected(address);
+            new Handler(target));
+    // The channel is not registered if no socket could be created. The next round tries again.
+    if (dialed.channel().isRegistered()) {
+      attempts.put(target, dialed.channel());
+      dialed.channel().closeFuture().addListener(closed -> ended(target, dialed));
     }
-    retryLater();
   }
 
-  private void unreachable() {
-    channels.refusals.remove(address);
-    retryLater();
+  private void ended(InetAddress target, ChannelFuture dialed) {
+    attempts.remove(target);
+    if (dialed.channel().equals(reporting)) {
+      reporting = null;
+      channels.listener.disconnected(address);
+      retryLater();
+    } else if (!dialed.isSuccess()
+        && refusing != null
+        && (target.equals(refusing) || !addresses.contains(refusing))) {
+      channels.refusals.remove(address);
+    }
+  }
+
+  private void endSearch(InetAddress target, Channel winner) {
+    reporting = winner;
+    addresses.worked(target);
+    List.copyOf(attempts.values()).stream()
+        .filter(attempt -> !attempt.equals(winner))
+        .forEach(PeerPort::abort);
   }
 
   private void retryLater() {
     NodeLoop loop = channels.port.loop();
-    if (!isClosed && !loop.isShuttingDown()) {
+    if (retry == null && !isClosed && !loop.isShuttingDown()) {
       retry = loop.schedule(this::connect, RETRY_NANOS, TimeUnit.NANOSECONDS);
     }
   }
 
   private final class Handler extends SimpleChannelInboundHandler<byte[]> {
-    private boolean hasReported;
+    private final InetAddress target;
+
+    Handler(InetAddress target) {
+      this.target = target;
+    }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-      if (isClosed) {
-        context.close();
-      } else {
-        channel = context.channel();
-        context.writeAndFlush(subscription.toBytes());
-      }
+      context.writeAndFlush(subscription.toBytes());
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, byte[] frame) {
+      if (isClosed || !context.channel().isOpen()) {
+        return;
+      }
       ByteReader reader = new ByteReader(frame);
       int kind = reader.oneByte();
-      if (kind == Frame.REPORT && !isClosed) {
-        hasReported = true;
+      if (kind == Frame.REPORT) {
+        if (reporting == null) {
+          endSearch(target, context.channel());
+        }
         channels.refusals.remove(address);
         channels.listener.reported(address, reader.rest());
-      } else if (kind == Frame.REFUSED && !isClosed) {
+      } else if (kind == Frame.REFUSED) {
+        refusing = target;
         String reason = reader.string();
         if (!reason.equals(channels.refusals.put(address, reason))) {
           LOG.warn("the node at {} refuses this node: {}", address, reason);
@@ -169,7 +193,7 @@ final class ReportConnection {
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (event instanceof IdleStateEvent && channel != null) {
+      if (event instanceof IdleStateEvent) {
         context.writeAndFlush(subscription.toBytes());
       }
     }
