@@ -18,6 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.membership.Membership;
 import synod.node.admin.NodeAdmin;
 import synod.node.health.NodeEvent;
@@ -53,7 +56,11 @@ import synod.storage.file.DiskUse;
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
+  private static final Log LOG = Log.of(NodeGuardian.class);
   private static final Duration SPACE_INTERVAL = Duration.ofSeconds(1);
+
+  /** The number of intervals after which a pending check of the free space is logged. */
+  private static final int SLOW_CHECK_INTERVALS = 10;
 
   interface Command {}
 
@@ -64,6 +71,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   record StartServices(NodeLoops loops, CompletableFuture<NodeApi> api) implements Command {}
 
   private record SpaceChecked(DiskUse use) implements Command {}
+
+  private record SpaceCheckFailed(Throwable cause) implements Command {}
 
   private enum Timer implements Command {
     CHECK_SPACE
@@ -89,6 +98,14 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    * Completes when all roles and their blocking work have ended and storage is no longer in use.
    */
   private final CompletableFuture<Done> rolesEnded = new CompletableFuture<>();
+
+  /**
+   * The number of intervals that the pending check of the free space has begun; 0 if none is
+   * pending.
+   */
+  private long spaceCheckAge;
+
+  private boolean hasSpaceCheckFailed;
 
   private NodeGuardian(
       ActorContext<Command> context,
@@ -215,6 +232,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         .onMessage(StorageFailed.class, this::onStorageFailed)
         .onMessageEquals(Timer.CHECK_SPACE, this::onCheckSpace)
         .onMessage(SpaceChecked.class, this::onSpaceChecked)
+        .onMessage(SpaceCheckFailed.class, this::onSpaceCheckFailed)
         .onSignal(Terminated.class, this::onTerminated)
         .onSignal(PostStop.class, stopped -> onPostStop())
         .build();
@@ -255,23 +273,49 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     return this;
   }
 
+  /** At most one check is pending, because slow checks would otherwise hold all storage threads. */
   private Behavior<Command> onCheckSpace() {
-    var self = getContext().getSelf();
-    getContext()
-        .getSystem()
-        .dispatchers()
-        .lookup(NodeDispatchers.STORAGE)
-        .execute(
-            () -> {
-              Optional<String> whyNoRepair = node.storage().whyNoRepair();
-              wiring.disk.update(
-                  last -> new DiskStatus(last.use(), last.refusesAccepts(), whyNoRepair));
-              self.tell(new SpaceChecked(node.storage().diskUse()));
-            });
+    if (spaceCheckAge == 0) {
+      Executor threads = getContext().getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
+      getContext()
+          .pipeToSelf(
+              CompletableFuture.supplyAsync(this::measureDisk, threads),
+              (use, failure) ->
+                  failure == null ? new SpaceChecked(use) : new SpaceCheckFailed(failure));
+    } else if (spaceCheckAge == SLOW_CHECK_INTERVALS) {
+      LOG.warn(
+          "{}: the check of the free space hangs, so its last result stays in use", node.name());
+    }
+    spaceCheckAge++;
+    return this;
+  }
+
+  /** Runs on a storage thread. */
+  private DiskUse measureDisk() {
+    Optional<String> whyNoRepair = node.storage().whyNoRepair();
+    wiring.disk.update(last -> new DiskStatus(last.use(), last.refusesAccepts(), whyNoRepair));
+    return node.storage().diskUse();
+  }
+
+  /** The node keeps serving, because the cause may pass, as a lack of file descriptors does. */
+  private Behavior<Command> onSpaceCheckFailed(SpaceCheckFailed failed) {
+    if (!hasSpaceCheckFailed) {
+      LOG.warn(
+          "{}: the check of the free space has failed, so its last result stays in use: {}",
+          node.name(),
+          Causes.message(Causes.root(failed.cause())));
+    }
+    hasSpaceCheckFailed = true;
+    spaceCheckAge = 0;
     return this;
   }
 
   private Behavior<Command> onSpaceChecked(SpaceChecked checked) {
+    if (hasSpaceCheckFailed || spaceCheckAge > SLOW_CHECK_INTERVALS) {
+      LOG.info("{}: the check of the free space works again", node.name());
+    }
+    hasSpaceCheckFailed = false;
+    spaceCheckAge = 0;
     boolean low = checked.use().low();
     boolean wasLow = wiring.disk.get().refusesAccepts();
     wiring.disk.update(last -> new DiskStatus(checked.use(), low, last.whyNoRepair()));

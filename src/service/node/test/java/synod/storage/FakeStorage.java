@@ -7,6 +7,7 @@ import synod.membership.NodeRecord;
 import synod.node.TestMembers;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
+import synod.storage.file.DiskUse;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.backend.OrderedStore;
 import synod.testsupport.WatchedReads;
@@ -19,6 +20,7 @@ public final class FakeStorage extends MemoryStorage {
   private final Deque<Queued> queue = new ArrayDeque<>();
   private boolean held;
   private volatile Runnable beforeRead = () -> {};
+  private volatile Runnable beforeMeasuring = () -> {};
   private volatile boolean lacksFiles;
 
   private record Queued(List<DurableRecord> records, Runnable onEnd) {}
@@ -84,5 +86,16 @@ public final class FakeStorage extends MemoryStorage {
   /** Sets whether opening the learner's state fails for lack of file descriptors. */
   public void lackFiles(boolean lacks) {
     lacksFiles = lacks;
+  }
+
+  @Override
+  public DiskUse diskUse() {
+    beforeMeasuring.run();
+    return super.diskUse();
+  }
+
+  /** Sets an action that runs on the measuring thread before each check of the free space. */
+  public void beforeMeasuring(Runnable action) {
+    beforeMeasuring = action;
   }
 }

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import synod.storage.file.DiskSpace;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.ExternalFiles;
 
@@ -88,8 +89,7 @@ public final class BackupDirectory {
     while (!writer.measure()) {
       nextStep();
     }
-    boolean sharesDisk = Files.getFileStore(directory).equals(Files.getFileStore(data));
-    requireRoom(writer.fileBytes(), sharesDisk ? reserveBytes : 0);
+    requireRoom(writer.fileBytes(), mayShareDisk(data) ? reserveBytes : 0);
     try {
       write(writer, part);
       BackupFile.verify(part);
@@ -122,8 +122,17 @@ public final class BackupDirectory {
     return files;
   }
 
+  private boolean mayShareDisk(Path data) {
+    try {
+      return Files.getFileStore(directory).equals(Files.getFileStore(data));
+    } catch (IOException noMountPoint) {
+      // In a chroot the disks may be unknown, and keeping the node's reserve is the safe choice.
+      return true;
+    }
+  }
+
   private void requireRoom(long fileBytes, long reserveBytes) throws IOException {
-    long free = Files.getFileStore(directory).getUsableSpace();
+    long free = DiskSpace.usableBytes(directory);
     if (free - fileBytes < reserveBytes) {
       throw new IOException(
           "the backup needs "

@@ -1,7 +1,7 @@
 package synod.storage.file;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -35,8 +35,8 @@ public final class DiskSpace {
    */
   public static DiskSpace of(Path directory, long lowBytes) {
     try {
-      FileStore store = Files.getFileStore(directory);
-      return new DiskSpace(directory, store::getUsableSpace, lowBytes);
+      usableBytes(directory);
+      return new DiskSpace(directory, () -> usableBytes(directory), lowBytes);
     } catch (IOException e) {
       throw new StorageRefusedException(
           "data directory " + directory + ": its file system can't be asked for free space", e);
@@ -71,6 +71,19 @@ public final class DiskSpace {
       reusesLeft = usedBytes.values().stream().mapToLong(Long::longValue).sum() >> 30;
     }
     return new DiskUse(low, nearlyFull, free, usedBytes);
+  }
+
+  /**
+   * Returns the number of bytes that this process may still write to a directory. It avoids {@link
+   * Files#getFileStore}, which fails in a chroot whose root is not a mount point.
+   */
+  public static long usableBytes(Path directory) throws IOException {
+    File file = directory.toFile();
+    long usable = file.getUsableSpace();
+    // File reports an error as a size of zero. Only the file store can name the cause.
+    return usable > 0 || file.getTotalSpace() > 0
+        ? usable
+        : Files.getFileStore(directory).getUsableSpace();
   }
 
   /** Whether a failure to use a directory was caused by a lack of disk space. */
