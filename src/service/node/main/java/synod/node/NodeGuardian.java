@@ -122,9 +122,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     RoleEnvironment env = new RoleEnvironment(node, roles, peers);
     membership =
         context.spawn(
-            Supervision.resuming(wiring.membershipActor(env, core)),
-            MembershipActor.NAME,
-            NodeDispatchers.LOOP);
+            wiring.membershipActor(env, core), MembershipActor.NAME, NodeDispatchers.LOOP);
+    context.watch(membership);
     requests =
         wiring.requests(
             node.nanoClock(),
@@ -244,6 +243,12 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private Behavior<Command> onTerminated(Terminated ended) {
+    if (ended.getRef().equals(membership)) {
+      // The core may wait for an effect that was lost, and only a new start rebuilds it from disk.
+      LOG.error("{} stops, because its membership actor has failed", node.name());
+      getContext().getSystem().terminate();
+      return this;
+    }
     Role role = requireNonNull(roleOf.get(ended.getRef()));
     roles.lifecycle(role).ended("it ended with an error that this node's log may show");
     if (role == Role.LEARNER) {

@@ -12,12 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.node.NodeApi;
+import synod.node.Synod;
 import synod.node.TestCluster;
 import synod.node.TestFacts;
 import synod.node.admin.LeaderTransfer;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderMessage;
+import synod.node.message.MembersMessage;
 
 /** Sends each actor of a real node a message that makes the actor fail. */
 @Timeout(60)
@@ -45,6 +47,18 @@ class SupervisionIT {
       NodeConfig.Chaos schedule =
           ask(node, TestFacts.actors(node).chaos(), ChaosMessage.Describe::new);
       assertThat(schedule.roles()).isEmpty();
+    }
+  }
+
+  @Test
+  void anExceptionInTheMembershipActorStopsTheNode() {
+    try (TestCluster cluster = new TestCluster(directory, 1, "")) {
+      Synod node = cluster.startSynod("n1");
+      assertThat(node.awaitReady()).isTrue();
+
+      TestFacts.actors(node.api()).membership().tell(new MembersMessage.Reported(null, null));
+
+      TestCluster.await(node::hasEnded, "the node stops");
     }
   }
 
