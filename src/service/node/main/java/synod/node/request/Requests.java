@@ -27,6 +27,7 @@ import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
+import synod.node.health.NotReady;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.state.NodeSummary;
 import synod.node.state.Publisher;
@@ -245,8 +246,8 @@ public final class Requests {
    * Checks that a client has all permissions under the cluster's current users. An operation that
    * the state machine does not authorize, such as a change of members, must pass this check first.
    *
-   * @param timeout of the whole operation. The check takes at most as long as an ordinary request,
-   *     so that the client has time to ask another node
+   * @param timeout of the whole operation. The check takes at most half of it, and no longer than
+   *     an ordinary request, so that the client has time to ask another node
    * @return empty if the client may proceed, and otherwise the outcome of the read that has failed
    *     to confirm the users; fails as {@link #submit} does
    */
@@ -255,11 +256,17 @@ public final class Requests {
     if (client.equals(Principal.NODE)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
+    NodeSummary summary = inputs.summary().get();
+    if (whyNotServing().isEmpty() && !summary.isUp(Role.LEARNER)) {
+      // The read would only wait for its timeout.
+      return refused(NotReady.refusal(summary)).thenApply(Optional::of);
+    }
+    Duration half = Duration.ofMillis(Math.max(1, timeout.toMillis() / 2));
     return awaitView(
             access -> access.judgeUnrestricted(client),
             Optional.empty(),
             new Operation.LinearizableRead(REVISIONS),
-            Collections.min(List.of(timeout, config.timing().requestTimeout())))
+            Collections.min(List.of(half, config.timing().requestTimeout())))
         .thenApply(read -> read instanceof Outcome.Answered ? Optional.empty() : Optional.of(read));
   }
 
