@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.function.Consumer;
-import org.rocksdb.AbstractEventListener;
-import org.rocksdb.BackgroundErrorReason;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -20,7 +18,6 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
-import org.rocksdb.Status;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
 
@@ -28,6 +25,10 @@ import org.rocksdb.WriteOptions;
  * RocksDB options for a database that has no write-ahead log, never flushes automatically and never
  * stalls a write. The options also keep memory use low and avoid background activity when idle.
  * This object owns native resources, and must be closed after the database.
+ *
+ * <p>The options contain no event listener. RocksDB's threads look for its Java classes in the
+ * system class loader, which lacks them in an embedded replica. A background error instead fails
+ * the next write or flush, where {@link Handle} reports any damage.
  */
 final class DatabaseOptions implements AutoCloseable {
   /** The layout of RocksDB's table files. */
@@ -55,8 +56,13 @@ final class DatabaseOptions implements AutoCloseable {
   /** The approximate size of the tables and blob files that compaction writes. */
   static final long FILE_BYTES = 16 << 20;
 
-  /** The largest memtable size that RocksDB accepts. Memory is allocated only as it is used. */
-  private static final long NEVER_FULL = 64L << 30;
+  /**
+   * The memtable size, which RocksDB lowers to its maximum of 64 GiB. Memory is allocated only as
+   * it is used. After a flush has found the disk full, RocksDB waits until this much space is free,
+   * and then flushes by itself, perhaps in the middle of a commit. The size therefore exceeds every
+   * disk.
+   */
+  private static final long NEVER_FULL = 1L << 62;
 
   private static final long ARENA_BLOCK_BYTES = 256 << 10;
   private static final long CACHE_BYTES = 16 << 20;
@@ -97,37 +103,12 @@ final class DatabaseOptions implements AutoCloseable {
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, DELETIONS);
   private final CompressionOptions lastLevel =
       new CompressionOptions().setLevel(ZSTD_LEVEL).setEnabled(true);
-  private final Errors errors = new Errors();
   private final ColumnFamilyOptions records;
   private final ColumnFamilyOptions values;
 
   final Consumer<String> onDamage;
   final DBOptions database = new DBOptions();
   final WriteOptions write = new WriteOptions().setDisableWAL(true);
-
-  /**
-   * Reports the corruption that a compaction finds, and disables RocksDB's automatic recovery from
-   * a full disk, which could flush in the middle of a commit. For a failed flush, the Java binding
-   * does not recognize the reason code and prints an exception instead of calling this listener.
-   * RocksDB skips the recovery in that case too.
-   */
-  private final class Errors extends AbstractEventListener {
-    Errors() {
-      super(EnabledEventCallback.ON_BACKGROUND_ERROR, EnabledEventCallback.ON_ERROR_RECOVERY_BEGIN);
-    }
-
-    @Override
-    public void onBackgroundError(BackgroundErrorReason reason, Status error) {
-      if (error.getCode() == Status.Code.Corruption) {
-        onDamage.accept("a compaction has found a corrupt file: " + error.getState());
-      }
-    }
-
-    @Override
-    public boolean onErrorRecoveryBegin(BackgroundErrorReason reason, Status error) {
-      return false;
-    }
-  }
 
   /**
    * @param compacts false for a database that is opened only briefly and whose files must not
@@ -144,7 +125,9 @@ final class DatabaseOptions implements AutoCloseable {
         .setAvoidFlushDuringShutdown(true)
         .setDbWriteBufferSize(0)
         .setMaxBgErrorResumeCount(0)
-        .setListeners(List.of(errors));
+        // Synod prepares no transactions. With this option, a compaction that finds the disk full
+        // stops all writes instead of starting an automatic recovery.
+        .setAllow2pc(true);
     database
         // RocksDB would derive the preallocation size from the memtable size.
         .setAllowFAllocate(false)
@@ -243,7 +226,6 @@ final class DatabaseOptions implements AutoCloseable {
     values.close();
     records.close();
     database.close();
-    errors.close();
     deletions.close();
     lastLevel.close();
     bloom.close();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +19,7 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 
 class FlushesIT {
@@ -33,29 +35,35 @@ class FlushesIT {
     try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
         Handle handle = new Handle(directory, new DatabaseOptions(false, reason -> {}), false)) {
       Flushes flushes = new Flushes(handle, mark);
-      for (byte value = 0; value < 2; value++) {
-        handle.rocks.put(handle.options.write, new byte[] {1}, new byte[] {value});
-        handle.rocks.put(handle.options.write, new byte[] {2}, new byte[] {value});
-        flushes.start();
-        flushes.awaitStarted();
-      }
+      flushTwoTables(handle, flushes);
       List<Path> full = fillFutureTables(directory);
-      handle.rocks.setOptions(
-          handle.records(),
-          MutableColumnFamilyOptions.builder()
-              .setDisableAutoCompactions(false)
-              .setLevel0FileNumCompactionTrigger(2)
-              .build());
-      long deadline = System.nanoTime() + 10_000_000_000L;
-      while (!handle.hasBackgroundError()) {
-        assertThat(System.nanoTime()).isLessThan(deadline);
-        Thread.sleep(1);
-      }
+      compactUntilItFails(handle);
       for (Path link : full) {
         Files.deleteIfExists(link);
       }
 
+      assertThatThrownBy(() -> write(handle)).isInstanceOf(TransientStorageFailure.class);
       assertThatThrownBy(flushes::start).isInstanceOf(TransientStorageFailure.class);
+    }
+  }
+
+  /** RocksDB cannot call a listener if its classes have their own class loader. */
+  @Test
+  void corruptionThatACompactionFindsIsReportedWithoutAListener() throws Exception {
+    NativeLibrary.load(temporary);
+    Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
+    StateStorage.open(directory).close();
+    List<String> damage = new ArrayList<>();
+    try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
+        Handle handle = new Handle(directory, new DatabaseOptions(false, damage::add), false)) {
+      flushTwoTables(handle, new Flushes(handle, mark));
+      String table = handle.rocks.getLiveFilesMetaData().get(0).fileName();
+      Files.write(Path.of(directory + table), new byte[8], StandardOpenOption.WRITE);
+      compactUntilItFails(handle);
+
+      assertThatThrownBy(() -> write(handle)).isInstanceOf(StorageFailure.class);
+      assertThat(damage).singleElement().asString().contains("checksum mismatch");
+      assertThat(handle.options.database.listeners()).isEmpty();
     }
   }
 
@@ -82,6 +90,37 @@ class FlushesIT {
       assertThat(directory).isDirectoryNotContaining("glob:**.sst");
       assertThatThrownBy(() -> handle.rocks.put(handle.options.write, new byte[] {2}, new byte[0]))
           .isInstanceOf(RocksDBException.class);
+    }
+    assertThat(directory.resolve("LOG"))
+        .content()
+        .as("a larger disk would not start the recovery either")
+        .contains("required disk buffer [" + (1L << 62) + " bytes]");
+  }
+
+  private static void write(Handle handle) {
+    handle.run("write", () -> handle.rocks.put(handle.options.write, new byte[] {3}, new byte[0]));
+  }
+
+  private static void flushTwoTables(Handle handle, Flushes flushes) throws RocksDBException {
+    for (byte value = 0; value < 2; value++) {
+      handle.rocks.put(handle.options.write, new byte[] {1}, new byte[] {value});
+      handle.rocks.put(handle.options.write, new byte[] {2}, new byte[] {value});
+      flushes.start();
+      flushes.awaitStarted();
+    }
+  }
+
+  private static void compactUntilItFails(Handle handle) throws Exception {
+    handle.rocks.setOptions(
+        handle.records(),
+        MutableColumnFamilyOptions.builder()
+            .setDisableAutoCompactions(false)
+            .setLevel0FileNumCompactionTrigger(2)
+            .build());
+    long deadline = System.nanoTime() + 10_000_000_000L;
+    while (!handle.hasBackgroundError()) {
+      assertThat(System.nanoTime()).isLessThan(deadline);
+      Thread.sleep(1);
     }
   }
 
