@@ -39,14 +39,17 @@ final class SelfSignedCertificate {
   static void provide(Path file, List<String> hosts, int years) {
     try {
       if (!Files.exists(file) || isDue(file)) {
-        Path directory = Files.createTempDirectory(NAME);
+        // Only the data directory is known to be writable. A killed start may leave files there.
+        Path directory = file.resolveSibling(file.getFileName() + ".keytool");
+        DurableFiles.deleteTree(directory);
+        DurableFiles.createDirectories(directory);
+        String pem;
         try {
-          String pem = generate(directory.resolve("keys"), hosts, years);
-          DurableFiles.createDirectories(DurableFiles.parent(file));
-          DurableFiles.replace(file, pem);
+          pem = generate(directory.resolve("keys"), hosts, years);
         } finally {
           DurableFiles.deleteTree(directory);
         }
+        DurableFiles.replace(file, pem);
       }
     } catch (IOException | GeneralSecurityException e) {
       throw new CommandFailedException(file + " can't be generated: " + Causes.message(e), e);

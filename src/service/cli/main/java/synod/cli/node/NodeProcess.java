@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
@@ -74,8 +73,7 @@ final class NodeProcess {
                   config,
                   akka,
                   () -> Stream.concat(Stream.of(endpoint.get()), Stream.of(others)).toList());
-          Signals.register("TERM", process::stop);
-          Signals.register("INT", process::stop);
+          StopSignals.handle(process::stop);
           return node;
         },
         whenReady);

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,7 @@ import synod.node.TestCluster;
 import synod.node.TestFacts;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
+import synod.node.config.FreePorts;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.testsupport.ChildProcesses;
@@ -123,6 +127,60 @@ class NodeProcessIT {
       assertThat(processes.stop("n1", Duration.ofSeconds(30))).isTrue();
       assertThat(processes.get("n1").exitValue()).isZero();
     }
+  }
+
+  @Test
+  void aStopDuringTheStartIsNoFailure(@TempDir Path directory) throws Exception {
+    Path flags = directory.resolve("flags.yaml");
+    assertThat(new ProcessBuilder("mkfifo", flags.toString()).start().waitFor()).isZero();
+    try (ChildProcesses processes = new ChildProcesses()) {
+      processes.start(
+          "n1", etcdWithoutTmp(directory, "--config-file=" + flags), directory.resolve("output"));
+      // The pipe opens when the node begins to read it, and then blocks the start.
+      try (OutputStream pipe = Files.newOutputStream(flags)) {
+        pipe.write('#');
+
+        assertThat(processes.stop("n1", Duration.ofSeconds(30))).isTrue();
+        assertThat(processes.get("n1").exitValue()).isZero();
+      }
+    }
+  }
+
+  @Test
+  void autoTlsNeedsNoTemporaryDirectory(@TempDir Path directory) throws Exception {
+    List<Integer> ports = FreePorts.find(2);
+    Path output = directory.resolve("output");
+    try (ChildProcesses processes = new ChildProcesses()) {
+      processes.start(
+          "n1",
+          etcdWithoutTmp(
+              directory,
+              "--auto-tls",
+              "--data-dir=" + directory.resolve("data"),
+              "--listen-client-urls=https://127.0.0.1:" + ports.get(0),
+              "--advertise-client-urls=https://127.0.0.1:" + ports.get(0),
+              "--listen-peer-urls=http://127.0.0.1:" + ports.get(1),
+              "--initial-advertise-peer-urls=http://127.0.0.1:" + ports.get(1)),
+          output);
+
+      TestCluster.await(
+          () -> !processes.isAlive("n1") || ChildProcesses.read(output).contains("serves clients"),
+          "the start ends");
+      assertThat(output).content().contains("serves clients");
+    }
+  }
+
+  private static ProcessBuilder etcdWithoutTmp(Path directory, String... flags) {
+    List<String> command =
+        new ArrayList<>(
+            ChildProcesses.java(
+                "-Djava.io.tmpdir=" + directory.resolve("missing"),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "etcd"));
+    command.addAll(List.of(flags));
+    return new ProcessBuilder(command);
   }
 
   private static Config cluster(Path directory, int size) throws IOException {
