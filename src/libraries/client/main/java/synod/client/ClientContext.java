@@ -131,7 +131,7 @@ final class ClientContext {
       Thread.currentThread().interrupt();
     } catch (TimeoutException | ExecutionException e) {
       LoggerFactory.getLogger(SynodClient.class)
-          .warn("The client has not stopped within {} s", CLOSING.toSeconds(), e);
+          .warn("The client has not stopped yet, and continues to close in the background", e);
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.thread.Cleanup;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
 import synod.model.internal.LeaseBudget;
@@ -211,7 +212,7 @@ public final class EphemeralKey implements AutoCloseable {
     registered.cancel(false);
     try {
       if (last != null) {
-        Retries.revoke(client, last).toCompletableFuture().join();
+        Cleanup.await(Retries.revoke(client, last));
       }
     } catch (CompletionException e) {
       LOG.warn("Could not delete {}; it will expire: {}", key, Causes.unwrap(e).getMessage());

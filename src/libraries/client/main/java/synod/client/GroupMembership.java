@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.RefusedException;
 import synod.client.internal.RecipeKind;
+import synod.client.thread.Cleanup;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SerialListener;
 import synod.concurrent.Causes;
@@ -397,7 +398,7 @@ public final class GroupMembership implements AutoCloseable {
   public void close() {
     Pending<Void> closed = closeAsync();
     if (!listener.isCurrentThread()) {
-      closed.join();
+      Cleanup.await(closed);
     }
   }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.exception.RefusedException;
+import synod.client.thread.Cleanup;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
@@ -264,7 +265,7 @@ public final class LeaderElection implements AutoCloseable {
     }
     Pending<Void> closed = closeAsync();
     if (!isInListener) {
-      closed.join();
+      Cleanup.await(closed);
     }
   }
 

@@ -97,7 +97,7 @@ final class LockRequest {
     LockRequest request = start(queue, LockQueue.NO_VALUE, nanos);
     try {
       return request.granted.get();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException | RuntimeException | Error e) {
       request.withdraw();
       throw e;
     } catch (ExecutionException e) {
@@ -106,10 +106,15 @@ final class LockRequest {
   }
 
   static Optional<Ownership> awaitUninterruptibly(LockQueue queue, long nanos) {
+    LockRequest request = start(queue, LockQueue.NO_VALUE, nanos);
     try {
-      return start(queue, LockQueue.NO_VALUE, nanos).granted.join();
+      return request.granted.join();
     } catch (CompletionException e) {
       throw refusal(queue.name(), e);
+    } catch (RuntimeException | Error e) {
+      // The wait itself fails in a ForkJoinPool that has no spare thread.
+      request.withdraw();
+      throw e;
     }
   }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.exception.LockLostException;
+import synod.client.thread.Cleanup;
 import synod.concurrent.Causes;
 import synod.model.KeyRange;
 import synod.model.LossReason;
@@ -407,7 +408,7 @@ public final class Ownership implements AutoCloseable {
   /** Waits for a step that ends or weakens this ownership. Throws only if it had been lost. */
   void await(CompletionStage<Void> step, String verb) {
     try {
-      step.toCompletableFuture().join();
+      Cleanup.await(step);
     } catch (CompletionException e) {
       failed(e, verb);
     }

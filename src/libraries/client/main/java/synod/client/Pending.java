@@ -35,6 +35,9 @@ import synod.concurrent.Causes;
  * cache, and releases one that is granted at the same moment. One that the result already holds is
  * not released. A write may still be applied.
  *
+ * <p>A wait can itself fail, for example in a {@link java.util.concurrent.ForkJoinPool} that has no
+ * spare thread. The result is then given up too, and fails with an {@link UnknownOutcomeException}.
+ *
  * <p>As with any future, giving up a dependent stage, such as the result of {@code thenApply}, does
  * not affect this result. Use {@link SynodLock#withLockAsync} to chain work to a lock.
  *
@@ -148,8 +151,8 @@ public final class Pending<T> extends CompletableFuture<T> {
    *
    * @throws RefusedException if the operation was not applied and never will be
    * @throws UnknownOutcomeException if the operation may or may not be applied, if the limit of
-   *     {@link #orTimeout} expires, or if this thread is interrupted. An interrupt also {@link
-   *     #cancel cancels} this result, and the thread's interrupt status stays set
+   *     {@link #orTimeout} expires, or if this thread cannot wait or is interrupted. An interrupt
+   *     also {@link #cancel cancels} this result, and the thread's interrupt status stays set
    * @throws LockLostException if this is the release of an ownership that had been lost
    * @throws BadValueException if a typed value cannot be decoded or encoded
    * @throws CancellationException if this result was cancelled
@@ -195,38 +198,68 @@ public final class Pending<T> extends CompletableFuture<T> {
   @Override
   public T get() throws InterruptedException, ExecutionException {
     CompletableFuture<Void> response = beginWaiting();
-    if (response != null) {
-      try {
-        response.get();
-      } finally {
-        endWaiting();
+    try {
+      if (response != null) {
+        try {
+          response.get();
+        } finally {
+          endWaiting();
+        }
       }
+      return super.get();
+    } catch (RuntimeException | Error e) {
+      giveUp(e);
+      return super.get();
     }
-    return super.get();
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
     CompletableFuture<Void> response = beginWaiting();
-    if (response != null) {
-      try {
-        response.get(timeout, unit);
-      } finally {
-        endWaiting();
+    try {
+      if (response != null) {
+        try {
+          response.get(timeout, unit);
+        } finally {
+          endWaiting();
+        }
       }
+      return super.get(timeout, unit);
+    } catch (RuntimeException | Error e) {
+      giveUp(e);
+      return super.get(timeout, unit);
     }
-    return super.get(timeout, unit);
   }
 
   @Override
   public T join() {
     CompletableFuture<Void> response = beginWaiting();
-    if (response != null) {
-      response.join();
-      endWaiting();
+    try {
+      if (response != null) {
+        try {
+          response.join();
+        } finally {
+          endWaiting();
+        }
+      }
+      return super.join();
+    } catch (RuntimeException | Error e) {
+      giveUp(e);
+      return super.join();
     }
-    return super.join();
+  }
+
+  /**
+   * Fails this result after a wait has thrown, because the caller would never release a late grant.
+   * A result that has already arrived is kept.
+   */
+  private void giveUp(Throwable cause) {
+    if (!isDone()) {
+      completeExceptionally(
+          new UnknownOutcomeException(
+              "the outcome is unknown, because the thread could not wait: " + cause, cause));
+    }
   }
 
   /**

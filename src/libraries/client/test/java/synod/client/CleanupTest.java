@@ -6,11 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import synod.client.ManualStore.Sent;
 import synod.client.exception.LockLostException;
@@ -41,6 +48,76 @@ class CleanupTest {
     assertThat(store.sent)
         .extracting(Sent::operation)
         .containsExactly(new Operation.Write(new Command.RevokeLease(7)));
+  }
+
+  @Test
+  void aRequestWhoseThreadCannotWaitNeverJoinsTheQueue() {
+    SynodLock lock = client.lock("a", TTL);
+    List<Callable<?>> calls =
+        List.of(
+            Executors.callable(lock::lock),
+            lock::acquire,
+            lock::tryLock,
+            () -> lock.acquireAsync().block(),
+            () -> lock.acquireAsync().join(),
+            () -> lock.acquireAsync().get(1, TimeUnit.DAYS));
+    for (Callable<?> call : calls) {
+      assertThatThrownBy(withoutSpareThread(call)::get)
+          .hasRootCauseInstanceOf(RejectedExecutionException.class);
+    }
+
+    for (int id = 1; id <= calls.size(); id++) {
+      store.reply(new Outcome.Written(new Result.LeaseGranted(id, TTL.toMillis()), 1));
+    }
+
+    assertThat(store.sent)
+        .allMatch(
+            sent ->
+                sent.operation() instanceof Operation.Write write
+                    && write.command() instanceof Command.RevokeLease);
+  }
+
+  @Test
+  void aWriteWhoseThreadCannotWaitHasAnUnknownOutcome() {
+    assertThatThrownBy(withoutSpareThread(client.put("a", "1")::block)::get)
+        .hasCauseInstanceOf(UnknownOutcomeException.class);
+  }
+
+  @Test
+  void aReleaseWaitsForItsResultWithoutASpareThread() {
+    Ownership held = acquire(client);
+
+    Future<?> closed = withoutSpareThread(Executors.callable(held::close));
+    store.reply(new Outcome.Written(new Result.NotFound(), 3));
+
+    assertThatThrownBy(closed::get).hasCauseInstanceOf(LockLostException.class);
+  }
+
+  /** Starts a call in a full pool, and returns when the pool has refused to replace its thread. */
+  private static Future<?> withoutSpareThread(Callable<?> call) {
+    CompletableFuture<Void> refused = new CompletableFuture<>();
+    Predicate<ForkJoinPool> mayBlock =
+        full -> {
+          refused.complete(null);
+          return false;
+        };
+    ForkJoinPool pool =
+        new ForkJoinPool(
+            1,
+            ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+            null,
+            false,
+            1,
+            1,
+            1,
+            mayBlock,
+            1,
+            TimeUnit.SECONDS);
+    FutureTask<?> task = new FutureTask<>(call);
+    pool.execute(task);
+    refused.join();
+    pool.shutdown();
+    return task;
   }
 
   @Test

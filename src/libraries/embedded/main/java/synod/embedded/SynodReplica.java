@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.client.thread.Cleanup;
 import synod.client.thread.SystemScheduler;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
@@ -124,7 +125,7 @@ public final class SynodReplica implements AutoCloseable {
   @Override
   public void close() {
     node.stop();
-    node.whenStopped().toCompletableFuture().join();
+    Cleanup.await(node.whenStopped());
     SystemScheduler.awaitThreads();
   }
 

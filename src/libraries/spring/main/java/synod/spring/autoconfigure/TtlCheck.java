@@ -36,6 +36,9 @@ final class TtlCheck {
       probe.get(timeout.toMillis(), TimeUnit.MILLISECONDS).revoke();
     } catch (TimeoutException e) {
       probe.thenAccept(Lease::revoke);
+    } catch (InterruptedException e) {
+      probe.thenAccept(Lease::revoke);
+      throw e;
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RefusedException refused && refused.reason() == Reason.INVALID) {
         throw new StartupException(

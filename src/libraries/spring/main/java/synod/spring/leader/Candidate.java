@@ -10,6 +10,7 @@ import synod.client.LeaderElection;
 import synod.client.Ownership;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
+import synod.client.thread.Cleanup;
 import synod.model.LossReason;
 import synod.spring.SynodLeadership;
 
@@ -135,7 +136,7 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
    */
   @Override
   public void stop() {
-    endTerms().ifPresent(last -> last.shutDown().join());
+    endTerms().ifPresent(last -> Cleanup.await(last.shutDown()));
     election().ifPresent(LeaderElection::close);
     synchronized (this) {
       election = null;

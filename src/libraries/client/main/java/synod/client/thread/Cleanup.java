@@ -1,0 +1,26 @@
+package synod.client.thread;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+
+/** Waits for a release or a shutdown, which a caller can neither undo nor repeat. */
+public final class Cleanup {
+  private Cleanup() {}
+
+  /** Like {@link CompletableFuture#join}, but also waits in a pool that has no spare thread. */
+  public static void await(CompletionStage<?> step) {
+    // A failed wait would give up a result of the client, so this method waits for a copy.
+    CompletableFuture<?> done = step.toCompletableFuture().copy();
+    try {
+      done.join();
+    } catch (RejectedExecutionException noSpareThread) {
+      // Unlike a future, a semaphore does not ask a ForkJoinPool to replace the blocked thread.
+      Semaphore finished = new Semaphore(0);
+      done.whenComplete((result, failure) -> finished.release());
+      finished.acquireUninterruptibly();
+      done.join();
+    }
+  }
+}
