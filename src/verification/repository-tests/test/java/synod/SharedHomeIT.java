@@ -149,6 +149,18 @@ class SharedHomeIT {
   }
 
   @Test
+  void settingsFromAPipeReachEveryNode() throws IOException {
+    hosts("n1 lab1\nn2 lab2");
+    Path scripts = directory.resolve("package/scripts");
+    Files.move(scripts.resolve("deploy"), scripts.resolve("deploy.real"));
+    script("package/scripts/deploy", "#!/bin/sh\necho synod.piped = 1 | \"$0.real\" \"$@\"\n");
+
+    succeed("install", "--config", "/dev/stdin");
+
+    assertThat(home.resolve("synod-n2/etc/node.conf")).hasContent("synod.piped = 1");
+  }
+
+  @Test
   void aUnitBelongsToOneMachineAndOneDirectory() throws IOException {
     Files.createFile(home.resolve("has-systemd"));
     Path unit = home.resolve(".config/systemd/user/synod-n1.service");

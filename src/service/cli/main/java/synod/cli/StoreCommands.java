@@ -1,5 +1,6 @@
 package synod.cli;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -89,6 +90,7 @@ final class StoreCommands {
           type.getAnnotation(Command.class).name(),
           () -> {
             CommandLine top = new CommandLine(type).setSubcommandsCaseInsensitive(true);
+            top.registerConverter(Path.class, new FileArgument());
             for (CommandLine line : leaves(top)) {
               line.<StoreCommand>getCommand().bind(access, streams);
               // Exit codes and the footers, which are about pipes, apply only in a shell.

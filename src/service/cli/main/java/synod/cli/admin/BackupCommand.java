@@ -8,6 +8,7 @@ import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -78,6 +79,11 @@ public final class BackupCommand extends StoreCommand {
   public int run() {
     if (Files.isDirectory(file)) {
       return fail(ExitCode.SOFTWARE, file + " is a directory");
+    } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+        && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      // The final rename would replace the pipe or link itself, even if that is /dev/stdout.
+      return fail(
+          ExitCode.SOFTWARE, file + " is a pipe, a device or a symbolic link; name a regular file");
     } else if (Files.exists(file) && !force) {
       return fail(ExitCode.SOFTWARE, file + " exists; --force replaces it");
     }

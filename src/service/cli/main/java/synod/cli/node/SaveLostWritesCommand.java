@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class SaveLostWritesCommand implements Runnable {
     Path path = NodeDirectory.find(directory);
     Identity owner = Identity.read(path);
     long fork = fork(owner);
-    if (Files.exists(file)) {
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw new CommandFailedException(file + " exists; name another file");
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");

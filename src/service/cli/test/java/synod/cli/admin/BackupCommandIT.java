@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.cli.EmptyBackup;
 import synod.cli.Main;
 import synod.cli.io.Streams;
@@ -83,6 +85,29 @@ class BackupCommandIT {
         .contains(" from 127.0.0.1:");
     assertThat(node.received.get(0).target()).isEqualTo("/v1/snapshot?timeout=60000ms");
     assertNothingElse();
+  }
+
+  @Test
+  void aDashIsNotTakenForTheNameOfAFile() {
+    file = Path.of("-");
+
+    assertThat(run()).isEqualTo(2);
+
+    assertThat(err.toString()).contains("standard input or output is not supported");
+    assertThat(node.received).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mkfifo", "ln -s /dev/null", "ln -s missing", "touch out; ln -s out"})
+  void onlyARegularFileIsReplaced(String create) throws Exception {
+    ProcessBuilder shell = new ProcessBuilder("sh", "-c", create + " " + file.getFileName());
+    assertThat(shell.directory(directory.toFile()).start().waitFor()).isZero();
+
+    assertThat(run()).isOne();
+    assertThat(run("--force")).isOne();
+
+    assertThat(err.toString()).contains("name a regular file").doesNotContain("--force");
+    assertThat(node.received).isEmpty();
   }
 
   @Test

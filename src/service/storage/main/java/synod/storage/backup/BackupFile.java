@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -92,6 +93,14 @@ public final class BackupFile {
   }
 
   private BackupContents read(boolean checksSum, @Nullable StateBuilder state) {
+    // Reading needs random access, and opening a pipe without a writer would block forever.
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw unusable(
+          Files.isDirectory(file)
+              ? "it is a directory"
+              : "it is a pipe or a device; save the backup in a regular file first",
+          null);
+    }
     try (FileChannel channel = FileChannel.open(file)) {
       BoltReader.Source source = (at, into) -> fill(channel, at, into);
       return checksSum

@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
 import synod.model.internal.RequestLimits;
 import synod.storage.snapshot.SnapshotException;
 
@@ -74,7 +75,9 @@ final class BoltReader {
     ByteBuffer meta = read(offset, META_BYTES);
     if (offset == 0 && meta.getInt(16) != Bolt.MAGIC) {
       throw new SnapshotException(
-          "it is not a snapshot file; create one with \"synod backup\" or \"etcdctl snapshot save\"");
+          meta.getChar(0) == GZIPInputStream.GZIP_MAGIC
+              ? "it is compressed with gzip; decompress it first"
+              : "it is not a snapshot file; create one with \"synod backup\" or \"etcdctl snapshot save\"");
     }
     require(meta.getLong(Bolt.CHECKSUM_AT) == Bolt.checksum(meta), "a meta page is invalid");
     require(meta.getInt(20) == Bolt.VERSION, "its bbolt version is unknown");

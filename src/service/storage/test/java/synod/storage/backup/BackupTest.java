@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -135,6 +137,20 @@ class BackupTest {
         .isEqualTo(AccessControl.Verdict.ALLOWED);
     assertThat(access.judge(ann, KeyRange.of(Replica.bytes("app/x")), true))
         .isEqualTo(AccessControl.Verdict.DENIED);
+  }
+
+  @Test
+  void anIntactBackupInGzipIsRefusedForThatReason() throws IOException {
+    try (InputStream compressed = BackupTest.class.getResourceAsStream("etcd-3.5.db.gz")) {
+      assertRefused(compressed.readAllBytes(), "compressed with gzip");
+    }
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aDeviceIsNotReportedAsATruncatedBackup() {
+    assertThatThrownBy(() -> BackupFile.verify(Path.of("/dev/null")))
+        .hasMessageContaining("a pipe or a device");
   }
 
   @Test
