@@ -267,12 +267,12 @@ class DeployScriptIT {
         .contains("== n1 ", "n1 serves at https://", "n3 receives GET deployed");
 
     kill("n2");
-    Files.writeString(directory.resolve("m-n3/n3.log"), ""); // simulate a fresh log
+    Files.writeString(directory.resolve("m-n3/n3.log"), ""); // as logrotate does
     Ended status = deploy(hosts, "status");
     assertThat(status.exitCode()).isEqualTo(1);
     assertThat(line(status, "n1")).contains("serves at https://");
     assertThat(line(status, "n2")).contains("isn't running");
-    assertThat(line(status, "n3")).contains("not serving yet, pid ");
+    assertThat(line(status, "n3")).contains("serves at https://");
     assertThat(line(deploy(hosts, "start"), "n2")).contains("started, serves at ");
 
     Ended stopped = deploy(hosts, "stop");

@@ -34,6 +34,7 @@ class SharedHomeIT {
   private static final String NODE =
       """
       #!/bin/bash
+      [[ $1 != check-ready ]] || echo "serves at http://$(uname -n)"
       [[ $1 == node ]] || exit 0
       mkdir -p data/$2 && echo "$2" >data/$2/identity
       echo "$2 serves at http://$(uname -n)"
@@ -201,6 +202,21 @@ class SharedHomeIT {
     Files.createFile(home.resolve("synod-n1/etc/chaos"));
 
     assertThat(succeed("install")).contains("chaos allowed");
+  }
+
+  @Test
+  void theStatusComesFromTheNodeAndNotFromItsLog() throws IOException {
+    script("package/scripts/synod", NODE.replace("exit 0", "{ test ! -e ~/no-quorum; exit; }"));
+    hosts("n1 lab1");
+    succeed("install");
+    succeed("start");
+
+    Path outage = Files.createFile(home.resolve("no-quorum"));
+    assertThat(deploy("status").exitCode()).isOne();
+
+    Files.delete(outage);
+    Files.writeString(home.resolve("synod-n1/n1.log"), "");
+    succeed("status");
   }
 
   @Test
