@@ -50,8 +50,18 @@ with_build_lock() {
 # In Maven and in the nodes of tests, the optimizing compiler would take a large share of the time.
 SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1'
 
+# The compiler of Eclipse and VS Code turns a source with errors into a class that throws at run time. Maven would consider that class
+# up to date, and never report the error.
+discard_broken_classes() {
+  local classes
+  for classes in "$SYNOD_ROOT"/src/*/*/target/{classes,test-classes}; do
+    if LC_ALL=C grep -rqsF 'Unresolved compilation problem' "$classes"; then rm -rf "$classes"; fi
+  done
+}
+
 run_maven() {
   local JVM_FLAGS
+  discard_broken_classes
   choose_flags "${MAVEN_OPTS:-}" "$SHORT_LIVED_FLAGS" -XX:+UseSerialGC
   MAVEN_OPTS="${JAVA_COMMAND[*]:1} ${JVM_FLAGS[*]} ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
 }
