@@ -154,11 +154,13 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-test-support</artifactId>
+          <version>${project.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-junit</artifactId>
+          <version>${project.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -99,6 +99,7 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-junit</artifactId>
+          <version>${project.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>
