@@ -30,6 +30,8 @@ final class ActorWorker implements Worker {
             loglevel = ERROR
             stdout-loglevel = OFF
             daemonic = on
+            # The package does not contain Akka's default modules, and the console serializes nothing.
+            serialization.jackson.jackson-modules = []
             jvm-exit-on-fatal-error = off
             coordinated-shutdown.run-by-jvm-shutdown-hook = off
           }

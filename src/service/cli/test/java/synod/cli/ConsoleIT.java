@@ -44,6 +44,7 @@ import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.testsupport.Background;
+import synod.testsupport.ChildProcesses;
 import synod.testsupport.RemoteGateway;
 
 /** Tests the console against fake nodes, with both piped and terminal input. */
@@ -216,6 +217,31 @@ class ConsoleIT {
     assertThat(printed())
         .contains("kill  ", "exit, quit  ", "Usage: put ", "Usage: chaos on ")
         .doesNotContain("--http");
+  }
+
+  /** Libraries log to the real standard error, which only a process of its own shows. */
+  @Test
+  void theConsolePrintsNothingButItsAnswers() throws Exception {
+    String address = "127.0.0.1:" + open(RemoteGateway.store()).port();
+    Process console =
+        new ProcessBuilder(
+                ChildProcesses.java(
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    Main.class.getName(),
+                    "console",
+                    "--http",
+                    address))
+            .start();
+    try {
+      console.getOutputStream().write("put a 1\n".getBytes(UTF_8));
+      console.getOutputStream().close();
+      // Without the flags of the scripts, newer JVMs warn about Akka's use of Unsafe.
+      assertThat(console.errorReader().lines()).allMatch(line -> line.startsWith("WARNING: "));
+      assertThat(console.waitFor()).isZero();
+    } finally {
+      console.destroyForcibly();
+    }
   }
 
   @Test

@@ -42,6 +42,7 @@ final class StoryClient implements AutoCloseable {
           ConfigFactory.parseString(
                   """
                   akka { loglevel = OFF, stdout-loglevel = OFF, daemonic = on }
+                  akka.serialization.jackson.jackson-modules = []
                   akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
                   """)
               .withFallback(ConfigFactory.defaultReference()));
