@@ -62,6 +62,11 @@ public final class AddressRotation {
     lastWorking = Optional.of(address);
   }
 
+  /** Records that an address accepts connections but does not answer, so it is no good guess. */
+  public synchronized void hangs(InetAddress address) {
+    lastWorking = lastWorking.filter(last -> !last.equals(address));
+  }
+
   /** Returns the address that worked last, unless the name no longer has it. */
   public synchronized Optional<InetAddress> lastWorking() {
     return lastWorking.filter(addresses::contains);

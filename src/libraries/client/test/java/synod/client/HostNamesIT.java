@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ class HostNamesIT {
       classes = {
         DeadAndFrozenAddressesAreSkipped.class,
         TheAddressThatWorkedIsRetriedBesideDeadOnes.class,
+        AFrozenAddressIsNotRetriedBesideASlowOne.class,
         TlsVerifiesTheNameAtEveryAddress.class,
         ASilentNameServerDelaysNoTimeout.class,
         TheClientFailsOverWithoutANameServer.class,
@@ -96,6 +98,29 @@ class HostNamesIT {
       gateway("127.0.0.2", port);
 
       answer.get(20, TimeUnit.SECONDS);
+    }
+  }
+
+  /** The frozen address would win against every address that is slow to connect. */
+  static final class AFrozenAddressIsNotRetriedBesideASlowOne implements Scenario {
+    @Override
+    @SuppressWarnings("try") // The dead address only has to exist.
+    public void run(FakeNameServer names, Path directory) throws Exception {
+      names.answer(NAME, "127.0.0.2");
+      names.answer(NAME, "127.0.0.3");
+      try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.2"));
+          DeadAddress dead = new DeadAddress("127.0.0.3", frozen.getLocalPort())) {
+        names.answer(NAME, "127.0.0.4");
+        gateway("127.0.0.4", frozen.getLocalPort());
+        ClientSettings settings =
+            settings(frozen.getLocalPort()).attemptTimeout(Duration.ofSeconds(2)).build();
+
+        read(SynodClient.connect(settings));
+
+        frozen.accept().close();
+        frozen.setSoTimeout(1);
+        assertThatThrownBy(frozen::accept).isInstanceOf(SocketTimeoutException.class);
+      }
     }
   }
 

@@ -220,8 +220,14 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Closes the connection if the response is overdue. */
   void endIfLate() {
     if (sent != null && System.nanoTime() - deadline > 0) {
+      endpoint.avoidAddressOf(this);
       end(new TimeoutException());
     }
+  }
+
+  /** Whether a batch has been sent on an open socket, and has not been answered. */
+  boolean awaitsResponse() {
+    return sent != null && channel != null && !ended;
   }
 
   @Override
@@ -270,6 +276,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
         write();
         return;
       }
+      endpoint.answered(this);
       Sent answered = sent;
       sent = null;
       if (isLast) {

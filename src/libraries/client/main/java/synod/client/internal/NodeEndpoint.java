@@ -189,7 +189,6 @@ final class NodeEndpoint {
 
     private void use(InetAddress address, Channel channel) {
       isOver = true;
-      addresses.worked(address);
       if (!address.equals(chosen)) {
         addresses.failed(chosen);
         addresses.returnToLastWorking();
@@ -207,9 +206,17 @@ final class NodeEndpoint {
     }
   }
 
+  /** Notes that a response has arrived. A frozen server would accept a connection too. */
+  void answered(NodeConnection connection) {
+    connection.address().ifPresent(addresses::worked);
+  }
+
   /** Sends later batches to the host's next address, if it has several. */
   void avoidAddressOf(NodeConnection connection) {
     connection.address().ifPresent(addresses::failed);
+    if (connection.awaitsResponse()) {
+      connection.address().ifPresent(addresses::hangs);
+    }
   }
 
   /** Forgets a connection that has ended. */
