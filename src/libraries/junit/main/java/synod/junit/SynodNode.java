@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import synod.client.thread.Cleanup;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
@@ -62,7 +63,7 @@ public final class SynodNode {
   public synchronized void stop() {
     if (replica != null) {
       replica.stop();
-      replica.whenStopped().toCompletableFuture().join();
+      Cleanup.await(replica.whenStopped());
       replica = null;
     }
   }

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 
-/** Waits for a release or a shutdown, which a caller can neither undo nor repeat. */
+/** Waits for a step that a caller cannot undo, such as a release or a shutdown. */
 public final class Cleanup {
   private Cleanup() {}
 

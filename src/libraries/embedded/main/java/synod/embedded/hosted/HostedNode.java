@@ -3,12 +3,14 @@ package synod.embedded.hosted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.client.thread.Cleanup;
 import synod.embedded.internal.NodeHandle;
 import synod.membership.Members;
 import synod.model.Reason;
@@ -111,10 +113,10 @@ final class HostedNode implements NodeHandle {
       throw new RefusedException(Reason.CLOSED, "the replica has stopped");
     }
     NodeApi nodeApi = node.api();
-    Finalization done =
-        Finalization.run(nodeApi, nodeApi.config().timing().requestTimeout())
-            .toCompletableFuture()
-            .join();
+    CompletableFuture<Finalization> running =
+        Finalization.run(nodeApi, nodeApi.config().timing().requestTimeout()).toCompletableFuture();
+    Cleanup.await(running);
+    Finalization done = running.join();
     return switch (done.status()) {
       case RAISED, UNCHANGED -> done.format();
       case REFUSED, UNAVAILABLE -> throw new RefusedException(Reason.UNAVAILABLE, done.problem());
