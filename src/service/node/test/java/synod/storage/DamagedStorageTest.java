@@ -167,10 +167,10 @@ class DamagedStorageTest {
                   new Change(Replica.bytes("w"), new byte[1])));
       storage.state().write();
     }
-    assertThat(reported(storage)).contains("compaction");
-    // RocksDB reports the error before it stops accepting writes.
+    // The error of a compaction reaches the node with its next write.
     OrderedStore state = storage.state();
     TestCluster.await(() -> catchThrowable(state::flush) != null, "the state refuses writes");
+    assertThat(reported(storage)).contains("checksum mismatch");
     storage.close();
     assertThat(FoundDamage.recordedIn(data())).isPresent();
   }
