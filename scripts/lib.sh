@@ -74,7 +74,8 @@ find_java() {
 }
 
 # choose_flags USER_FLAGS FLAG|@FILE...: sets JVM_FLAGS to those that do not conflict with the user's, including the user's flags that Java
-# itself takes from the environment. Java refuses two collectors, and an initial heap above the maximum.
+# itself takes from the environment. Java refuses two collectors, and an initial heap above the maximum. Our limit on the heap would
+# silently cap the user's percentage.
 choose_flags() {
   local flag ours=() theirs="$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
   local collector='[+]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC'
@@ -85,6 +86,7 @@ choose_flags() {
   for flag in "${ours[@]}"; do
     case "$flag" in
       -XX:?Use*GC) [[ "$theirs" =~ $collector ]] || JVM_FLAGS+=("$flag") ;;
+      -XX:ErgoHeapSizeLimit=*) [[ "$theirs" == *MaxRAMPercentage* ]] || JVM_FLAGS+=("$flag") ;;
       -Xmx*) [[ "$theirs" == *-Xms* ]] || JVM_FLAGS+=("$flag") ;;
       -*) JVM_FLAGS+=("$flag") ;;
     esac
