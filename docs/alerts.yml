@@ -52,14 +52,6 @@ groups:
           description: "The node repairs itself while the other members have a quorum, unless synod.auto-join is off. Its /health/ready says what prevents the repair and what to do."
           runbook_url: docs/alerts.md#synoddatalost
 
-      - alert: SynodWritesLost
-        expr: max by (job) (synod_lost_writes) > 0
-        labels: { severity: critical }
-        annotations:
-          summary: "the cluster has lost acknowledged writes, which only one member still holds"
-          description: "Run synod health, which names the member. Save its data with synod backup --stale before you acknowledge the loss."
-          runbook_url: docs/alerts.md#synodwriteslost
-
       - alert: SynodDiskMissing
         expr: max by (job) (synod_members_without_disk) > 0
         for: 5m

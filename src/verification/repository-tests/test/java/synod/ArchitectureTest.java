@@ -77,7 +77,7 @@ class ArchitectureTest {
    */
   @ArchTest static final ArchRule paxosUsesOnlyTheJdk = usesOnly("synod.paxos..");
 
-  /** The paper's algorithm knows no epochs, provisional votes, trimming, sizes or time. */
+  /** The paper's algorithm knows no epochs, trimming, sizes or time. */
   @ArchTest
   static final ArchRule thePapersAlgorithmUsesNoExtension =
       classes()

@@ -58,7 +58,7 @@ final class Bootstrap {
       return result(
           Status.NOT_FOUNDER, "send the command to " + founder + ", the first voter that answers");
     }
-    present.forEach(node -> disks.put(node.name(), Formation.vote(known, node).disk()));
+    present.forEach(node -> disks.put(node.name(), Formation.diskOf(known, node)));
     return Optional.empty();
   }
 

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.paxos.Ballot;
+import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 import synod.store.Epoch;
 import synod.store.LeaderHistory;
 
@@ -39,8 +39,7 @@ class ConditionsTest {
   void aNodeThatCannotVoteIsNotPromoted() {
     List<Member> next = List.of(N1, N2, N4);
     String why = ": it gets a vote only once it runs and has caught up";
-    ChangeRequest otherDisk =
-        new ChangeRequest(4, next, 0, 0, Map.of("n4", "x"), Set.of(), Set.of(), SECOND);
+    ChangeRequest otherDisk = new ChangeRequest(4, next, 0, 0, Map.of("n4", "x"), Set.of(), SECOND);
 
     assertThat(objection(next, healthy(REPLICA))).isEmpty();
     assertThat(objection(next, healthy(N2))).isEqualTo("n4 doesn't answer" + why);
@@ -79,9 +78,36 @@ class ConditionsTest {
     start(without, List.of(N1, N2, N3), 3);
 
     receive(report(N2, without, progress(3, SLOT, true)));
-    assertThat(core.view().state()).isEqualTo(new MemberState.Removed(VotingRight.NONE, false));
+    assertThat(core.view().state()).isEqualTo(new MemberState.Removed(false, false));
     receive(report(N2, without, progress(4, SLOT, true)));
-    assertThat(core.view().state()).isEqualTo(new MemberState.Removed(VotingRight.NONE, true));
+    assertThat(core.view().state()).isEqualTo(new MemberState.Removed(false, true));
+  }
+
+  @Test
+  void votesAreKeptUntilTheViewShowsTheLearnersEpochWithoutThem() {
+    Members without = members(4, N2, N3);
+    start(without, List.of(N1, N2, N3), 4);
+    assertThat(core.view().mayHoldVotesIn(without.toEpoch())).isTrue();
+
+    receive(report(N2, without, progress(4, SLOT, true)));
+    assertThat(core.view().mayHoldVotesIn(without.toEpoch())).isFalse();
+    assertThat(core.view().mayHoldVotesIn(members(5, N1, N2, N3).toEpoch())).isTrue();
+  }
+
+  @Test
+  void aPromiseLeavesOnlyWhileTheNodeVotesInItsEpoch() {
+    start(PRESENT, PRESENT.nodes(), 4);
+    receive(healthy(N2));
+    assertThat(mayPromise(4)).as("while checking").isFalse();
+
+    Stream.of(N3, REPLICA, N2).map(ConditionsTest::healthy).forEach(this::receive);
+    assertThat(mayPromise(4)).isTrue();
+    assertThat(mayPromise(3)).isFalse();
+  }
+
+  private boolean mayPromise(long epoch) {
+    Message.VoteReport none = new Message.VoteReport(1, List.of(), 0, 1);
+    return core.view().maySend("n2", new Message.Promise(new Ballot(epoch, 1, "n2", 2), none));
   }
 
   @Test
@@ -100,7 +126,7 @@ class ConditionsTest {
             settings(List.of(N1)), NodeRecord.empty("empty"), 1, now, () -> "new", () -> "next");
     local =
         new LocalState(
-            Epoch.FIRST, RoleProgress.NONE, 0, 0, Optional.empty(), Optional.empty(), new byte[0]);
+            Epoch.FIRST, RoleProgress.NONE, 0, Optional.empty(), Optional.empty(), new byte[0]);
 
     receive(healthy(N2));
     core.disconnected(N2.address());
@@ -141,7 +167,6 @@ class ConditionsTest {
             members.toEpoch(),
             progress(leaderEpoch, SLOT, true),
             0,
-            0,
             Optional.empty(),
             Optional.empty(),
             new byte[0]);
@@ -169,16 +194,15 @@ class ConditionsTest {
         List.of(),
         true,
         false,
-        Duration.ZERO,
         paxos);
   }
 
   /** Each disk has the name of its node, and each process has the node's number. */
   private static Members members(long epoch, Member... nodes) {
-    SortedMap<String, Members.Vote> votes = new TreeMap<>();
+    SortedMap<String, String> votes = new TreeMap<>();
     Stream.of(nodes)
         .filter(node -> node.has(Role.ACCEPTOR))
-        .forEach(node -> votes.put(node.name(), new Members.Vote(node.name(), process(node))));
+        .forEach(node -> votes.put(node.name(), node.name()));
     return new Members(
         "cluster",
         "",
@@ -189,7 +213,6 @@ class ConditionsTest {
         List.of(),
         Quorums.majority(List.copyOf(votes.keySet())),
         votes,
-        new TreeMap<>(),
         new TreeMap<>());
   }
 

@@ -33,11 +33,7 @@ class EncodingTest {
       new Member("w", "::1", 65535, 0, new Member.EtcdPort(0, false), Set.of(Role.ACCEPTOR));
   private static final Members FIRST =
       Members.founding(
-          "first",
-          "",
-          List.of(N1),
-          Quorums.majority(List.of("n1")),
-          Map.of("n1", new Members.Vote("d", 1)));
+          "first", "", List.of(N1), Quorums.majority(List.of("n1")), Map.of("n1", "d"));
   private static final Members LATER =
       new Members(
           "cluster",
@@ -48,11 +44,8 @@ class EncodingTest {
           List.of(N1, N2, JOINING),
           List.of(MemberRulesTest.voter("n9")),
           new Quorums(List.of("n1", "n2"), 2, 1),
-          new TreeMap<>(
-              Map.of(
-                  "n1", new Members.Vote("d1", 5), "n2", new Members.Vote("d2", Long.MAX_VALUE))),
-          new TreeMap<>(Map.of("w", "placeholder")),
-          new TreeMap<>(Map.of("n2", new Members.Loss("d0", 11, true))));
+          new TreeMap<>(Map.of("n1", "d1", "n2", "d2")),
+          new TreeMap<>(Map.of("w", "placeholder")));
   private static final NodeRecord RECORD =
       new NodeRecord(
           NodeRecord.Stage.FORMED,
@@ -61,10 +54,8 @@ class EncodingTest {
           List.of("old"),
           LATER,
           FIRST,
-          20,
           new NodeRecord.Claim(FIRST, true),
-          9L,
-          false);
+          9L);
   private static final PeerReport REPORT =
       new PeerReport(
           N1,
@@ -74,7 +65,7 @@ class EncodingTest {
           LATER,
           "backup",
           "founders",
-          MemberState.Kind.PROVISIONAL,
+          MemberState.Kind.CATCHING_UP,
           "problem",
           new RoleProgress(
               4,
@@ -93,12 +84,7 @@ class EncodingTest {
           8,
           List.of(new PeerReport.Echo(1, 2, true, 3L), new PeerReport.Echo(4, 5, false, null)),
           new byte[] {1, 2},
-          new PeerObservations(
-              21,
-              true,
-              List.of(new DiskPosition("d2", 3, 4, 22)),
-              List.of("w"),
-              new WaitNotice("waits", "Start it")));
+          new PeerObservations(21, List.of(new DiskPosition("d2", 4, 22)), List.of("w")));
 
   private static LeaderHistory leaderHistory() {
     Replica replica = new Replica();
@@ -201,8 +187,7 @@ class EncodingTest {
   void aVoteOfANodeThatIsNotAMemberIsRefused() {
     Members odd = Members.founding("cluster", "", List.of(N2), FIRST.quorums(), FIRST.votes());
     byte[] stored =
-        new NodeRecord(NodeRecord.Stage.FORMED, "d", "", List.of(), odd, null, 0, null, null, false)
-            .encode();
+        new NodeRecord(NodeRecord.Stage.FORMED, "d", "", List.of(), odd, null, null, null).encode();
 
     assertThatThrownBy(() -> NodeRecord.decode(stored))
         .isInstanceOf(CodecException.class)

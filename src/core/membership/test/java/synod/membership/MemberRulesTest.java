@@ -129,15 +129,7 @@ class MemberRulesTest {
         new PaxosSettings(any, any.multipliedBy(3), any.multipliedBy(6), any, 1, 1 << 10, 1 << 10);
     MembershipSettings settings =
         new MembershipSettings(
-            voter("n1"),
-            List.of(),
-            null,
-            true,
-            List.of(pattern),
-            true,
-            false,
-            Duration.ZERO,
-            paxos);
+            voter("n1"), List.of(), null, true, List.of(pattern), true, false, paxos);
 
     assertThat(settings.allows(new Member(name, host, port, 0, new Member.EtcdPort(0, false), ALL)))
         .isEqualTo(isAllowed);

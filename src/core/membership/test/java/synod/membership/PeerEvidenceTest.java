@@ -29,13 +29,13 @@ class PeerEvidenceTest {
           List.of(N1, N2, N3),
           Quorums.majority(List.of("n1", "n2", "n3")),
           Map.of(
-              "n1", new Members.Vote("n1", 1),
-              "n2", new Members.Vote("n2", 2),
-              "n3", new Members.Vote("n3", 3)));
+              "n1", "n1",
+              "n2", "n2",
+              "n3", "n3"));
 
   private final LocalState local =
       new LocalState(
-          Epoch.FIRST, progress(AUTHOR, 10), 0, 0, Optional.empty(), Optional.empty(), new byte[0]);
+          Epoch.FIRST, progress(AUTHOR, 10), 0, Optional.empty(), Optional.empty(), new byte[0]);
   private final Membership core =
       new Membership(
           settings(),
@@ -47,33 +47,22 @@ class PeerEvidenceTest {
   private long now;
 
   @Test
-  void aDivergedPeerDoesNotEraseWhatAnotherPeerHasApplied() {
-    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 20));
-    receive(N3, MemberState.Kind.DIVERGED, progress(AUTHOR + 1, 30));
+  void aDiskThatAMemberHasSeenFurtherAheadGetsANewId() {
+    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 20), new DiskPosition("n1", 0, 10));
+    assertThat(core.view().stored().disk()).as("an applied slot needs no vote").isEqualTo("n1");
 
-    assertThat(core.view().stored().chosenElsewhere()).isEqualTo(20);
+    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 20), new DiskPosition("n1", 0, 11));
+    assertThat(core.view().stored().disk()).isEqualTo("next");
   }
 
   @Test
-  void theWaitNamesAMemberThatAnswersButCannotVote() {
-    LeaderHistory log = progress(AUTHOR, 10).leaderHistory();
-    RoleProgress full =
-        new RoleProgress(0, 10, 10, 10, 1, Ballot.NONE, false, false, false, true, log);
+  void positionsFromAFencedOrForkedOrUncomparedNodeDoNotCount() {
+    DiskPosition ahead = new DiskPosition("n1", 0, 20);
+    receive(N2, MemberState.Kind.VOTING, RoleProgress.NONE, ahead);
+    receive(N2, MemberState.Kind.FENCED, progress(AUTHOR, 20), ahead);
+    receive(N3, MemberState.Kind.VOTING, progress(AUTHOR + 1, 20), ahead);
 
-    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10));
-    receive(N3, MemberState.Kind.VOTING, full);
-
-    assertThat(core.view().state().problem().orElseThrow())
-        .contains("waits for n3 without a deadline. Make sure that n3 can vote");
-  }
-
-  @Test
-  void theWaitNamesMembersThatCannotReachEachOther() {
-    receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10), "n3");
-    receive(N3, MemberState.Kind.VOTING, progress(AUTHOR, 10), "n2");
-
-    assertThat(core.view().state().problem().orElseThrow())
-        .contains("waits for n2, n3 without a deadline");
+    assertThat(core.view().stored().disk()).isEqualTo("n1");
   }
 
   /** The clock of a suspended machine may stop, so n3 reports its old leader for a silence. */
@@ -106,8 +95,8 @@ class PeerEvidenceTest {
   }
 
   private void receive(
-      Member node, MemberState.Kind state, RoleProgress progress, String... silent) {
-    receive(MEMBERS, node, state, progress, silent);
+      Member node, MemberState.Kind state, RoleProgress progress, DiskPosition... seen) {
+    receive(MEMBERS, node, state, progress, seen);
   }
 
   private void receive(
@@ -115,11 +104,11 @@ class PeerEvidenceTest {
       Member node,
       MemberState.Kind state,
       RoleProgress progress,
-      String... silent) {
+      DiskPosition... seen) {
     PeerReport report =
         new PeerReport(
             node,
-            MEMBERS.votes().get(node.name()).process(),
+            MEMBERS.nodes().indexOf(node),
             NodeRecord.Stage.FORMED,
             node.name(),
             cluster,
@@ -133,7 +122,7 @@ class PeerEvidenceTest {
             0,
             List.of(new PeerReport.Echo(PROCESS, 0, true, null)),
             new byte[0],
-            new PeerObservations(0, false, List.of(), List.of(silent), null));
+            new PeerObservations(0, List.of(seen), List.of()));
     List<MembershipEffect> effects = core.received(node.address(), report, local, now);
     while (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
       effects = core.saved(local, now);
@@ -157,14 +146,6 @@ class PeerEvidenceTest {
         new PaxosSettings(
             second.dividedBy(10), second.dividedBy(2), second, second, 1, 1 << 10, 1 << 10);
     return new MembershipSettings(
-        N1,
-        MEMBERS.nodes(),
-        MEMBERS.quorums(),
-        true,
-        List.of(),
-        true,
-        false,
-        MembershipSettings.FOREVER,
-        paxos);
+        N1, MEMBERS.nodes(), MEMBERS.quorums(), true, List.of(), true, false, paxos);
   }
 }

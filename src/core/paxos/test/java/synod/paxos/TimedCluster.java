@@ -69,7 +69,7 @@ final class TimedCluster {
 
     private Node(String name) {
       this.name = name;
-      acceptor = new GatedAcceptor(name, CONFIGURATION, VotingRight.FULL, SETTINGS, disk, now);
+      acceptor = new GatedAcceptor(name, CONFIGURATION, true, SETTINGS, disk, now);
       proposer =
           new Proposer(
               name,

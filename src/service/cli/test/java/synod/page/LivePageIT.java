@@ -585,7 +585,7 @@ class LivePageIT {
   }
 
   @Test
-  void witnessesUnsettledMembersAndLostWritesAreNamed() {
+  void witnessesAndUnsettledMembersAreNamed() {
     String shown =
         withModel(
             """
@@ -595,23 +595,21 @@ class LivePageIT {
             model.configure({ ...status, config: { ...status.config, nodes } });
             const report = (node, membership, health) => take('status', node,
               { status: { ...status, node, leading: node === 'n1', cluster: { ...status.cluster, membership }, health } });
-            const show = (state, ...findings) => {
-              report('n1', 'voting', { verdict: 'degraded', members: [{ name: 'n3', state }], findings });
+            const show = (state) => {
+              report('n1', 'voting', { verdict: 'degraded', members: [{ name: 'n3', state }], findings: [] });
               shown.push(`${model.standing('n2').text}, ${model.standing('n3').text}, ${model.acceptors().up.length} vote: ${summarize(model)[1]}`);
             };
             report('n2', 'voting');
-            report('n3', 'provisional');
-            show('provisional');
+            report('n3', 'voting');
             take('silent', 'n3');
             show('fenced');
-            show('diverged', { check: 'lost_writes', member: 'n3' });
+            show('diverged');
             return shown.join('\\n');
             """);
     assertThat(shown.lines())
         .containsExactly(
-            "Witness, Provisional, 3 vote: The cluster is available, but degraded.",
             "Witness, Fenced, 2 vote: The cluster is available, but degraded.",
-            "Witness, Diverged, 2 vote: Acknowledged writes were lost.");
+            "Witness, Diverged, 2 vote: The cluster is available, but degraded.");
   }
 
   @Test

@@ -28,7 +28,7 @@ class EnumOrderTest {
     assertOrder(NodeRecord.Stage.values(), "EMPTY AGREED FORMED");
     assertOrder(
         MemberState.Kind.values(),
-        "FORMING APPLYING CHECKING PROVISIONAL VOTING REPLICATING CATCHING_UP DAMAGED FENCED DIVERGED REMOVED");
+        "FORMING APPLYING CHECKING VOTING REPLICATING CATCHING_UP DAMAGED FENCED DIVERGED REMOVED");
     assertOrder(RelayMessage.Kind.values(), "WATCH REPORT REQUEST ANSWER");
   }
 

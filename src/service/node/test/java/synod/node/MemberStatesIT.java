@@ -99,9 +99,8 @@ class MemberStatesIT {
     return switch (kind) {
       case FORMING -> NodeRecord.empty(disk);
       case APPLYING ->
-          new NodeRecord(
-              NodeRecord.Stage.EMPTY, disk, "", List.of(), null, null, 0, claim, null, false);
-      case CHECKING, PROVISIONAL, DAMAGED -> formed(all, disk, null, null);
+          new NodeRecord(NodeRecord.Stage.EMPTY, disk, "", List.of(), null, null, claim, null);
+      case CHECKING, DAMAGED -> formed(all, disk, null, null);
       case VOTING -> formed(members(nodes.subList(0, 1), "n1"), disk, null, null);
       case REPLICATING -> formed(members(List.of(replica, nodes.get(1)), "n2"), disk, null, null);
       case REMOVED -> formed(members(nodes.subList(1, 2), "n2"), disk, null, null);
@@ -113,16 +112,12 @@ class MemberStatesIT {
 
   private static Members members(List<Member> nodes, String voter) {
     return Members.founding(
-        "cluster",
-        "",
-        nodes,
-        Quorums.majority(List.of(voter)),
-        Map.of(voter, new Members.Vote(TestMembers.DISK, 1)));
+        "cluster", "", nodes, Quorums.majority(List.of(voter)), Map.of(voter, TestMembers.DISK));
   }
 
   private static NodeRecord formed(
       Members members, String disk, NodeRecord.Claim claim, Long fork) {
     return new NodeRecord(
-        NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, 0, claim, fork, false);
+        NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, claim, fork);
   }
 }

@@ -133,14 +133,7 @@ class MembersClusterIT {
           cluster.change(
               "n1",
               new ChangeRequest(
-                  members.epoch(),
-                  members.nodes(),
-                  0,
-                  0,
-                  disks,
-                  Set.of(),
-                  Set.of(),
-                  TestCluster.TIMEOUT)));
+                  members.epoch(), members.nodes(), 0, 0, disks, Set.of(), TestCluster.TIMEOUT)));
       TestCluster.await(() -> cluster.state("n3") == MemberState.Kind.VOTING, "n3 votes");
       cluster.stop("n1");
       put(cluster, "n3", "after");

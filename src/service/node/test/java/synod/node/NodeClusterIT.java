@@ -254,7 +254,7 @@ class NodeClusterIT {
 
   /** Only n1 knows the write that the copy lacks, so n2 and n3 cannot know that they lose it. */
   @Test
-  void aMemberWithWritesThatARolledBackQuorumHasLostKeepsThemAndIsReported() throws Exception {
+  void aMemberWithWritesThatARolledBackQuorumHasLostKeepsThem() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       cluster.stop("n2");
       putBackAnOlderCopy(cluster, directory.resolve("latest"), () -> cluster.stop("n1"));
@@ -266,8 +266,6 @@ class NodeClusterIT {
       cluster.start("n1");
 
       TestCluster.await(() -> cluster.state("n1") == MemberState.Kind.DIVERGED, "n1 stops serving");
-      TestCluster.await(
-          () -> cluster.members("n2").losses().containsKey("n1"), "the loss is recorded");
       assertThat(cluster.node("n1").wantsRestart()).isFalse();
       assertThat(cluster.get("n3", "a")).isEqualTo("3");
     }

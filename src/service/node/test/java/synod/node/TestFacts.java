@@ -149,7 +149,6 @@ public final class TestFacts {
                     view.peers(),
                     view.reports(),
                     view.contacts(),
-                    view.guardedUpTo(),
                     view.ahead()));
     wiring.roles.publish(next.roles());
     wiring.acceptor.publish(

@@ -2,6 +2,7 @@ package synod.node;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import synod.membership.MemberState;
 import synod.membership.Members;
@@ -9,7 +10,6 @@ import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
 import synod.node.config.NodeConfig;
 import synod.node.role.RoleActorTest;
-import synod.paxos.VotingRight;
 
 /** Creates what the membership core would store, report and publish. */
 public final class TestMembers {
@@ -20,8 +20,8 @@ public final class TestMembers {
 
   /** Returns epoch 0 of a cluster of the configured nodes. */
   public static Members founding(NodeConfig config, String cluster) {
-    Map<String, Members.Vote> votes = new TreeMap<>();
-    config.quorums().acceptors().forEach(name -> votes.put(name, new Members.Vote(DISK, 1)));
+    Map<String, String> votes = new TreeMap<>();
+    config.quorums().acceptors().forEach(name -> votes.put(name, DISK));
     return Members.founding(cluster, "", config.nodes(), config.quorums(), votes);
   }
 
@@ -39,15 +39,13 @@ public final class TestMembers {
         List.of(),
         members,
         members,
-        0,
         null,
-        null,
-        false);
+        null);
   }
 
   /** Makes a node a voting member of its configured cluster. */
   public static void vote(TestFacts node) {
-    publish(node, new MemberState.Voting(VotingRight.FULL), DISK);
+    publish(node, new MemberState.Voting(Optional.empty()), DISK);
   }
 
   /**
@@ -70,7 +68,6 @@ public final class TestMembers {
             new TreeMap<>(),
             new TreeMap<>(),
             List.of(),
-            0,
             null));
   }
 }

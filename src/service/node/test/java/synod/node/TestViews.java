@@ -2,13 +2,13 @@ package synod.node;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import synod.membership.MemberState;
 import synod.node.state.NodeSummary;
 import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 
 /** Creates the views that a node's actors would publish. */
 public final class TestViews {
@@ -22,7 +22,7 @@ public final class TestViews {
         .forEach(role -> roles.put(role, new RoleStatus(RoleState.UP, 0, 0, 0, "")));
     return new NodeSummary(
         view.node(),
-        new MemberState.Voting(VotingRight.FULL),
+        new MemberState.Voting(Optional.empty()),
         "c1d2",
         roles,
         new NodeSummary.Leadership(

@@ -21,7 +21,6 @@ export function summarize(model) {
     return ['stalled', `${model.servedBy} serves no data.`, `It reports: ${model.node(model.servedBy).status.notReady}. Open the page of another member.`];
   }
   const leader = model.leader();
-  const holders = (model.health()?.findings ?? []).filter(({ check }) => check === 'lost_writes').map(({ member }) => member);
   const { all, up, down, unknown } = model.acceptors();
   const { phase1, phase2 } = model.config.quorums;
   const needed = leader ? phase2 : Math.max(phase1, phase2);
@@ -30,7 +29,7 @@ export function summarize(model) {
     : unknown.length > 0 ? `${share(up)} known to be up`
       : all.length === 1 ? 'the only acceptor is up' : `all ${all.length} acceptors are up`;
   if (up.length + unknown.length < needed) {
-    const isIntact = holders.length === 0 && all.every((name) => !['data_lost', 'isolated'].includes(model.role(name, 'acceptor').state));
+    const isIntact = all.every((name) => !['data_lost', 'isolated'].includes(model.role(name, 'acceptor').state));
     return ['stalled', 'Writes are blocked.', `There is no quorum of ${needed}, because ${state}. ${isIntact ? 'No data is lost.' : 'A member has lost its data; see the alerts.'}`];
   }
   const unreported = model.config.nodes.map(({ name }) => name).filter((name) => model.standing(name).tone === 'unknown');
@@ -40,9 +39,6 @@ export function summarize(model) {
   }
   if (!leader) {
     return ['stalled', 'Electing a new leader.', `Writes resume after the election: ${state}.`];
-  }
-  if (holders.length > 0) {
-    return ['degraded', 'Acknowledged writes were lost.', `The only copy is on ${list(holders)}; see the alerts. ${leader.node} leads, and ${state}.`];
   }
   const overQuota = [...new Set(known.flatMap((status) => status.overQuota))];
   if (overQuota.length > 0) {

@@ -59,7 +59,6 @@ import synod.node.peer.channel.NodeLoops;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 import synod.server.MemoryPools;
 
 /** An HTTP server on a free port, for a node whose actors are faked by the test. */
@@ -116,7 +115,7 @@ public final class ServerFixture implements AutoCloseable {
         facts.api(
             new ActorAdmin(system, system.deadLetters(), leadership, learner, chaos, relay),
             NodeLoops.of("http-test"));
-    NodeControls.membership(facts, new MemberState.Voting(VotingRight.FULL), "disk");
+    NodeControls.membership(facts, new MemberState.Voting(Optional.empty()), "disk");
     facts.update(view -> TestViews.serving(view, new Ballot(3, "n2", -1)));
     NodeControls.access(facts, AccessControl.NONE);
     Metrics metrics = new Metrics();
@@ -165,7 +164,7 @@ public final class ServerFixture implements AutoCloseable {
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),
-        new NodeConfig.Joining(false, true, List.of(), Duration.ZERO, Optional.empty()),
+        new NodeConfig.Joining(false, true, List.of(), Optional.empty()),
         false,
         "3.5.30",
         new NodeConfig.Timing(

@@ -18,7 +18,6 @@ import synod.node.peer.RelayActor;
 import synod.node.state.NodeSummary;
 import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
-import synod.paxos.VotingRight;
 
 /** Lets tests set a node's status and publish its events, as its actors do. */
 public final class NodeControls {
@@ -47,7 +46,7 @@ public final class NodeControls {
 
   /** Returns the view of a node that was removed from the cluster. */
   public static NodeSummary removed(NodeSummary view) {
-    return in(view, new MemberState.Removed(VotingRight.NONE, true));
+    return in(view, new MemberState.Removed(false, true));
   }
 
   /** Returns the view of a node in another state of membership. */
@@ -68,8 +67,7 @@ public final class NodeControls {
   public static void membership(TestFacts facts, MemberState present, String disk) {
     Members members = members(facts.config);
     NodeRecord stored =
-        new NodeRecord(
-            NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, 0, null, null, false);
+        new NodeRecord(NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, null, null);
     facts.wiring.showMembers(
         new MembershipView(
             facts.config.self().name(),
@@ -80,7 +78,6 @@ public final class NodeControls {
             new TreeMap<>(),
             new TreeMap<>(),
             List.of(),
-            0,
             null));
   }
 
@@ -90,8 +87,8 @@ public final class NodeControls {
 
   /** Returns the members that are listed in the configuration. */
   public static Members members(NodeConfig config) {
-    Map<String, Members.Vote> votes = new TreeMap<>();
-    config.quorums().acceptors().forEach(name -> votes.put(name, new Members.Vote("disk", 1)));
+    Map<String, String> votes = new TreeMap<>();
+    config.quorums().acceptors().forEach(name -> votes.put(name, "disk"));
     return Members.founding("c1d2", "", config.nodes(), config.quorums(), votes);
   }
 }

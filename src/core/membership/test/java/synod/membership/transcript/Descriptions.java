@@ -19,7 +19,6 @@ import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 
 /** The wording of a transcript's output. Each description follows the name of a node. */
 final class Descriptions {
@@ -38,15 +37,7 @@ final class Descriptions {
   /** Describes a state, and the right to vote unless the state implies it. */
   static String state(MemberState state) {
     StringBuilder text = new StringBuilder("is " + state.kind().label());
-    if (state.right() instanceof VotingRight.Provisional right) {
-      text.append(
-          right.companions().isEmpty()
-              ? ", needs no companion"
-              : ", votes only with " + String.join(" and ", right.companions()));
-      if (right.chosenElsewhere() > 0) {
-        text.append(", never reuses slot ").append(right.chosenElsewhere());
-      }
-    } else if (state.right() == VotingRight.FULL && state.kind() != MemberState.Kind.VOTING) {
+    if (state.mayVote() && state.kind() != MemberState.Kind.VOTING) {
       text.append(", still votes");
     }
     if (state instanceof MemberState.Removed removed && removed.isReleased()) {
@@ -57,7 +48,7 @@ final class Descriptions {
 
   static String status(MembershipView view) {
     MemberState state = view.state();
-    return state.kind().isSettled() ? "is ready" : "is not ready: " + state.problem().orElseThrow();
+    return state.problem().map(why -> "is not ready: " + why).orElse("is ready");
   }
 
   static String answer(Enum<?> status, String detail) {
@@ -77,11 +68,8 @@ final class Descriptions {
         && members.epoch() > Math.max(before.members().epoch(), disk.epoch().number())) {
       facts.add("epoch " + members.epoch() + " has begun");
     }
-    if (next.chosenElsewhere() != before.chosenElsewhere()) {
-      facts.add("peers have applied slot " + next.chosenElsewhere());
-    }
-    if (next.isRolledBack() != before.isRolledBack()) {
-      facts.add(next.isRolledBack() ? "its disk was rolled back" : "the rollback is repaired");
+    if (before.isFormed() && !next.disk().equals(before.disk())) {
+      facts.add("disk " + before.disk() + " is an older copy, and becomes " + next.disk());
     }
     if (!claim(next).equals(claim(before))) {
       facts.add(claim(next));
@@ -113,12 +101,12 @@ final class Descriptions {
     members
         .votes()
         .forEach(
-            (name, vote) ->
+            (name, disk) ->
                 facts.add(
                     name
                         + (members.isAbsent(name)
                             ? " has no disk yet"
-                            : " votes with " + disk(vote.disk(), vote.process()))));
+                            : " votes with disk " + disk)));
     facts.add("quorums " + members.quorums().phase1() + "/" + members.quorums().phase2());
     members.addedAs().keySet().stream()
         .map(
@@ -128,21 +116,7 @@ final class Descriptions {
                         ? " is a placeholder"
                         : " was added as " + members.firstName(name)))
         .forEach(facts::add);
-    members
-        .losses()
-        .forEach(
-            (name, loss) ->
-                facts.add(
-                    "disk %s holds lost writes up to slot %s%s"
-                        .formatted(
-                            loss.disk(),
-                            loss.upTo(),
-                            loss.isAcknowledged() ? " (acknowledged)" : "")));
     return facts;
-  }
-
-  private static String disk(String disk, long process) {
-    return "disk " + disk + ", process " + process % Node.PROCESS_IDS;
   }
 
   static String view(Node node) {
@@ -158,11 +132,10 @@ final class Descriptions {
           "roles in epoch %s: proposers %s, learners %s, witnesses %s"
               .formatted(roles.epoch(), roles.proposers(), roles.learners(), roles.witnesses()));
       lines.add(
-          "answering %s, verified %s, guards slots up to %s"
+          "answering %s, verified %s"
               .formatted(
                   view.reports().keySet(),
-                  view.verifiedReports().stream().map(PeerReport::name).toList(),
-                  view.guardedUpTo()));
+                  view.verifiedReports().stream().map(PeerReport::name).toList()));
       node.settings.differencesFrom(members).forEach(text -> lines.add("unlike its list: " + text));
     }
     if (view.ahead() != null) {
@@ -183,14 +156,13 @@ final class Descriptions {
                 Stream.of("reports " + position(DiskPosition.of(report))),
                 seen.disks().stream().map(disk -> "has seen " + position(disk)),
                 seen.silent().stream().map(name -> name + " is silent"),
-                report.endorsed().stream().map(node -> "endorses " + node),
-                Stream.ofNullable(seen.waiting()).map(notice -> notice.reason()))
+                report.endorsed().stream().map(node -> "endorses " + node))
             .flatMap(part -> part);
     return lines.collect(joining("\n"));
   }
 
   private static String position(DiskPosition at) {
-    return disk(at.disk(), at.process()) + " at slot " + at.slot() + " of epoch " + at.epoch();
+    return "disk " + at.disk() + " at slot " + at.slot() + " of epoch " + at.epoch();
   }
 
   static String messages(Node from, Node to) {

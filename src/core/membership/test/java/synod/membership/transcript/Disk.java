@@ -41,7 +41,7 @@ record Disk(NodeRecord stored, List<Entry> log, long trimmedBelow) {
 
   /** Stores a record as a node does, so that a field that the encoding loses is noticed. */
   Disk with(NodeRecord next) {
-    NodeRecord decoded = NodeRecord.decode(next.encode()).withRolledBack(next.isRolledBack());
+    NodeRecord decoded = NodeRecord.decode(next.encode());
     return new Disk(decoded, log, trimmedBelow);
   }
 

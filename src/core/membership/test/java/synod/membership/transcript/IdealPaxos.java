@@ -10,13 +10,12 @@ import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 import synod.store.Epoch;
 
 /**
  * Replaces the Paxos roles, so that a transcript shows only the decisions of the membership core.
  * It needs no messages and no time, but it obeys the cores: a nominated node leads only while the
- * voting rights give it a quorum, and entries pass only between verified processes.
+ * voting acceptors give it a quorum, and entries pass only between verified processes.
  */
 final class IdealPaxos {
   private static final Message FETCH = new Message.FetchChosen(1);
@@ -129,32 +128,16 @@ final class IdealPaxos {
     if (!view.mayRun(Role.PROPOSER)) {
       return false;
     }
-    List<Node> acceptors =
+    Set<String> votes =
         cluster.running().stream()
             .filter(node -> node.accepts() && leader.canSend(node, ACCEPT))
             .filter(node -> node.disk.epoch().number() == leader.disk.epoch().number())
-            .filter(node -> node.viewOfRoles.state().right() != VotingRight.NONE)
-            .toList();
-    Set<String> answering = names(acceptors);
-    Set<String> votes =
-        names(acceptors.stream().filter(node -> counts(node, leader, answering)).toList());
+            .filter(node -> node.viewOfRoles.state().mayVote())
+            .map(node -> node.view().name())
+            .collect(toSet());
     Configuration configuration = view.configuration();
     return configuration.proposers().contains(view.name())
         && configuration.quorums().isPhase1(votes)
         && configuration.quorums().isPhase2(votes);
-  }
-
-  /** A vote counts for no leader that would reuse a slot, or that lacks a companion's vote. */
-  private static boolean counts(Node acceptor, Node leader, Set<String> answering) {
-    MembershipView view = acceptor.viewOfRoles;
-    long applied = leader.disk.applied();
-    return view.guardedUpTo() <= applied
-        && (!(view.state().right() instanceof VotingRight.Provisional right)
-            || (answering.containsAll(right.companions())
-                && Math.max(right.appliedElsewhere(), right.chosenElsewhere()) <= applied));
-  }
-
-  private static Set<String> names(List<Node> nodes) {
-    return nodes.stream().map(node -> node.view().name()).collect(toSet());
   }
 }

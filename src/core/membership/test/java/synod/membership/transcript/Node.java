@@ -27,11 +27,11 @@ import synod.store.log.EntryCodec;
 
 /**
  * One machine of a transcript. It drives a real {@link Membership} core as a node does, and prints
- * the core's decisions. Its disks and processes are numbered: c2 is the second disk of the node c.
+ * the core's decisions. Its disks are numbered: c2 is the second disk of the node c.
  */
 final class Node {
   /** The ID of a process is this many times the number of its node, plus the count of starts. */
-  static final int PROCESS_IDS = 100;
+  private static final int PROCESS_IDS = 100;
 
   private static final byte[] NO_CONDITION = {};
 
@@ -299,7 +299,6 @@ final class Node {
                 ? RoleProgress.NONE
                 : progress,
             applied,
-            roles.announced,
             has(Fault.DAMAGE) ? Optional.of("a checksum is wrong") : Optional.empty(),
             has(Fault.IMMOVABLE_DATA)
                 ? Optional.of("The data directory is read-only")

@@ -25,7 +25,6 @@ import synod.paxos.Role;
  * admits-listed=yes|no
  * awaits-listed=yes|no
  * repairs=yes|no
- * wait=DURATION|forever   synod.absent-member-wait
  * </pre>
  *
  * <p>A member is written as {@code NAME[:KIND][@HOST]}. The kind is {@code voter} by default, and
@@ -61,7 +60,6 @@ final class NodeSettings {
     Member entry = listed.stream().filter(node -> node.name().equals(name)).findAny().orElseThrow();
     int clientPort = Integer.parseInt(value(command, "client-port", "" + CLIENT_PORT));
     String allow = value(command, "allow", "");
-    String wait = value(command, "wait", "0s");
     return new MembershipSettings(
         new Member(name, entry.host(), PEER_PORT, clientPort, ETCD_PORT, entry.roles()),
         listed,
@@ -70,7 +68,6 @@ final class NodeSettings {
         allow.isEmpty() ? List.of() : List.of(allow),
         isYes(value(command, "repairs", "yes")),
         isYes(value(command, "awaits-listed", "no")),
-        wait.equals("forever") ? MembershipSettings.FOREVER : CommandLine.duration(wait),
         PAXOS);
   }
 

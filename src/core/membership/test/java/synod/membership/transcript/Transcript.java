@@ -38,7 +38,7 @@ import synod.membership.NodeRecord;
  * unfence NODE
  * poll NODE
  * change NODE [to=MEMBER,...] [quorums=PHASE1/PHASE2] [from=EPOCH] [disk=NAME:DISK]
- *             [unnamed=NAME] [acknowledge=NAME] [timeout=DURATION]
+ *             [unnamed=NAME] [timeout=DURATION]
  *
  * status NODE...                  print the state, with the advice for operators
  * view NODE...                    print what the core allows the node's roles
@@ -158,7 +158,6 @@ final class Transcript {
                 .map(disk -> Map.of(disk[0], disk[1]))
                 .orElse(Map.of()),
             Set.copyOf(command.list("unnamed")),
-            Set.copyOf(command.list("acknowledge")),
             CommandLine.duration(command.option("timeout").orElse(TIMEOUT))));
   }
 

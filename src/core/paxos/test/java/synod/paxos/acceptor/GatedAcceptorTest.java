@@ -26,7 +26,6 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 
 class GatedAcceptorTest {
   private static final Ballot LOW = ballot(1, "a");
@@ -546,7 +545,7 @@ class GatedAcceptorTest {
   }
 
   private GatedAcceptor restarted(PaxosSettings settings) {
-    return new GatedAcceptor("self", FIRST, VotingRight.FULL, settings, disk, now);
+    return new GatedAcceptor("self", FIRST, true, settings, disk, now);
   }
 
   private List<Effect> prepare(Ballot ballot, long from) {

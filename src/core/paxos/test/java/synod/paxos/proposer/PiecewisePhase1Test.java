@@ -19,7 +19,6 @@ import synod.paxos.Effects;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
-import synod.paxos.rollback.Voter;
 
 class PiecewisePhase1Test {
   private static final Ballot MINE = ballot(9, "a");
@@ -64,8 +63,8 @@ class PiecewisePhase1Test {
 
   @Test
   void promisesForAnotherBallotDoNotCount() {
-    phase1.promise(Voter.full("a"), new Message.Promise(ballot(8, "a"), 5, List.of(), 0, 1));
-    phase1.promise(Voter.full("b"), new Message.Promise(new Ballot(9, "a", 8), 5, List.of(), 0, 1));
+    phase1.promise("a", new Message.Promise(ballot(8, "a"), 5, List.of(), 0, 1));
+    phase1.promise("b", new Message.Promise(new Ballot(9, "a", 8), 5, List.of(), 0, 1));
 
     assertThat(phase1.promisedBy()).isEmpty();
   }
@@ -81,7 +80,7 @@ class PiecewisePhase1Test {
   @Test
   void aPartialPromiseCountsOnlyForTheSlotsThatItReports() {
     whole("a");
-    phase1.promise(Voter.full("b"), part(5, 7, entry(5, 1, "x")));
+    phase1.promise("b", part(5, 7, entry(5, 1, "x")));
 
     PiecewisePhase1.Piece first = phase1.take();
     assertThat(first.from()).isEqualTo(5);
@@ -94,8 +93,8 @@ class PiecewisePhase1Test {
         .hasSize(3)
         .containsOnly(new Message.Prepare(MINE, 7));
 
-    phase1.promise(Voter.full("b"), part(7, 0, entry(8, 1, "y")));
-    phase1.promise(Voter.full("c"), part(7, 0));
+    phase1.promise("b", part(7, 0, entry(8, 1, "y")));
+    phase1.promise("c", part(7, 0));
     PiecewisePhase1.Piece second = phase1.take();
     assertThat(second.from()).isEqualTo(7);
     assertThat(second.upTo()).isEqualTo(8);
@@ -104,9 +103,9 @@ class PiecewisePhase1Test {
 
   @Test
   void aPieceEndsWhereNoQuorumHasReportedMore() {
-    phase1.promise(Voter.full("a"), part(5, 6, entry(5, 1, "x")));
-    phase1.promise(Voter.full("b"), part(5, 9, entry(5, 1, "x"), entry(8, 2, "y")));
-    phase1.promise(Voter.full("c"), part(5, 8, entry(7, 1, "z")));
+    phase1.promise("a", part(5, 6, entry(5, 1, "x")));
+    phase1.promise("b", part(5, 9, entry(5, 1, "x"), entry(8, 2, "y")));
+    phase1.promise("c", part(5, 8, entry(7, 1, "z")));
 
     PiecewisePhase1.Piece piece = phase1.take();
     assertThat(piece.upTo()).isEqualTo(7);
@@ -115,14 +114,14 @@ class PiecewisePhase1Test {
 
   @Test
   void aDuplicatedOrReorderedPartIsNotMistakenForAnother() {
-    phase1.promise(Voter.full("b"), part(5, 6, entry(5, 1, "x")));
-    phase1.promise(Voter.full("b"), part(5, 6, entry(5, 1, "x")));
-    phase1.promise(Voter.full("a"), part(6, 0));
+    phase1.promise("b", part(5, 6, entry(5, 1, "x")));
+    phase1.promise("b", part(5, 6, entry(5, 1, "x")));
+    phase1.promise("a", part(6, 0));
     assertThat(phase1.promisedBy()).containsExactly("b");
 
-    phase1.promise(Voter.full("a"), part(5, 6, entry(5, 1, "x")));
+    phase1.promise("a", part(5, 6, entry(5, 1, "x")));
     phase1.take();
-    phase1.promise(Voter.full("c"), part(5, 0));
+    phase1.promise("c", part(5, 0));
     assertThat(phase1.promisedBy()).isEmpty();
   }
 
@@ -133,7 +132,7 @@ class PiecewisePhase1Test {
     for (long slot = 1; slot <= 1_000; slot++) {
       for (String acceptor : THREE.acceptors()) {
         campaign.promise(
-            Voter.full(acceptor),
+            acceptor,
             new Message.Promise(
                 MINE, slot, List.of(entry(slot, 1, "v")), slot == 1_000 ? 0 : slot + 1, 1));
       }
@@ -149,8 +148,8 @@ class PiecewisePhase1Test {
     List<Entry> ofC = List.of(entry(5, 2, "old"), entry(6, 4, "six"), entry(8, 1, "eight"));
     for (boolean aFirst : List.of(true, false)) {
       PiecewisePhase1 campaign = new PiecewisePhase1(MINE, 5, THREE, Effects.VALUES);
-      campaign.promise(Voter.full(aFirst ? "a" : "c"), promise(aFirst ? ofA : ofC));
-      campaign.promise(Voter.full(aFirst ? "c" : "a"), promise(aFirst ? ofC : ofA));
+      campaign.promise(aFirst ? "a" : "c", promise(aFirst ? ofA : ofC));
+      campaign.promise(aFirst ? "c" : "a", promise(aFirst ? ofC : ofA));
 
       assertThat(campaign.take().entries())
           .containsOnlyKeys(5L, 6L, 8L)
@@ -161,8 +160,8 @@ class PiecewisePhase1Test {
 
   @Test
   void slotsBelowATrimPointAreNeitherReportedNorReproposed() {
-    phase1.promise(Voter.full("a"), part(5, 0, entry(7, 1, "lost"), entry(8, 1, "x")));
-    phase1.promise(Voter.full("b"), new Message.Promise(MINE, 5, List.of(), 0, 8));
+    phase1.promise("a", part(5, 0, entry(7, 1, "lost"), entry(8, 1, "x")));
+    phase1.promise("b", new Message.Promise(MINE, 5, List.of(), 0, 8));
 
     PiecewisePhase1.Piece piece = phase1.take();
     assertThat(piece.from()).isEqualTo(8);
@@ -171,8 +170,8 @@ class PiecewisePhase1Test {
 
   @Test
   void aFullyTrimmedPieceIsEmptyAndTheNextBeginsAfterIt() {
-    phase1.promise(Voter.full("a"), part(5, 6, entry(5, 1, "x")));
-    phase1.promise(Voter.full("b"), new Message.Promise(MINE, 5, List.of(), 0, 9));
+    phase1.promise("a", part(5, 6, entry(5, 1, "x")));
+    phase1.promise("b", new Message.Promise(MINE, 5, List.of(), 0, 9));
 
     PiecewisePhase1.Piece piece = phase1.take();
     assertThat(piece.from()).isEqualTo(9);
@@ -208,7 +207,7 @@ class PiecewisePhase1Test {
       if (!campaign.isComplete()) {
         Entry entry = held.get(acceptor);
         campaign.promise(
-            Voter.full(acceptor),
+            acceptor,
             new Message.Promise(MINE, 1, entry == null ? List.of() : List.of(entry), 0, 1));
       }
     }
@@ -217,7 +216,7 @@ class PiecewisePhase1Test {
   }
 
   private void whole(String acceptor) {
-    phase1.promise(Voter.full(acceptor), promise(List.of()));
+    phase1.promise(acceptor, promise(List.of()));
   }
 
   private static Message.Promise promise(List<Entry> entries) {

@@ -20,7 +20,6 @@ import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.ValueInspector;
-import synod.paxos.rollback.Voter;
 
 class PipelinedPhase2Test {
   private static final Ballot MINE = ballot(9, "a");
@@ -221,11 +220,11 @@ class PipelinedPhase2Test {
     submit(1, "v");
     phase2.propose(now);
 
-    assertThat(phase2.vote(Voter.full("a"), new Message.Accepted(MINE, 5))).isNull();
-    PipelinedPhase2.ChosenSlot chosen = phase2.vote(Voter.full("b"), new Message.Accepted(MINE, 5));
+    assertThat(phase2.vote("a", new Message.Accepted(MINE, 5))).isNull();
+    PipelinedPhase2.ChosenSlot chosen = phase2.vote("b", new Message.Accepted(MINE, 5));
     assertThat(chosen.votes()).containsExactlyInAnyOrder("a", "b");
     assertThat(chosen.value()).isEqualTo(value("v"));
-    assertThat(phase2.vote(Voter.full("c"), new Message.Accepted(MINE, 5))).isNull();
+    assertThat(phase2.vote("c", new Message.Accepted(MINE, 5))).isNull();
   }
 
   @Test
@@ -233,9 +232,9 @@ class PipelinedPhase2Test {
     submit(1, "v");
     phase2.propose(now);
 
-    phase2.vote(Voter.full("a"), new Message.Accepted(MINE, 5));
-    assertThat(phase2.vote(Voter.full("a"), new Message.Accepted(MINE, 5))).isNull();
-    assertThat(phase2.vote(Voter.full("x"), new Message.Accepted(MINE, 5))).isNull();
+    phase2.vote("a", new Message.Accepted(MINE, 5));
+    assertThat(phase2.vote("a", new Message.Accepted(MINE, 5))).isNull();
+    assertThat(phase2.vote("x", new Message.Accepted(MINE, 5))).isNull();
   }
 
   @Test
@@ -258,7 +257,7 @@ class PipelinedPhase2Test {
   void unansweredAcceptsAreResentAtGrowingIntervals() {
     submit(1, "v");
     phase2.propose(now);
-    phase2.vote(Voter.full("b"), new Message.Accepted(MINE, 5));
+    phase2.vote("b", new Message.Accepted(MINE, 5));
 
     now = millis(10) - 1;
     assertThat(phase2.repeat(now)).isEmpty();
@@ -288,8 +287,8 @@ class PipelinedPhase2Test {
   }
 
   private void choose(long slot) {
-    phase2.vote(Voter.full("a"), new Message.Accepted(MINE, slot));
-    phase2.vote(Voter.full("c"), new Message.Accepted(MINE, slot));
+    phase2.vote("a", new Message.Accepted(MINE, slot));
+    phase2.vote("c", new Message.Accepted(MINE, slot));
   }
 
   private static PipelinedPhase2 leader(PaxosSettings settings, long from, Entry... reported) {
@@ -299,8 +298,8 @@ class PipelinedPhase2Test {
   private static PipelinedPhase2 leader(
       PaxosSettings settings, ValueInspector values, long from, Entry... reported) {
     PiecewisePhase1 phase1 = new PiecewisePhase1(MINE, from, THREE, Effects.VALUES);
-    phase1.promise(Voter.full("a"), new Message.Promise(MINE, from, List.of(reported), 0, 1));
-    phase1.promise(Voter.full("b"), new Message.Promise(MINE, from, List.of(), 0, 1));
+    phase1.promise("a", new Message.Promise(MINE, from, List.of(reported), 0, 1));
+    phase1.promise("b", new Message.Promise(MINE, from, List.of(), 0, 1));
     return new PipelinedPhase2(
         MINE,
         phase1.take(),

@@ -11,7 +11,6 @@ import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
-import synod.paxos.rollback.Voter;
 
 class ReadRoundsTest {
   private static final Ballot MINE = ballot(9, "a");
@@ -95,12 +94,10 @@ class ReadRoundsTest {
     flexible.start(41, 7, 0, 100);
 
     for (String acceptor : List.of("a", "b", "c")) {
-      assertThat(
-              flexible.acknowledge(Voter.full(acceptor), new Message.HeartbeatAck(MINE, 41, MINE)))
+      assertThat(flexible.acknowledge(acceptor, new Message.HeartbeatAck(MINE, 41, MINE)))
           .isEmpty();
     }
-    assertThat(flexible.acknowledge(Voter.full("d"), new Message.HeartbeatAck(MINE, 41, MINE)))
-        .hasSize(1);
+    assertThat(flexible.acknowledge("d", new Message.HeartbeatAck(MINE, 41, MINE))).hasSize(1);
   }
 
   @Test
@@ -158,7 +155,6 @@ class ReadRoundsTest {
   }
 
   private List<Effect.Send> ack(String acceptor, long nonce, Ballot promised) {
-    return rounds.acknowledge(
-        Voter.full(acceptor), new Message.HeartbeatAck(MINE, nonce, promised));
+    return rounds.acknowledge(acceptor, new Message.HeartbeatAck(MINE, nonce, promised));
   }
 }

@@ -126,14 +126,15 @@ class LeasesTest {
     for (long start : new long[] {1_000_000_000_000L, -5, 77}) {
       clock[0] = start;
       LogClock leader =
-          new LogClock(replica.machine::logTime, () -> 0, () -> clock[0] * 1_000_000, 0);
+          new LogClock(replica.machine::logTime, () -> 0, () -> 0, () -> clock[0] * 1_000_000, 0);
       clock[0] += TTL / 4;
       replica.apply(leader.entry(List.of()));
       clock[0] += TTL / 12;
       replica.apply(leader.entry(List.of()));
     }
     long left = 3 * (TTL / 4 + TTL / 12);
-    LogClock last = new LogClock(replica.machine::logTime, () -> 0, () -> clock[0] * 1_000_000, 0);
+    LogClock last =
+        new LogClock(replica.machine::logTime, () -> 0, () -> 0, () -> clock[0] * 1_000_000, 0);
     clock[0] += TTL - left;
     replica.apply(last.entry(List.of()));
     assertThat(replica.get("a")).isNotNull();

@@ -21,6 +21,22 @@ class LogClockTest {
   private long monotonic = -123_456;
 
   private int leases;
+  private long processes = 17;
+
+  @Test
+  void theSlowPeriodBeginsAgainWhenAnotherMemberHasRestarted() {
+    leases = 300;
+    long period = LogClock.slowPeriod(leases).toMillis();
+    LogClock leader = elected();
+    monotonic += period;
+    long before = leader.millis();
+
+    processes++;
+    monotonic += 3_000;
+    assertThat(leader.millis()).isEqualTo(before + 1_000);
+    monotonic += period + 500;
+    assertThat(leader.millis()).isEqualTo(before + 1_000 + period / LogClock.SLOWDOWN + 500);
+  }
 
   @Test
   void theLogsTimeGoesOnAsTheMonotonicClockDoes() {
@@ -126,7 +142,11 @@ class LogClockTest {
 
   private LogClock elected() {
     return new LogClock(
-        () -> replica.machine.logTime(), () -> leases, () -> monotonic * 1_000_000, 0);
+        () -> replica.machine.logTime(),
+        () -> leases,
+        () -> processes,
+        () -> monotonic * 1_000_000,
+        0);
   }
 
   private void write(LogClock leader) {

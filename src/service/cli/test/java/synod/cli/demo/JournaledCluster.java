@@ -24,7 +24,6 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
-import synod.paxos.VotingRight;
 import synod.paxos.acceptor.GatedAcceptor;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.proposer.Proposer;
@@ -90,7 +89,7 @@ final class JournaledCluster {
     private void toggleAcceptor() {
       acceptor =
           acceptor == null
-              ? new GatedAcceptor(name, CONFIGURATION, VotingRight.FULL, SETTINGS, disk, nanos())
+              ? new GatedAcceptor(name, CONFIGURATION, true, SETTINGS, disk, nanos())
               : null;
       changed(Role.ACCEPTOR, acceptor != null);
       if (acceptor != null) {

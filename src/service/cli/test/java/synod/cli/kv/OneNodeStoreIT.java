@@ -229,13 +229,6 @@ class OneNodeStoreIT {
     assertThat(n4.has(Role.LEARNER)).isTrue();
   }
 
-  @Test
-  void aLossThatIsNotRecordedCannotBeAcknowledged() {
-    Ended refused = run("member", "acknowledge-loss", "n1");
-    assertThat(refused.exitCode()).isEqualTo(1);
-    assertThat(refused.err()).contains("no loss is recorded for n1");
-  }
-
   private static void assertOutdatedChangeReturnsTheMembers() throws Exception {
     HttpClient http = HttpClient.newHttpClient();
     HttpRequest.Builder request =

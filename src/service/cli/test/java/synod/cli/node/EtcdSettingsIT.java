@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
 import synod.io.OwnCertificate;
-import synod.membership.MembershipSettings;
 import synod.model.internal.RequestLimits;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
@@ -89,15 +88,8 @@ class EtcdSettingsIT {
   }
 
   @Test
-  void theFlagsSayWhomAMemberWaitsForAndHowLong() {
-    MembershipSettings timed = node(flags(Map.of(), "--absent-member-wait=1m30s")).membership();
-    assertThat(timed.absentMemberWait()).isEqualTo(Duration.ofSeconds(90));
-    assertThat(timed.awaitsListed()).isTrue();
-    assertThat(
-            node(flags(Map.of("ETCD_ABSENT_MEMBER_WAIT", "forever")))
-                .membership()
-                .absentMemberWait())
-        .isEqualTo(MembershipSettings.FOREVER);
+  void aMemberWaitsForTheListedMembers() {
+    assertThat(node(flags(Map.of())).membership().awaitsListed()).isTrue();
   }
 
   @Test
@@ -263,7 +255,6 @@ class EtcdSettingsIT {
         "--initial-cluster a=http://h:1 | lacks this member, --name default: it has a",
         "--listen-client-urls https://a:1 | client URLs with https need --cert-file",
         "--listen-peer-urls https://a:1 | peer URLs with https need --peer-",
-        "--absent-member-wait never | never must be auto, forever or a duration",
         "--heartbeat-interval fast | --heartbeat-interval: fast is not a number",
       })
   void badInputIsExplained(String arguments, String message) {

@@ -32,7 +32,7 @@ class UnfenceCommandIT {
         List.of(
             new Member("n1", "host", 1, 2, new Member.EtcdPort(3, true), Set.of(Role.values()))),
         new Quorums(List.of("n1"), 1, 1),
-        Map.of("n1", new Members.Vote("disk", 1)));
+        Map.of("n1", "disk"));
   }
 
   private Path claimed(String node, boolean hasData) {
@@ -46,10 +46,8 @@ class UnfenceCommandIT {
                   List.of(),
                   hasData ? cluster("own") : null,
                   null,
-                  0,
                   new NodeRecord.Claim(cluster("other"), true),
-                  null,
-                  false));
+                  null));
       return data.path();
     }
   }

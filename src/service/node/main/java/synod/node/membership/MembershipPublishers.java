@@ -45,7 +45,6 @@ public record MembershipPublishers(
         new TreeMap<>(),
         new TreeMap<>(),
         List.of(),
-        0,
         null);
   }
 }

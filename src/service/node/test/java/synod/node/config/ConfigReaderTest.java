@@ -15,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.membership.Member;
-import synod.membership.MembershipSettings;
 import synod.paxos.Role;
 
 /**
@@ -217,28 +216,6 @@ class ConfigReaderTest {
         """;
     assertThat(problems(nodes.formatted(setting)))
         .anySatisfy(found -> assertThat(found).startsWith(problem));
-  }
-
-  @Test
-  void theWaitForAnAbsentMemberIsAutomaticATimeOrForever() {
-    assertThat(absentMemberWait("auto")).isEqualTo(Duration.ofMillis(2400));
-    assertThat(absentMemberWait("90 s")).isEqualTo(Duration.ofSeconds(90));
-    assertThat(absentMemberWait("forever")).isEqualTo(MembershipSettings.FOREVER);
-    assertThat(absentMemberWait("999999 days")).isEqualTo(MembershipSettings.FOREVER);
-    assertThat(problems("synod.absent-member-wait = 2 s"))
-        .singleElement()
-        .asString()
-        .contains("at least three election timeouts (2400 ms)");
-    assertThat(problems("synod.absent-member-wait = never"))
-        .singleElement()
-        .asString()
-        .contains("auto, forever or a time");
-  }
-
-  private static Duration absentMemberWait(String value) {
-    return ConfigReader.read(with("synod.absent-member-wait = " + value), "n1")
-        .membership()
-        .absentMemberWait();
   }
 
   @Test

@@ -18,7 +18,6 @@ import synod.membership.NodeRecord;
 import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
 import synod.membership.RoleProgress;
-import synod.membership.WaitNotice;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -56,7 +55,6 @@ class ClusterHealthTest {
     Backup backup;
     NodeCondition.Akka akka;
     List<NodeCondition.Refusing> refusing = List.of();
-    WaitNotice waiting;
 
     PeerReport report(Member self) {
       NodeCondition condition =
@@ -92,7 +90,7 @@ class ClusterHealthTest {
           0,
           List.of(),
           condition.encode(),
-          new PeerObservations(0, false, List.of(), List.of(), waiting));
+          PeerObservations.NONE);
     }
   }
 
@@ -127,21 +125,6 @@ class ClusterHealthTest {
     assertThat(health().findings().get(0).action())
         .endsWith("If they are lost permanently, see docs/recovery.md.");
     assertThat(stoppable()).isEmpty();
-  }
-
-  @Test
-  void anOutageNamesTheMemberForWhichTheAcceptorsWait() {
-    node("n2").waiting = new WaitNotice("waits for n5", "Bring n5 back");
-    answering.remove("n5");
-    assertThat(findings()).containsExactly("silent n5");
-
-    node("n1").leads = false;
-    node("n2").trouble = "this node waits for n5. Bring n5 back";
-    assertThat(findings()).containsExactly("leader null", "waiting n2", "silent n5");
-    assertThat(health().findings().get(0).problem()).contains("wait for an absent member");
-    assertThat(health().findings().get(1))
-        .isEqualTo(
-            new ClusterHealth.Finding("waiting", "n2", "n2 waits for n5.", "Bring n5 back."));
   }
 
   @Test
@@ -308,16 +291,6 @@ class ClusterHealthTest {
   }
 
   @Test
-  void aLossOfWritesIsReportedUntilItIsAcknowledged() {
-    recordLoss(false);
-    assertThat(health().verdict()).isEqualTo(Verdict.DEGRADED);
-    assertThat(findings()).containsExactly("lost_writes n3");
-
-    recordLoss(true);
-    assertThat(health().verdict()).isEqualTo(Verdict.HEALTHY);
-  }
-
-  @Test
   void warningsDegradeTheClusterButAllowARestart() {
     node("n2").space = new Space(true, false, 0, 90, 100, 0);
     node("n2").release = "1.1.0";
@@ -351,23 +324,6 @@ class ClusterHealthTest {
     node("n2").applied = SLOT - 1000;
 
     assertThat(health().verdict()).isEqualTo(Verdict.HEALTHY);
-  }
-
-  private void recordLoss(boolean isAcknowledged) {
-    Members.Loss loss = new Members.Loss(TestMembers.DISK, 7, isAcknowledged);
-    members =
-        new Members(
-            "cluster",
-            "",
-            1,
-            9,
-            0,
-            FIVE.nodes(),
-            List.of(),
-            FIVE.quorums(),
-            FIVE.votes(),
-            FIVE.addedAs(),
-            new TreeMap<>(Map.of("n3", loss)));
   }
 
   private Reporter node(String name) {

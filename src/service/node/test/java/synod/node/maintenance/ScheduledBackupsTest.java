@@ -28,7 +28,6 @@ import synod.node.config.NodeConfig;
 import synod.node.health.NodeMonitor;
 import synod.node.state.RoleState;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 import synod.storage.Restore;
 import synod.storage.backup.BackupDirectory;
 import synod.storage.backup.BackupFile;
@@ -73,14 +72,14 @@ class ScheduledBackupsTest {
   }
 
   private void start(String cluster, String origin) {
-    Map<String, Members.Vote> votes = Map.of("n1", new Members.Vote(TestMembers.DISK, 1));
+    Map<String, String> votes = Map.of("n1", TestMembers.DISK);
     Members members = Members.founding(cluster, origin, config.nodes(), config.quorums(), votes);
     facts = new TestFacts(config);
     monitor = facts.monitor;
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, facts.views);
     TestMembers.publish(
         facts,
-        new MemberState.Voting(VotingRight.FULL),
+        new MemberState.Voting(Optional.empty()),
         TestMembers.formed(NodeRecord.empty(TestMembers.DISK), members));
     facts.role(Role.LEARNER, role -> role.in(RoleState.UP));
     facts.confirmByRead(true);

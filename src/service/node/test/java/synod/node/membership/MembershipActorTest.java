@@ -33,8 +33,7 @@ class MembershipActorTest {
             List.of(),
             first.quorums(),
             first.votes(),
-            first.addedAs(),
-            first.losses());
+            first.addedAs());
     ActorRef<MembersMessage> actor = node.kit.spawn(node.facts.membershipActor(node.env));
     TestProbe<PollResult> asker = node.kit.createTestProbe();
 

@@ -136,11 +136,11 @@ class PeerConditionsTest {
   /** Returns the members of a cluster whose member n3 is a witness. */
   private static Members withWitness() {
     List<Member> nodes = new ArrayList<>();
-    Map<String, Members.Vote> votes = new TreeMap<>();
+    Map<String, String> votes = new TreeMap<>();
     for (String name : QUORUMS.acceptors()) {
       Set<Role> roles = name.equals("n3") ? Set.of(Role.ACCEPTOR) : Set.of(Role.values());
       nodes.add(new Member(name, name, 1, 2, new Member.EtcdPort(2, false), roles));
-      votes.put(name, new Members.Vote(name, 1));
+      votes.put(name, name);
     }
     return Members.founding("cluster", "", nodes, QUORUMS, votes);
   }

@@ -22,8 +22,6 @@ public record MalformedMessage(String fault, byte[] bytes) {
   private static final String START = "\277fticket\1gmessage";
   private static final String FETCH = START + "\202kFetchChosen\277dfrom";
   private static final String VALUES = START + "\202lChosenValues\277dfrom\1dupTo\1fvalues";
-  private static final String PROVISIONAL =
-      "\202kProvisional\277jcompanions\200ochosenElsewhere\0ereply";
   private static final String END = "\377\377";
   private static final String TWO_GIB = "\177\377\377\377";
 
@@ -41,7 +39,6 @@ public record MalformedMessage(String fault, byte[] bytes) {
         of("a huge value", VALUES + "\201\132" + TWO_GIB),
         of("a huge string", START + "\202\172" + TWO_GIB),
         of("a huge length in an LZ4 header", "\207\331\155\366" + TWO_GIB + "\0"),
-        of("deeply nested messages", START + PROVISIONAL.repeat(2_000)),
         of("a deeply nested unknown field", FETCH + "\1ax" + "\201".repeat(100) + "\1" + END));
   }
 

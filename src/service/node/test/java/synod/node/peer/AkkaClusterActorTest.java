@@ -15,8 +15,8 @@ class AkkaClusterActorTest {
   @Test
   void replicasDoNotCountTowardsTheQuorumThatMayFoundACluster() {
     NodeConfig config = ConfigReader.read(ConfigFiles.DEFAULT.load(), "n1");
-    Members.Vote vote = new Members.Vote("disk", 1);
-    Map<String, Members.Vote> votes = Map.of("n1", vote, "n2", vote, "n3", vote);
+    String vote = "disk";
+    Map<String, String> votes = Map.of("n1", vote, "n2", vote, "n3", vote);
     Members members =
         Members.founding("cluster", "", config.nodes(), Quorums.majority(votes.keySet()), votes);
 

@@ -42,7 +42,6 @@ import synod.node.state.Publisher;
 import synod.node.state.RequestQueue;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 import synod.storage.FakeStorage;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.KvStateMachine;
@@ -249,7 +248,7 @@ class GatewayAvailabilityTest {
 
   @Test
   void aNodeThatMustNotServeRefusesEvenAStaleRead() {
-    TestMembers.publish(facts, new MemberState.Removed(VotingRight.NONE, false), TestMembers.DISK);
+    TestMembers.publish(facts, new MemberState.Removed(false, false), TestMembers.DISK);
 
     assertThat(read())
         .isCompletedWithValue(

@@ -29,34 +29,17 @@ class IdentityTest {
 
   /** Other nodes rely on the promises that this disk has made to this cluster. */
   @Test
-  void aDiskThatBelongsToAClusterKeepsThatClusterAndItsId() {
+  void aDiskThatBelongsToAClusterKeepsThatCluster() {
     Identity identity = Identity.create(directory, "synod", "n1");
     NodeRecord formed = TestMembers.formed(identity.membership(), "c1");
     identity.save(formed);
 
     for (NodeRecord other :
-        List.of(
-            TestMembers.formed(formed, "c2"),
-            TestMembers.formed(NodeRecord.empty("other"), "c1"),
-            NodeRecord.empty(formed.disk()))) {
+        List.of(TestMembers.formed(formed, "c2"), NodeRecord.empty(formed.disk()))) {
       assertThatThrownBy(() -> identity.save(other)).isInstanceOf(InvariantViolation.class);
     }
     assertThat(identity.membership()).isEqualTo(formed);
     assertThat(read().membership()).isEqualTo(formed);
-  }
-
-  @Test
-  void theProofOfARollbackIsStoredOutsideTheRecordThatEarlierReleasesRead() {
-    Identity identity = Identity.create(directory, "synod", "n1");
-    NodeRecord formed = TestMembers.formed(identity.membership(), "c1");
-    NodeRecord proved = formed.withRolledBack(true);
-
-    identity.save(proved);
-    assertThat(read().membership()).isEqualTo(proved);
-    assertThat(proved.encode()).isEqualTo(formed.encode());
-
-    identity.save(formed);
-    assertThat(read().membership().isRolledBack()).isFalse();
   }
 
   private Identity read() {

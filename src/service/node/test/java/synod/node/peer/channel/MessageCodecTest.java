@@ -95,15 +95,6 @@ class MessageCodecTest {
         .hasMessageContaining("no message of kind 99");
   }
 
-  @Test
-  void aProvisionalMessageHoldsOnlyAReplyThatAQuorumCounts() {
-    byte[] nested = {1, 42, 0, 0, 42, 0, 0, 40};
-
-    assertThatThrownBy(() -> MessageCodec.read(new ByteReader(nested)))
-        .isInstanceOf(CodecException.class)
-        .hasMessageContaining("kind 42 cannot be provisional");
-  }
-
   private static byte[] written(Role role, Message message) {
     ByteWriter to = new ByteWriter();
     MessageCodec.write(to, role, message);

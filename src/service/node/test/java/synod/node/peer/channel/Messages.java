@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
@@ -40,13 +39,6 @@ public final class Messages {
         new Message.Rejected(LARGE, LARGE),
         new Message.Heartbeat(LARGE, Long.MAX_VALUE),
         new Message.HeartbeatAck(LARGE, Long.MAX_VALUE, LARGE),
-        new Message.Provisional(new TreeSet<>(), 0, new Message.Accepted(LARGE, 1)),
-        new Message.Provisional(
-            new TreeSet<>(List.of("n1")), 1, new Message.HeartbeatAck(LARGE, 1, LARGE)),
-        new Message.Provisional(
-            new TreeSet<>(List.of("n1", "n2")),
-            Long.MAX_VALUE,
-            new Message.Promise(LARGE, 1, List.of(noOp, largest), 0, 1)),
         new Message.PreCampaign(Long.MAX_VALUE),
         new Message.PreCampaignReply(Long.MAX_VALUE, true, LARGE),
         new Message.Handover(LARGE),

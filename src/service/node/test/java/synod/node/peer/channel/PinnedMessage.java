@@ -1,7 +1,6 @@
 package synod.node.peer.channel;
 
 import java.util.List;
-import java.util.TreeSet;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Message;
@@ -131,12 +130,7 @@ public record PinnedMessage(Message message, String channelHex, String json) {
             "1e 07 08 0102026e3103",
             "['NotLeader',{'incarnation':7,'id':8,'leader':$ballot}]"),
         pin(new Message.ProposerDown(), "28", "['ProposerDown',{}]"),
-        pin(new Message.DiskStalled(), "29", "['DiskStalled',{}]"),
-        pin(
-            new Message.Provisional(
-                new TreeSet<>(List.of("n3")), 8, new Message.Accepted(BALLOT, 7)),
-            "2a 01026e33 08 040102026e310307",
-            "['Provisional',{'companions':['n3'],'chosenElsewhere':8,'reply':['Accepted',{'ballot':$ballot,'slot':7}]}]"));
+        pin(new Message.DiskStalled(), "29", "['DiskStalled',{}]"));
   }
 
   private static PinnedMessage pin(Message message, String hex, String json) {
