@@ -316,7 +316,8 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   @Override
   public Result raiseVersion(Command.RaiseVersion raise) {
-    // This check comes first, so that a member that was rolled back meanwhile keeps running.
+    // This check comes first, so that a member of an older release that was just added keeps
+    // running.
     if (isEpochOver || raise.epoch() != epoch.number()) {
       return new Result.ConditionFailed(epoch.number());
     }

@@ -17,8 +17,8 @@ import synod.node.health.FormatSupport;
  * cluster's format version.
  *
  * <p>Invariant: the version is raised only in an epoch all of whose members have reported that they
- * support it. The command names that epoch, so it has no effect if a member has been added since,
- * or if an acceptor has been confirmed after a restart, possibly with an older release.
+ * support it. The command names that epoch, so it has no effect if a member has been added since. A
+ * member that is restarted with an older release meanwhile stops its learner, and loses no data.
  *
  * @param format the cluster's format version; 0 if the request has failed
  * @param problem why the request has failed, and what to do; empty if it has not
@@ -82,7 +82,7 @@ public record Finalization(Status status, int format, String problem) {
     if (outcome instanceof Outcome.Written written) {
       return written.result() instanceof Result.Done
           ? new Finalization(Status.RAISED, format, "")
-          : refused("a member has just been added, removed or restarted. Try again");
+          : refused("the members have just changed. Try again");
     }
     return outcome instanceof Outcome.Refused refusal
         ? failed(Status.UNAVAILABLE, refusal.detail())

@@ -18,8 +18,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import synod.membership.MemberState;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -235,17 +233,15 @@ class NodeClusterIT {
     }
   }
 
-  /** The copy votes again only in a new epoch, so it needs no repair. */
-  @ParameterizedTest
-  @ValueSource(strings = {"on", "off"})
-  void anAcceptorWithAnOlderCopyOfItsDiskCatchesUpAndIsConfirmedInANewEpoch(String autoJoin)
-      throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(directory, 3, "synod.auto-join = " + autoJoin).startAll()) {
+  @Test
+  void anOlderCopyOfADiskIsNoticedAndVotesUnderANewId() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
+      String disk = cluster.members("n1").votes().get("n3");
       putBackAnOlderCopy(cluster, directory.resolve("latest"), () -> {});
 
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 votes again");
-      assertThat(cluster.members("n3").epoch()).as("one epoch for each restart").isEqualTo(2);
+      assertThat(cluster.members("n3").epoch()).as("only the copy needs an epoch").isOne();
+      assertThat(cluster.members("n3").votes().get("n3")).isNotEqualTo(disk);
       cluster.stop("n1");
       assertThat(cluster.get("n3", "a")).isEqualTo("2");
       assertApplied(cluster.put("n3", "a", "4"));
@@ -289,7 +285,24 @@ class NodeClusterIT {
     TestCluster.copy(data, copy);
     cluster.start("n3");
     TestCluster.await(() -> cluster.status("n3").ready(), "n3 votes again");
-    assertApplied(cluster.put("n1", "a", "2"));
+    Outcome second = cluster.put("n1", "a", "2");
+    assertApplied(second);
+    long slot = ((Outcome.Written) second).slot();
+    String disk = cluster.members("n1").votes().get("n3");
+    TestCluster.await(
+        () ->
+            cluster
+                .node("n1")
+                .api()
+                .monitor()
+                .membership()
+                .reports()
+                .get("n1")
+                .observations()
+                .disks()
+                .stream()
+                .anyMatch(seen -> seen.disk().equals(disk) && seen.slot() >= slot),
+        "n1 has heard of the vote of n3");
     cluster.stop("n3");
     Files.move(data, latest);
     Files.move(copy, data);

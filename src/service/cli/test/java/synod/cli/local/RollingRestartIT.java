@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CancellableWaits;
-import synod.http.live.StatusJson.BallotJson;
 import synod.node.config.Ports;
 import synod.testsupport.PackagedNodes;
 
@@ -124,10 +123,8 @@ class RollingRestartIT {
     }
   }
 
-  /** Each restart begins an epoch, in which the same leader continues with the next round. */
   private long elections(LocalNode node) {
-    BallotJson ballot = requireNonNull(node.status().orElseThrow().leader());
-    return ballot.round() - ballot.epoch();
+    return requireNonNull(node.status().orElseThrow().leader()).round();
   }
 
   private LocalNode awaitLeader() {

@@ -187,7 +187,7 @@ public record StatusJson(
   /**
    * The current members.
    *
-   * @param epoch rises with each membership change, and with each restart of an acceptor's node
+   * @param epoch rises with each membership change
    * @param acceptors the members over which quorums are counted
    */
   public record Config(
