@@ -99,15 +99,7 @@ final class Bootstrap {
     String command =
         "if this cluster has never run, \"synod bootstrap\" forms it without the rest. If it has run before, that would start a second, empty cluster";
     if (present.size() < needed(known)) {
-      boolean listsWitness = Formation.acceptors(known).stream().anyMatch(Member::isWitness);
-      return ". Once "
-          + needed(known)
-          + " acceptors are up, "
-          + (listsWitness && voters(Formation.acceptors(known)).size() > 1
-              ? "including two voters, "
-              : "")
-          + "and only "
-          + command;
+      return ". Once " + needed(known) + " acceptors are up, and only " + command;
     }
     return obstacle(known, present).isEmpty() ? ". Or, " + command : "";
   }
@@ -119,10 +111,6 @@ final class Bootstrap {
                 node.name().equals(known.name())
                     || known.freshAt(node.address()).filter(known::isAnswering).isPresent())
         .toList();
-  }
-
-  private static List<String> voters(List<Member> acceptors) {
-    return acceptors.stream().filter(node -> !node.isWitness()).map(Member::name).toList();
   }
 
   /** Two statements must have a disk in common, and the new cluster must be able to serve. */
@@ -172,16 +160,7 @@ final class Bootstrap {
               + names
               + ". Start more of them");
     }
-    List<String> voters = voters(present);
-    List<String> absent =
-        voters(Formation.acceptors(known)).stream().filter(name -> !names.contains(name)).toList();
-    if (voters.size() == 1 && !absent.isEmpty()) {
-      return Optional.of(
-          voters.get(0)
-              + " is the only voter that answers. A witness stores no keys, so the loss of that one disk"
-              + " would lose the cluster's data. Start "
-              + String.join(" or ", absent));
-    }
+
     return present.stream().anyMatch(node -> node.has(Role.PROPOSER))
         ? Optional.empty()
         : Optional.of("none of " + names + " has a proposer. Start a voter that has one");

@@ -19,14 +19,12 @@ import synod.paxos.Role;
 public record Member(
     String name, String host, int peerPort, int clientPort, EtcdPort etcdPort, Set<Role> roles) {
 
-  /** The three kinds of members. {@link MemberRules} refuses other combinations of roles. */
+  /** The two kinds of members. {@link MemberRules} refuses other combinations of roles. */
   public enum Kind {
     /** A member with an acceptor, a learner and a gateway, and optionally a proposer. */
     VOTER,
     /** A member with a learner and without an acceptor. */
-    REPLICA,
-    /** A member with only an acceptor. It stores no keys. */
-    WITNESS;
+    REPLICA;
 
     /** The name in messages and in JSON. */
     public String label() {
@@ -55,11 +53,14 @@ public record Member(
   }
 
   public Kind kind() {
-    return !has(Role.ACCEPTOR) ? Kind.REPLICA : has(Role.LEARNER) ? Kind.VOTER : Kind.WITNESS;
+    return has(Role.ACCEPTOR) ? Kind.VOTER : Kind.REPLICA;
   }
 
+  /**
+   * Whether this member has only an acceptor. Release 1 allowed that, so old epochs may list one.
+   */
   public boolean isWitness() {
-    return kind() == Kind.WITNESS;
+    return roles.equals(Set.of(Role.ACCEPTOR));
   }
 
   /** Whether etcd's API and the HTTP API share a port. */

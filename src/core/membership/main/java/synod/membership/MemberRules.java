@@ -9,13 +9,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /** The validator of member lists. The configuration and every membership change must pass it. */
 public final class MemberRules {
   /** The syntax of a node's name. */
   public static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");
+
+  /** The reason with which every request for a witness is refused. */
+  public static final String NO_WITNESSES =
+      "witnesses were removed in Synod 2.0: use a voter instead";
 
   /**
    * A reason why one entry of a list is invalid.
@@ -40,26 +43,7 @@ public final class MemberRules {
     return problems;
   }
 
-  /** Like {@link #problems(List)}, but also checks the acceptors that vote. */
-  public static List<String> problems(List<Member> nodes, Quorums quorums) {
-    List<String> problems = problems(nodes);
-    long witnesses =
-        nodes.stream()
-            .filter(node -> node.isWitness() && quorums.acceptors().contains(node.name()))
-            .count();
-    if (problems.isEmpty() && witnesses >= quorums.phase1()) {
-      // An entry is trimmed only when every phase-1 quorum includes a replica that has stored it.
-      problems.add(
-          "the witnesses alone would be a quorum ("
-              + witnesses
-              + " of "
-              + quorums.size()
-              + " acceptors), so the log could never be trimmed: use more voters than witnesses");
-    }
-    return problems;
-  }
-
-  /** Returns the part of the {@link #problems(List)} that concerns single entries. */
+  /** Returns the part of the {@link #problems} that concerns single entries. */
   public static List<Problem> problemsOfEntries(List<Member> nodes) {
     List<Problem> problems = new ArrayList<>();
     Set<String> names = new HashSet<>();
@@ -113,18 +97,19 @@ public final class MemberRules {
   private static void checkRoles(Member node, BiConsumer<String, String> report) {
     boolean isValid =
         switch (node.kind()) {
-          case VOTER -> node.has(Role.GATEWAY);
+          case VOTER -> node.has(Role.LEARNER) && node.has(Role.GATEWAY);
           case REPLICA -> node.has(Role.LEARNER);
-          case WITNESS -> node.roles().size() == 1;
         };
-    if (!isValid) {
+    if (node.isWitness()) {
+      report.accept("roles", node.name() + " has only the role acceptor, but " + NO_WITNESSES);
+    } else if (!isValid) {
       report.accept(
           "roles",
           node.name()
               + " has the roles "
               + node.roles().stream().sorted().map(Role::label).toList()
-              + ", but a member is a voter (acceptor, learner, gateway and optionally proposer), a replica"
-              + " (learner, and optionally gateway and proposer) or a witness (only acceptor)");
+              + ", but a member is a voter (acceptor, learner, gateway and optionally proposer) or a replica"
+              + " (learner, and optionally gateway and proposer)");
     }
   }
 }

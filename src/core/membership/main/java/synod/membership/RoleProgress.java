@@ -14,7 +14,6 @@ import synod.store.LeaderHistory;
  * @param applied the last slot that the node has applied
  * @param chosen the highest slot that the node knows to be chosen
  * @param accepted the highest slot for which the node's acceptor has voted
- * @param trimmedBelow the acceptor's trim point, read no later than {@code epoch}
  * @param leader the highest ballot of any known leader
  * @param leads whether this node is the leader
  * @param hearsLeader whether a leader with a quorum has recently been heard
@@ -28,7 +27,6 @@ public record RoleProgress(
     long applied,
     long chosen,
     long accepted,
-    long trimmedBelow,
     Ballot leader,
     boolean leads,
     boolean hearsLeader,
@@ -38,7 +36,7 @@ public record RoleProgress(
 
   /** The progress of a node whose roles have not started. */
   public static final RoleProgress NONE =
-      new RoleProgress(0, 0, 0, 0, 1, Ballot.NONE, false, false, false, false, null);
+      new RoleProgress(0, 0, 0, 0, Ballot.NONE, false, false, false, false, null);
 
   /** The slot of the last write of a client; 0 if there is none, or if it is not known yet. */
   public long lastWrite() {
@@ -51,7 +49,6 @@ public record RoleProgress(
         applied,
         chosen,
         accepted,
-        trimmedBelow,
         leader,
         leads,
         hearsLeader,
@@ -66,7 +63,7 @@ public record RoleProgress(
   }
 
   void write(ByteWriter to) {
-    to.varint(epoch).varint(applied).varint(chosen).varint(accepted).varint(trimmedBelow);
+    to.varint(epoch).varint(applied).varint(chosen).varint(accepted);
     to.varint(leader.epoch()).varint(leader.round()).string(leader.proposer());
     to.varint(leader.incarnation()).bool(leads).bool(hearsLeader).bool(accepts).bool(learns);
     to.optional(leaderHistory, (out, each) -> each.write(out));
@@ -74,7 +71,6 @@ public record RoleProgress(
 
   static RoleProgress read(ByteReader from) {
     return new RoleProgress(
-        from.varint(),
         from.varint(),
         from.varint(),
         from.varint(),

@@ -226,7 +226,6 @@ class ConditionsTest {
         applied,
         applied,
         applied,
-        1,
         new Ballot(leaderEpoch, 1, "n2", 2),
         false,
         true,

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.paxos.PaxosSettings;
-import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 class MemberRulesTest {
@@ -19,10 +18,6 @@ class MemberRulesTest {
 
   static Member voter(String name) {
     return new Member(name, name + ".lab", 25520, 8080, new Member.EtcdPort(2379, true), ALL);
-  }
-
-  private static Member witness(String name) {
-    return voter(name).withRoles(Set.of(Role.ACCEPTOR));
   }
 
   @Test
@@ -62,7 +57,7 @@ class MemberRulesTest {
   }
 
   @Test
-  void onlyTheRolesOfAVoterAReplicaOrAWitnessAreAccepted() {
+  void onlyTheRolesOfAVoterOrAReplicaAreAccepted() {
     List<String> accepted = new ArrayList<>();
     for (int bits = 0; bits < 1 << ALL.size(); bits++) {
       int chosen = bits;
@@ -84,29 +79,24 @@ class MemberRulesTest {
             "replica [learner]",
             "replica [gateway, learner]",
             "replica [learner, proposer]",
-            "replica [gateway, learner, proposer]",
-            "witness [acceptor]");
+            "replica [gateway, learner, proposer]");
+  }
+
+  @Test
+  void aWitnessIsRefusedWithOneProblem() {
+    Member witness = voter("w").withRoles(Set.of(Role.ACCEPTOR));
+
+    assertThat(MemberRules.problems(List.of(voter("n1"), witness)))
+        .containsExactly(
+            "w has only the role acceptor, but witnesses were removed in Synod 2.0: use a voter instead");
   }
 
   @Test
   void aClusterNeedsAVoterAndAProposer() {
-    assertThat(MemberRules.problems(List.of(witness("w"))))
+    assertThat(MemberRules.problems(List.of(voter("r").withRoles(Set.of(Role.LEARNER)))))
         .containsExactly(
             "no node is a voter, with the roles acceptor, learner and gateway",
             "no node has the role proposer");
-  }
-
-  @Test
-  void theWitnessesThatVoteMustNotBeAQuorum() {
-    List<Member> nodes = List.of(voter("n1"), voter("n2"), witness("w1"), witness("w2"));
-
-    assertThat(MemberRules.problems(nodes, Quorums.majority(List.of("n1", "n2", "w1")))).isEmpty();
-    assertThat(MemberRules.problems(nodes, Quorums.majority(List.of("n1", "w1", "w2"))))
-        .singleElement()
-        .asString()
-        .contains("2 of 3", "never be trimmed");
-    assertThat(MemberRules.problems(nodes, new Quorums(List.of("n1", "n2", "w1"), 1, 3)))
-        .hasSize(1);
   }
 
   @ParameterizedTest

@@ -85,7 +85,7 @@ class PeerEvidenceTest {
     Members other =
         Members.founding("other", "", MEMBERS.nodes(), MEMBERS.quorums(), MEMBERS.votes());
     RoleProgress withLeader =
-        new RoleProgress(0, 0, 0, 0, 1, Ballot.NONE, false, true, true, true, LeaderHistory.EMPTY);
+        new RoleProgress(0, 0, 0, 0, Ballot.NONE, false, true, true, true, LeaderHistory.EMPTY);
     for (long end = now + nanos; now < end; now += settings().reportInterval()) {
       receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 10));
       if (isN3Awake) {
@@ -137,7 +137,7 @@ class PeerEvidenceTest {
     to.list(List.of(author), (run, each) -> run.varint(each).varint(1).varint(0));
     LeaderHistory leaderHistory = LeaderHistory.read(new ByteReader(to.toBytes()));
     return new RoleProgress(
-        0, applied, applied, applied, 1, Ballot.NONE, false, false, true, true, leaderHistory);
+        0, applied, applied, applied, Ballot.NONE, false, false, true, true, leaderHistory);
   }
 
   private static MembershipSettings settings() {

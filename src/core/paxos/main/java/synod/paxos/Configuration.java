@@ -17,47 +17,22 @@ import java.util.TreeSet;
  * @param from the first slot of the epoch
  * @param proposers the nodes that may lead
  * @param learners the nodes that have a replica
- * @param witnesses the acceptors without a replica or proposer. They learn chosen values and serve
- *     them to learners, but do not count for trimming. The log is therefore trimmed only if there
- *     are fewer witnesses than the size of a phase-1 quorum
  */
 public record Configuration(
     long epoch,
     long from,
     Quorums quorums,
     SortedSet<String> proposers,
-    SortedSet<String> learners,
-    SortedSet<String> witnesses) {
+    SortedSet<String> learners) {
 
   public Configuration {
-
     proposers = Collections.unmodifiableSortedSet(new TreeSet<>(proposers));
     learners = Collections.unmodifiableSortedSet(new TreeSet<>(learners));
-    witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
-    if (!quorums.acceptors().containsAll(witnesses)
-        || !Collections.disjoint(witnesses, proposers)
-        || !Collections.disjoint(witnesses, learners)) {
-      throw new IllegalArgumentException(
-          "witnesses must be acceptors and nothing else: " + witnesses);
-    }
   }
 
   /** Returns the configuration of epoch 0. */
   public static Configuration first(
       Quorums quorums, Collection<String> proposers, Collection<String> learners) {
-    return new Configuration(
-        0, 1, quorums, new TreeSet<>(proposers), new TreeSet<>(learners), new TreeSet<>());
-  }
-
-  /** Returns this configuration with the given acceptors as its witnesses. */
-  public Configuration withWitnesses(Collection<String> names) {
-    return new Configuration(epoch, from, quorums, proposers, learners, new TreeSet<>(names));
-  }
-
-  /** The nodes that run a learner, and that the leader notifies of chosen slots. */
-  public SortedSet<String> learnersAndWitnesses() {
-    SortedSet<String> all = new TreeSet<>(learners);
-    all.addAll(witnesses);
-    return all;
+    return new Configuration(0, 1, quorums, new TreeSet<>(proposers), new TreeSet<>(learners));
   }
 }

@@ -35,7 +35,7 @@ final class Cluster {
     return "cluster" + ++clusterIds;
   }
 
-  /** Returns the node that a word such as {@code w:witness} names. It begins with an empty disk. */
+  /** Returns the node that a word such as {@code r:replica} names. It begins with an empty disk. */
   Node node(String word) {
     return nodes.computeIfAbsent(
         NodeSettings.member(word).name(), name -> new Node(this, name, nodes.size() + 1));

@@ -129,22 +129,14 @@ final class Descriptions {
       Configuration roles = view.configuration(node.disk.epoch());
       lines.add("epoch " + members.epoch() + ": " + String.join("; ", facts(members)));
       lines.add(
-          "roles in epoch %s: proposers %s, learners %s, witnesses %s"
-              .formatted(roles.epoch(), roles.proposers(), roles.learners(), roles.witnesses()));
+          "roles in epoch %s: proposers %s, learners %s"
+              .formatted(roles.epoch(), roles.proposers(), roles.learners()));
       lines.add(
           "answering %s, verified %s"
               .formatted(
                   view.reports().keySet(),
                   view.verifiedReports().stream().map(PeerReport::name).toList()));
       node.settings.differencesFrom(members).forEach(text -> lines.add("unlike its list: " + text));
-    }
-    if (view.ahead() != null) {
-      lines.add(
-          "follows a voter at slot %s of epoch %s, and may skip to slot %s"
-              .formatted(
-                  view.ahead().leaderHistory().applied(),
-                  view.ahead().epoch().number(),
-                  view.ahead().trimmedUpTo()));
     }
     return String.join("\n", lines);
   }

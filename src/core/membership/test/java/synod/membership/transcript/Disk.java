@@ -14,7 +14,7 @@ import synod.store.LeaderHistory;
  *
  * @param log the applied entries, beginning with slot 1
  */
-record Disk(NodeRecord stored, List<Entry> log, long trimmedBelow) {
+record Disk(NodeRecord stored, List<Entry> log) {
   /**
    * @param author the leadership that has created the entry
    * @param isWrite whether the entry is a client's write, as opposed to a change of the members
@@ -23,7 +23,7 @@ record Disk(NodeRecord stored, List<Entry> log, long trimmedBelow) {
   record Entry(long author, boolean isWrite, Epoch epoch) {}
 
   static Disk of(NodeRecord stored) {
-    return new Disk(stored, List.of(), 1);
+    return new Disk(stored, List.of());
   }
 
   long applied() {
@@ -42,21 +42,17 @@ record Disk(NodeRecord stored, List<Entry> log, long trimmedBelow) {
   /** Stores a record as a node does, so that a field that the encoding loses is noticed. */
   Disk with(NodeRecord next) {
     NodeRecord decoded = NodeRecord.decode(next.encode());
-    return new Disk(decoded, log, trimmedBelow);
+    return new Disk(decoded, log);
   }
 
   Disk withLogOf(Disk other) {
-    return new Disk(stored, other.log, trimmedBelow);
+    return new Disk(stored, other.log);
   }
 
   Disk appended(Entry entry) {
     List<Entry> longer = new ArrayList<>(log);
     longer.add(entry);
-    return new Disk(stored, List.copyOf(longer), trimmedBelow);
-  }
-
-  Disk trimmed() {
-    return new Disk(stored, log, applied() + 1);
+    return new Disk(stored, List.copyOf(longer));
   }
 
   /** Only the state machine can extend a {@link LeaderHistory}, so this writes its encoding. */

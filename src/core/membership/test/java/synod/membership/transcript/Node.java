@@ -285,7 +285,6 @@ final class Node {
             applied,
             Math.max(applied, roles.announced),
             applied,
-            disk.trimmedBelow(),
             roles.leader,
             roles.leads,
             roles.hearsLeader,

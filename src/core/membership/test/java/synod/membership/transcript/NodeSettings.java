@@ -28,8 +28,7 @@ import synod.paxos.Role;
  * </pre>
  *
  * <p>A member is written as {@code NAME[:KIND][@HOST]}. The kind is {@code voter} by default, and
- * otherwise {@code replica}, {@code witness} or {@code no-proposer}. The host is the name by
- * default.
+ * otherwise {@code replica} or {@code no-proposer}. The host is the name by default.
  */
 final class NodeSettings {
   /** The default timeouts of a node, with which a peer is silent after 2.4 s. */
@@ -130,7 +129,6 @@ final class NodeSettings {
       case "voter" -> EnumSet.allOf(Role.class);
       case "no-proposer" -> Set.of(Role.ACCEPTOR, Role.LEARNER, Role.GATEWAY);
       case "replica" -> Set.of(Role.LEARNER, Role.GATEWAY);
-      case "witness" -> Set.of(Role.ACCEPTOR);
       default -> throw new IllegalArgumentException("no such kind of member: " + kind);
     };
   }

@@ -23,7 +23,6 @@ import synod.membership.NodeRecord;
  *
  * lead NODE                       make a node the leader whenever it has a quorum
  * write NODE                      let a leader choose a client's write
- * trim NODE...                    trim the log up to the applied slot
  *
  * cut NODE NODE...                silently drop all traffic between the first node and the others
  * heal                            undo all cuts
@@ -90,7 +89,6 @@ final class Transcript {
 
       case "lead" -> cluster.paxos.nominate(node(command));
       case "write" -> cluster.write(node(command));
-      case "trim" -> nodes(command).forEach(node -> node.disk = node.disk.trimmed());
 
       case "cut" -> nodesAfterFirstWord(command).forEach(node(command)::cutOff);
       case "heal" -> cluster.heal();

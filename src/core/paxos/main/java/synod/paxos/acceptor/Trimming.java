@@ -22,8 +22,6 @@ final class Trimming {
       return 1;
     }
     durable.merge(learner, slot, Math::max);
-    // A witness has no replica, even if a node with its name had one in an earlier epoch.
-    durable.keySet().removeAll(configuration.witnesses());
     return configuration.quorums().reachedByBlocking(durable) + 1;
   }
 }

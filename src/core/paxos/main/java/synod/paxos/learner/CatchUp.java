@@ -17,8 +17,8 @@ import synod.paxos.Snapshot;
 
 /**
  * Fetches the chosen values that a learner lacks. It asks one source at a time: the local acceptor,
- * then the other learners and the witnesses, then the other acceptors. If a peer offers a snapshot
- * instead of values, a {@link SnapshotTransfer} fetches it.
+ * then the other learners, then the other acceptors. If a peer offers a snapshot instead of values,
+ * a {@link SnapshotTransfer} fetches it.
  *
  * <p>A learner's response consists of several {@link ValueParts parts}. As soon as the first part
  * can be applied, the next range of slots is requested, so the source is not idle while the
@@ -128,7 +128,6 @@ final class CatchUp {
       sources.add(new Source(node, Role.ACCEPTOR));
     }
     addPeers(configuration.learners(), Role.LEARNER);
-    addPeers(configuration.witnesses(), Role.LEARNER);
     addPeers(configuration.quorums().acceptors(), Role.ACCEPTOR);
   }
 
@@ -242,7 +241,7 @@ final class CatchUp {
   }
 
   /** Handles a learner's response that contains no values. */
-  void noValues(String peer, long now) {
+  private void noValues(String peer, long now) {
     timeouts.answered(peer, now);
     refused(new Source(peer, Role.LEARNER));
   }

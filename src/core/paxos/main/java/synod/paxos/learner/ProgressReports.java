@@ -24,7 +24,6 @@ final class ProgressReports {
 
   private final String node;
   private final boolean hasProposer;
-  private final boolean isWitness;
   private final long interval;
 
   private Ballot leader = Ballot.NONE;
@@ -39,15 +38,9 @@ final class ProgressReports {
   private long rounds;
 
   ProgressReports(
-      String node,
-      boolean hasProposer,
-      boolean isWitness,
-      PaxosSettings settings,
-      long durable,
-      long now) {
+      String node, boolean hasProposer, PaxosSettings settings, long durable, long now) {
     this.node = node;
     this.hasProposer = hasProposer;
-    this.isWitness = isWitness;
     this.interval = settings.retransmitInterval().toNanos();
     this.durable = durable;
     this.dueAt = now;
@@ -98,9 +91,7 @@ final class ProgressReports {
   }
 
   private void toGateway(List<Effect> effects) {
-    if (!isWitness) {
-      effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
-    }
+    effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
   }
 
   private void toAcceptors(Position position, List<Effect> effects) {
@@ -117,7 +108,7 @@ final class ProgressReports {
    * discovers that it is behind, even if there is no leader or the leader does not know this node.
    */
   private void toPeers(Position position, List<Effect> effects) {
-    for (String peer : position.configuration.learnersAndWitnesses()) {
+    for (String peer : position.configuration.learners()) {
       if (!peer.equals(node)) {
         effects.add(new Effect.Send(peer, Role.LEARNER, position.progress()));
       }

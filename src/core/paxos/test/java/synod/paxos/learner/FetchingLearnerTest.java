@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.paxos.Ballot;
@@ -47,29 +46,6 @@ class FetchingLearnerTest {
   private boolean isBacklogged;
   private long now = millis(1_000);
   private FetchingLearner learner = started(true);
-
-  @Test
-  void aWitnessThatSkippedFetchesNoSnapshotAndIgnoresChangesBeforeItsEpoch() {
-    Configuration later =
-        new Configuration(
-                2, 8, FIRST.quorums(), FIRST.proposers(), FIRST.proposers(), new TreeSet<>())
-            .withWitnesses(List.of("c"));
-    FetchingLearner witness =
-        FetchingLearner.ofWitness(
-            "c",
-            later,
-            (value, epoch) -> true,
-            Effects.SETTINGS,
-            5,
-            (from, bytes) -> List.of(),
-            now);
-
-    assertThat(witness.receive("a", new Message.SnapshotOffer(SNAPSHOT), now)).isEmpty();
-    for (long slot = 6; slot <= 9; slot++) {
-      witness.receive("a", new Message.ChosenHere(slot, LOW, value("change")), now);
-    }
-    assertThat(witness.applied()).isEqualTo(8);
-  }
 
   // Which value a slot holds
 
