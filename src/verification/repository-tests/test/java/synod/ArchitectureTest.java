@@ -266,9 +266,7 @@ class ArchitectureTest {
           entry(
               "LearnerStatus|LogPosition|ReplicaView|ReplicaSize|LogTime|AccessControl",
               "LearnerPublishers"),
-          entry(
-              "LearnerPublishers",
-              "LearnerActor|LearnerReplica|LearnerFacts|WitnessActor|WitnessReplica"),
+          entry("LearnerPublishers", "LearnerActor|LearnerReplica|LearnerFacts"),
           entry("RoleStatus", "LocalRoles|RoleLifecycle"),
           entry("MembershipView", "MembershipPublishers"),
           entry("AdmissionLimits", "MembershipPublishers|PeerConditions"),

@@ -287,8 +287,7 @@ class DeployScriptIT {
 
   @Test
   @Tag("nightly")
-  void aClusterWithAWitnessIsRestartedAndRestored() throws IOException {
-    Files.writeString(hosts, Files.readString(hosts).replace("m-n3", "m-n3 roles=acceptor"));
+  void aClusterIsRestartedAndRestored() throws IOException {
     assertThat(deploy(hosts, secured()).exitCode()).isZero();
     assertThat(deploy(hosts, "start").exitCode()).isZero();
     client("n1", "put", "deployed", "yes");
@@ -302,7 +301,7 @@ class DeployScriptIT {
     assertThat(deploy(hosts, "start").exitCode()).isZero();
     assertThat(client("n1", "put", "next", "one")).containsPattern("^OK, revision 70\\d\\d\\b");
 
-    assertThat(client("n1", "member", "list")).containsPattern("n3 .* witness +yes +voting");
+    assertThat(client("n1", "member", "list")).containsPattern("n3 .* voter +yes +voting");
     kill("n1");
     assertThat(client("n2", "get", "deployed")).isEqualTo("yes");
   }
@@ -431,6 +430,8 @@ class DeployScriptIT {
         .contains("wrong.txt: line 5: \"memory=4g\" is none of");
     assertThat(deploy(hosts("twice.txt", "n1 10.0.0.4\n"), "status").said())
         .contains("another node is named n1");
+    assertThat(deploy(hosts("witness.txt", "n4 10.0.0.4 roles=acceptor\n"), "status").said())
+        .contains("witnesses were removed");
     assertThat(deploy(hosts("port.txt", "n4 " + network.address("n1") + "\n"), "status").said())
         .contains("n1 has port 25520 at ");
     assertThat(deploy(directory.resolve("nowhere"), "status").said()).contains("no such file");

@@ -34,8 +34,8 @@ public final class ClusterMember {
   }
 
   /**
-   * Returns whether the member counts toward a quorum. That is true for a witness, and false for a
-   * learner and for a new member that has not caught up yet.
+   * Returns whether the member counts toward a quorum. That is false for a learner and for a new
+   * member that has not caught up yet.
    */
   public boolean isVoter() {
     return isVoter;

@@ -33,14 +33,13 @@ public record Epoch(long number, long from, byte[] members) {
 
   /**
    * Returns the epoch after the given entry, which is this object unless the entry ends this epoch.
-   * An entry before the epoch's first slot, which a witness may apply, never ends it.
    */
   Epoch after(long slot, byte[] entry) {
-    Command.Configure change = slot < from ? null : EntryCodec.change(entry, number);
+    Command.Configure change = EntryCodec.change(entry, number);
     return change == null ? this : new Epoch(number + 1, slot + 1, change.members());
   }
 
-  static Epoch decode(byte[] stored) {
+  private static Epoch decode(byte[] stored) {
     ByteReader record = new ByteReader(stored);
     record.version(VERSION, "the stored members");
     Epoch epoch = new Epoch(record.varint(), record.varint(), record.bytes());

@@ -69,19 +69,9 @@ class LeaderHistoryTest {
   }
 
   @Example
-  void aWitnessThatSkippedSeesAForkButNotWhereItBegan() {
-    LeaderHistory witness = extend(LeaderHistory.EMPTY.skipTo(2), List.of(1, 0));
-    assertThat(fork(witness, of(List.of(1, 1, 1, 1)))).hasValue(0);
-  }
-
-  @Example
-  void entriesAreRecognizedOnlyInTheWindow() {
-    LeaderHistory leaderHistory = extend(LeaderHistory.EMPTY.skipTo(2), List.of(7, 0, 8, 7));
-    byte[] entry = EntryCodec.encode(0, 7, List.of());
-    assertThat(IntStream.range(0, 9).filter(i -> leaderHistory.holds(i, entry)))
-        .containsExactly(3, 6);
-    assertThat(IntStream.range(0, 9).filter(i -> leaderHistory.holds(i, new byte[0])))
-        .containsExactly(4);
+  void aLogWithAnotherOriginSeesAForkButNotWhereItBegan() {
+    LeaderHistory later = extend(LeaderHistory.startingAfter(2), List.of(1, 0));
+    assertThat(fork(later, of(List.of(1, 1, 1, 1)))).hasValue(0);
   }
 
   @Example
@@ -173,7 +163,7 @@ class LeaderHistoryTest {
     List<LeaderHistory> views = new ArrayList<>(List.of(of(log), of(log).recent()));
     for (int slot : new int[] {log.size() / 3, log.size() / 2, log.size()}) {
       List<Integer> rest = log.subList(slot, log.size());
-      views.add(extend(LeaderHistory.EMPTY.skipTo(slot), rest));
+      views.add(extend(LeaderHistory.startingAfter(slot), rest));
       views.add(extend(LeaderHistory.startingAfter(slot), rest).recent());
     }
     return views;

@@ -41,12 +41,7 @@ public final class ReplicaStatus {
     return state.leader();
   }
 
-  /** Returns whether the replica is a witness, which votes but serves no requests. */
-  public boolean isWitness() {
-    return state.isWitness();
-  }
-
-  /** Returns the latest revision that the replica has applied; 0 for a witness. */
+  /** Returns the latest revision that the replica has applied. */
   public long revision() {
     return state.revision();
   }

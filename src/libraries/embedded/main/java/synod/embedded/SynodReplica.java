@@ -165,19 +165,7 @@ public final class SynodReplica implements AutoCloseable {
      * @param clientPort the port for clients in other processes; see {@link #serveClients}
      */
     public Builder member(String name, String host, int peerPort, int clientPort) {
-      members.add(new NodeSpec.Member(name, host, peerPort, clientPort, false));
-      return this;
-    }
-
-    /**
-     * Adds a witness: a member that votes but stores no keys, and never leads. Two {@linkplain
-     * #member members} and a witness tolerate the loss of any one of the three. If this replica is
-     * the witness, its {@linkplain SynodReplica#client client} refuses every request.
-     *
-     * @param clientPort the port for probes and metrics; see {@link #serveClients}
-     */
-    public Builder witness(String name, String host, int peerPort, int clientPort) {
-      members.add(new NodeSpec.Member(name, host, peerPort, clientPort, true));
+      members.add(new NodeSpec.Member(name, host, peerPort, clientPort));
       return this;
     }
 

@@ -117,8 +117,7 @@ final class ClusterCommand {
     String puts = gateway.map(LocalNode::checkPuts).orElse("no node has a gateway for clients");
     say("serving after %.1f s; %s", (System.nanoTime() - begin) / 1e9, puts);
     for (LocalNode node : cluster.nodes()) {
-      String note = node.config().isWitness() ? "  (witness: stores no keys)" : "";
-      out().println(node.name() + "  " + node.url() + note);
+      out().println(node.name() + "  " + node.url());
     }
     gateway.ifPresent(this::sayHowToReach);
     if (verbose) {

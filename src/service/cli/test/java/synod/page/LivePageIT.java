@@ -585,14 +585,13 @@ class LivePageIT {
   }
 
   @Test
-  void witnessesAndUnsettledMembersAreNamed() {
+  void unsettledMembersAreNamed() {
     String shown =
         withModel(
             """
             const { summarize } = await import('/page/summary.js');
             const shown = [];
-            const nodes = status.config.nodes.map((node) => (node.name === 'n2' ? { ...node, kind: 'witness', roles: ['acceptor'] } : node));
-            model.configure({ ...status, config: { ...status.config, nodes } });
+            model.configure(status);
             const report = (node, membership, health) => take('status', node,
               { status: { ...status, node, leading: node === 'n1', cluster: { ...status.cluster, membership }, health } });
             const show = (state) => {
@@ -608,8 +607,8 @@ class LivePageIT {
             """);
     assertThat(shown.lines())
         .containsExactly(
-            "Witness, Fenced, 2 vote: The cluster is available, but degraded.",
-            "Witness, Diverged, 2 vote: The cluster is available, but degraded.");
+            "Voter, Fenced, 2 vote: The cluster is available, but degraded.",
+            "Voter, Diverged, 2 vote: The cluster is available, but degraded.");
   }
 
   @Test

@@ -1,7 +1,5 @@
 package synod.node;
 
-import static java.util.Objects.requireNonNull;
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
@@ -31,14 +29,12 @@ import synod.paxos.Role;
 /**
  * Administers a node by asking its actors. Requests for keys do not take this path, because Akka's
  * ask pattern creates a temporary actor for each question.
- *
- * @param learner null on a witness
  */
 public record ActorAdmin(
     ActorSystem<?> system,
     ActorRef<MembersMessage> membership,
     ActorRef<LeaderMessage> leadership,
-    @Nullable ActorRef<LearnerMessage> learner,
+    ActorRef<LearnerMessage> learner,
     ActorRef<ChaosMessage> chaos,
     ActorRef<RelayMessage> relay)
     implements NodeAdmin {
@@ -79,10 +75,7 @@ public record ActorAdmin(
 
   @Override
   public CompletionStage<ReplicaDigest> digest(Duration timeout) {
-    return ask(
-        requireNonNull(learner, "a witness has no replica"),
-        timeout,
-        LearnerMessage.DigestQuery::new);
+    return ask(learner, timeout, LearnerMessage.DigestQuery::new);
   }
 
   @Override

@@ -165,12 +165,10 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     spawn(Role.ACCEPTOR, wiring.acceptorActor(env), roles.acceptor());
     spawn(Role.PROPOSER, wiring.proposerActor(env), roles.proposer());
     spawn(Role.GATEWAY, wiring.gatewayActor(env), roles.gateway());
-    if (!node.config().self().isWitness()) {
-      getContext()
-          .spawn(
-              Supervision.restarting(wiring.housekeepingActor(env, requests)),
-              HousekeepingActor.NAME);
-    }
+    getContext()
+        .spawn(
+            Supervision.restarting(wiring.housekeepingActor(env, requests)),
+            HousekeepingActor.NAME);
   }
 
   private Behavior<Command> onStartServices(StartServices start) {
@@ -195,7 +193,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             spawnResuming(
                 LeaderTransferActor.create(node, peers, wiring.monitor()),
                 LeaderTransferActor.NAME),
-            node.config().self().isWitness() ? null : roles.learner().actor(),
+            roles.learner().actor(),
             chaos,
             spawnResuming(
                 RelayActor.create(
@@ -215,7 +213,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {
-    if (node.config().runs(role)) {
+    if (node.config().has(role)) {
       ActorRef<M> actor =
           getContext().spawn(peers.checkingSenders(behavior), role.label(), NodeDispatchers.LOOP);
       getContext().watch(actor);

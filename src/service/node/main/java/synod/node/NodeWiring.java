@@ -38,7 +38,6 @@ import synod.node.role.LearnerActor;
 import synod.node.role.LearnerPublishers;
 import synod.node.role.ProposerActor;
 import synod.node.role.RoleEnvironment;
-import synod.node.role.WitnessActor;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.state.AcceptorStatus;
@@ -64,7 +63,6 @@ import synod.storage.file.StorageFailure;
 import synod.store.Epoch;
 import synod.store.ReadViews;
 import synod.store.StoredPosition;
-import synod.store.WitnessState;
 import synod.store.backend.OrderedStore;
 
 /**
@@ -127,7 +125,7 @@ public final class NodeWiring {
     roles =
         new Publisher<>(
             Arrays.stream(Role.values())
-                .filter(config::runs)
+                .filter(config::has)
                 .collect(Collectors.toUnmodifiableMap(role -> role, role -> RoleStatus.INITIAL)));
     membership = new MembershipPublishers(config);
     access =
@@ -139,13 +137,11 @@ public final class NodeWiring {
     triggerReports();
   }
 
-  /** Reads the acceptor first: see {@link MembershipActor}, which depends on that order. */
   NodeSummary summary() {
-    AcceptorStatus accepted = acceptor.get();
     return NodeSummary.of(
         membership.view().get(),
         roles.get(),
-        accepted,
+        acceptor.get(),
         proposer.get(),
         learner.status().get(),
         disk.get().refusesAccepts(),
@@ -251,8 +247,7 @@ public final class NodeWiring {
     disk.publish(new DiskStatus(storage.diskUse(), false, storage.whyNoRepair()));
     // The acceptor needs its epoch even if the learner cannot start.
     OrderedStore state = storage.state();
-    Epoch epoch =
-        config.self().isWitness() ? new WitnessState(state).reachedEpoch() : Epoch.load(state);
+    Epoch epoch = Epoch.load(state);
     if (epoch.number() > 0) {
       state.flush();
       learner.position().update(position -> position.reaching(epoch));
@@ -288,9 +283,7 @@ public final class NodeWiring {
   }
 
   public Behavior<LearnerMessage> learnerActor(RoleEnvironment env) {
-    return config.self().isWitness()
-        ? WitnessActor.create(env, learner)
-        : LearnerActor.create(env, learner, disk.fact());
+    return LearnerActor.create(env, learner, disk.fact());
   }
 
   public Behavior<GatewayMessage> gatewayActor(RoleEnvironment env) {

@@ -10,8 +10,6 @@ import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import synod.membership.ChangeResult;
 import synod.membership.MemberState;
 import synod.model.internal.Query;
@@ -304,16 +302,17 @@ class SelfRepairClusterIT {
   }
 
   /** The table with the epoch is not read until the directory has been opened. */
-  @ParameterizedTest
-  @ValueSource(strings = {"n2", "n3"})
-  void aVoterAndAWitnessStartWithAFlippedBitInAnyTableOrSegment(String victim) throws Exception {
+  @Test
+  void aVoterStartsWithAFlippedBitInAnyTableOrSegment() throws Exception {
+    String victim = "n2";
     Path live = Files.createDirectory(directory.resolve("live"));
     Path intact = directory.resolve("intact");
-    TestCluster cluster = TestCluster.withWitness(live, "");
+    TestCluster cluster = new TestCluster(live, 3, "");
     try (cluster) {
       cluster.startAll().stop(victim);
+      TestCluster.delete(cluster.dataDirectory(victim));
       startUntilReady(cluster, victim);
-      TestCluster.await(() -> cluster.members(victim).epoch() > 0, "the restart begins an epoch");
+      TestCluster.await(() -> cluster.members(victim).epoch() > 0, "the new disk begins an epoch");
       put(cluster, "n2", "a");
     }
     TestCluster.copy(live, intact);

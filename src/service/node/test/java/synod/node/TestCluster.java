@@ -96,22 +96,11 @@ public final class TestCluster implements AutoCloseable {
    *     clients
    */
   TestCluster(Path directory, int size, int learners, String overrides) {
-    this(
-        directory,
+    List<String> roles =
         IntStream.range(0, size)
             .mapToObj(i -> i < size - learners ? VOTER : "learner, gateway")
-            .toList(),
-        overrides);
-  }
-
-  /** Returns a cluster of the voters n1 and n2 and the witness n3. */
-  static TestCluster withWitness(Path directory, String overrides) {
-    return new TestCluster(directory, List.of(VOTER, VOTER, "acceptor"), overrides);
-  }
-
-  private TestCluster(Path directory, List<String> roles, String overrides) {
+            .toList();
     this.directory = directory;
-    int size = roles.size();
     List<String> nodes = new ArrayList<>();
     List<Integer> ports = FreePorts.find(2 * size);
     for (int i = 1; i <= size; i++) {

@@ -148,8 +148,7 @@ public final class TestFacts {
                     view.reached(),
                     view.peers(),
                     view.reports(),
-                    view.contacts(),
-                    view.ahead()));
+                    view.contacts()));
     wiring.roles.publish(next.roles());
     wiring.acceptor.publish(
         new AcceptorStatus(next.promised(), slots.trimmedBelow(), slots.acceptedSlot()));
@@ -202,16 +201,13 @@ public final class TestFacts {
     membership
         .limits()
         .publish(
-            new AdmissionLimits(
-                last.whyNoPuts(), last.overQuota(), last.logReserve(), last.resultLimit(), heaps));
+            new AdmissionLimits(last.whyNoPuts(), last.overQuota(), last.resultLimit(), heaps));
   }
 
   public void overQuota(SortedSet<String> nodes) {
     membership
         .limits()
         .update(
-            last ->
-                new AdmissionLimits(
-                    last.whyNoPuts(), nodes, last.logReserve(), last.resultLimit(), last.heaps()));
+            last -> new AdmissionLimits(last.whyNoPuts(), nodes, last.resultLimit(), last.heaps()));
   }
 }

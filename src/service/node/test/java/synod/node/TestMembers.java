@@ -67,7 +67,6 @@ public final class TestMembers {
             stored.members(),
             new TreeMap<>(),
             new TreeMap<>(),
-            List.of(),
-            null));
+            List.of()));
   }
 }

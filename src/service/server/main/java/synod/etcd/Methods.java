@@ -99,7 +99,8 @@ final class Methods {
         null,
         HealthCheckRequest.getDefaultInstance(),
         NONE,
-        // Clients use this check to choose their endpoints, so a witness never passes it.
+        // Clients use this check to choose their endpoints, so a node without a gateway never
+        // passes it.
         (request, call) ->
             completedFuture(
                 health(

@@ -19,9 +19,8 @@ import synod.paxos.Role;
  * Determines whether this node can currently serve linearizable requests. Local state is not
  * enough, because the node may receive messages from a leader that it cannot reach. The check
  * therefore performs a linearizable read on demand. Callers share the read in flight, so that
- * unauthenticated clients cannot flood the gateway. A node without a gateway, such as a witness, is
- * ready if its local state says so, because a rolling restart must be able to wait for it.
- * Thread-safe.
+ * unauthenticated clients cannot flood the gateway. A node without a gateway is ready if its local
+ * state says so, because a rolling restart must be able to wait for it. Thread-safe.
  */
 public final class Readiness {
   /** How long {@link #whyNot} reuses a read's result, measured from the start of the read. */

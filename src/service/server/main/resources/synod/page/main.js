@@ -64,7 +64,7 @@ async function configure() {
     const status = await api.json('GET', '/v1/status');
     model.configure(status);
     board.configure(status);
-    // The page reads keys from the node that it is connected to, so it never moves to a witness.
+    // The page reads keys from the node that it is connected to, so it needs a node with a gateway.
     const own = status.config.nodes.filter(({ roles, clientPort }) => roles.includes('gateway') && clientPort !== 0).map(urlOf);
     stream.nodes(['', ...own.filter((base) => base !== location.origin)]);
     recorder.configure(status, stream.bases);
@@ -118,8 +118,7 @@ byId('follow').addEventListener('click', async () => {
 /** Waits until all events of a slot have arrived; returns the latest reported slot if this one wasn't reported. */
 async function completeSlot(slot) {
   const end = Date.now() + SETTLED_MILLIS;
-  const learners = model.config.nodes.filter((node) => node.roles.includes('learner')).length;
-  const isWhole = (reported) => reported?.chosen && reported.commands && reported.applied.size >= learners;
+  const isWhole = (reported) => reported?.chosen && reported.commands && reported.applied.size >= model.config.nodes.length;
   while (!isWhole(model.slots.get(slot)) && Date.now() < end) {
     await new Promise((resolve) => { setTimeout(resolve, SETTLED_CHECK_MILLIS); });
   }

@@ -146,7 +146,7 @@ export class Model {
 
   /** Whether every learner has applied a slot, judging by its event or, if the page missed the event, by its progress. */
   isAppliedEverywhere({ slot, applied }) {
-    return this.config.nodes.every(({ name, roles }) => !roles.includes('learner') || applied.has(name) || this.node(name).status?.slots.applied >= slot);
+    return this.config.nodes.every(({ name }) => applied.has(name) || this.node(name).status?.slots.applied >= slot);
   }
 
   /**
@@ -196,11 +196,6 @@ export class Model {
   /** Whether a node is fenced or has diverged. */
   isIsolated(name) {
     return ISOLATED.includes(this.membership(name));
-  }
-
-  /** Whether a member has only an acceptor. */
-  isWitness(name) {
-    return this.config.nodes.find((each) => each.name === name)?.kind === 'witness';
   }
 
   /** Returns { state, backIn } with state: up, down, recovering, failed, data_lost, isolated, unknown, none. */
@@ -271,7 +266,7 @@ export class Model {
       return { text: capitalized(`${leads ? 'leader, ' : ''}${membership.replace('_', ' ')}`), tone: 'degraded' };
     }
     if (away.length === 0) {
-      const kind = this.isWitness(name) ? 'Witness' : this.config.acceptors.includes(name) ? 'Voter' : 'Replica';
+      const kind = this.config.acceptors.includes(name) ? 'Voter' : 'Replica';
       return { text: leads ? 'Leader' : this.node(name).isCandidate ? 'Candidate' : kind, tone: leads ? 'leader' : 'good' };
     }
     const { state, backIn } = this.role(name, away[0]);

@@ -77,8 +77,7 @@ public final class NodeControls {
             members,
             new TreeMap<>(),
             new TreeMap<>(),
-            List.of(),
-            null));
+            List.of()));
   }
 
   public static RoleStatus role(RoleState state) {

@@ -34,7 +34,7 @@ import synod.store.Renumbering.Revisions;
  * state.
  *
  * <p>The new cluster replaces the cluster that wrote the backup, so its nodes ignore the claims of
- * that cluster. A witness stores no keys, and gets an empty data directory.
+ * that cluster.
  */
 public final class Restore {
   private static final String MARKER = "RESTORING";
@@ -56,10 +56,6 @@ public final class Restore {
   /** The step that makes restored data usable. */
   interface Identification {
     void write(String origin) throws IOException;
-  }
-
-  private interface Contents {
-    void write() throws IOException;
   }
 
   private Restore() {}
@@ -97,16 +93,8 @@ public final class Restore {
     settings.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
     Path data = settings.dataDirectory();
     List<String> replaced = backup.cluster().stream().toList();
-    if (settings.self().isWitness()) {
-      prepareWitness(settings, replaced);
-    } else {
-      restore(
-          data,
-          backup,
-          revisions,
-          origin -> identify(data, settings, origin, replaced),
-          step -> {});
-    }
+    restore(
+        data, backup, revisions, origin -> identify(data, settings, origin, replaced), step -> {});
   }
 
   /**
@@ -142,13 +130,7 @@ public final class Restore {
     try {
       List<String> lines = origin(restored);
       List<String> replaced = lines.subList(1, lines.size());
-      if (settings.self().isWitness()) {
-        // Each of these steps can be repeated after a crash, because ORIGIN is deleted last.
-        DurableFiles.deleteTree(restored.resolve(StateStorage.DIRECTORY));
-        DurableFiles.deleteTree(restored.resolve(DataDirectory.ACCEPTOR));
-        DataDirectory.createLogAndState(restored);
-      }
-      identify(restored, settings, settings.self().isWitness() ? "" : lines.get(0), replaced);
+      identify(restored, settings, lines.get(0), replaced);
       Files.move(restored, data);
       DurableFiles.syncDirectory(DurableFiles.parent(data));
       Files.delete(data.resolve(ORIGIN));
@@ -177,19 +159,8 @@ public final class Restore {
     Identity.create(
         data.resolve(Identity.FILE),
         settings.clusterName(),
-        settings.self().name(),
+        settings.nodeName(),
         NodeRecord.restored(Identity.newDisk(new SecureRandom()), origin, replaced));
-  }
-
-  private static void prepareWitness(StorageSettings settings, List<String> replaced) {
-    Path data = settings.dataDirectory();
-    fill(
-        data,
-        step -> {},
-        () -> {
-          DataDirectory.createLogAndState(data);
-          identify(data, settings, "", replaced);
-        });
   }
 
   /**
@@ -201,47 +172,29 @@ public final class Restore {
       Revisions revisions,
       Identification identification,
       Consumer<String> step) {
-    fill(
-        data,
-        step,
-        () -> {
-          NativeLibrary.load(data);
-          long slot;
-          try (StateStorage state = StateStorage.open(data.resolve(StateStorage.DIRECTORY))) {
-            step.accept("load");
-            slot = backup.loadInto(state);
-            step.accept("mark");
-            Renumbering.require(state, revisions);
-          }
-          step.accept("trim the acceptor's log");
-          try (AcceptorStorage acceptor =
-              AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR))) {
-            acceptor.stateIsDurable(slot);
-            acceptor.write(List.of(new DurableRecord.Trimmed(slot + 1)));
-          }
-          step.accept("identify");
-          // Nodes form a cluster only if their origins are equal, and so are their states.
-          identification.write(
-              backup.summary().fingerprint()
-                  + describe(revisions)
-                  + backup.cluster().map(id -> SOURCE + id).orElse(""));
-        });
-  }
-
-  private static String describe(Revisions revisions) {
-    long bump = revisions.bump().orElse(0);
-    return revisions.bump().isEmpty()
-        ? ""
-        : " with its revisions" + (bump == 0 ? "" : " bumped by " + bump);
-  }
-
-  /** Writes the contents of a new data directory, while it is locked and marked as incomplete. */
-  private static void fill(Path data, Consumer<String> step, Contents contents) {
     DataDirectory.makeDirectory(data);
     DirectoryLock lock = DirectoryLock.acquire(data);
     try {
       begin(data, step);
-      contents.write();
+      NativeLibrary.load(data);
+      long slot;
+      try (StateStorage state = StateStorage.open(data.resolve(StateStorage.DIRECTORY))) {
+        step.accept("load");
+        slot = backup.loadInto(state);
+        step.accept("mark");
+        Renumbering.require(state, revisions);
+      }
+      step.accept("trim the acceptor's log");
+      try (AcceptorStorage acceptor = AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR))) {
+        acceptor.stateIsDurable(slot);
+        acceptor.write(List.of(new DurableRecord.Trimmed(slot + 1)));
+      }
+      step.accept("identify");
+      // Nodes form a cluster only if their origins are equal, and so are their states.
+      identification.write(
+          backup.summary().fingerprint()
+              + describe(revisions)
+              + backup.cluster().map(id -> SOURCE + id).orElse(""));
       step.accept("end");
       Files.delete(data.resolve(MARKER));
       DurableFiles.syncDirectory(data);
@@ -256,6 +209,13 @@ public final class Restore {
     } finally {
       lock.close();
     }
+  }
+
+  private static String describe(Revisions revisions) {
+    long bump = revisions.bump().orElse(0);
+    return revisions.bump().isEmpty()
+        ? ""
+        : " with its revisions" + (bump == 0 ? "" : " bumped by " + bump);
   }
 
   private static void begin(Path data, Consumer<String> step) throws IOException {

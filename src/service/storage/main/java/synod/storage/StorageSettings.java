@@ -2,13 +2,12 @@ package synod.storage;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import synod.membership.Member;
 
 /**
  * The part of a node's configuration that its storage needs. {@code application.conf} explains the
  * settings.
  *
- * @param self the member that owns the data directory
+ * @param nodeName the member that owns the data directory
  * @param libraryDirectory where RocksDB's native library is unpacked; empty for the default
  * @param snapshotAfterBytes the size of the log entries between two snapshots
  * @param snapshotFetchRate the bytes per second at which a snapshot is fetched
@@ -18,7 +17,7 @@ import synod.membership.Member;
 public record StorageSettings(
     Path dataDirectory,
     String clusterName,
-    Member self,
+    String nodeName,
     Optional<Path> libraryDirectory,
     long snapshotAfterBytes,
     long snapshotFetchRate,

@@ -26,7 +26,6 @@ import synod.model.internal.SessionId;
  *   t session sequence   the results of a session's commands up to that sequence number
  *   u sers               {@link AccessControl}
  *   v revision position  the value that this change put
- *   w itness             {@link synod.store.WitnessState}, the only record in a witness's store
  * </pre>
  */
 public final class StoreKeys {
@@ -43,7 +42,6 @@ public final class StoreKeys {
 
   private static final byte ALARM = 'a';
   private static final byte META = 'm';
-  private static final byte WITNESS = 'w';
   private static final int LEASE_BYTES = 1 + Long.BYTES;
   private static final int SESSION_BYTES = 1 + Long.BYTES + Integer.BYTES;
 
@@ -102,10 +100,6 @@ public final class StoreKeys {
 
   public static byte[] attributes() {
     return new byte[] {EPOCH, 'a', 't', 't', 'r', 'i', 'b', 'u', 't', 'e', 's'};
-  }
-
-  public static byte[] witness() {
-    return new byte[] {WITNESS, 'i', 't', 'n', 'e', 's', 's'};
   }
 
   public static byte[] damage() {

@@ -78,7 +78,7 @@ public final class HostedLauncher implements ReplicaLauncher {
   @Override
   public NodeSpec.Member localMember(String name) {
     List<Integer> ports = FreePorts.find(2);
-    return new NodeSpec.Member(name, "127.0.0.1", ports.get(0), ports.get(1), false);
+    return new NodeSpec.Member(name, "127.0.0.1", ports.get(0), ports.get(1));
   }
 
   private Config config(NodeSpec spec) {
@@ -134,10 +134,7 @@ public final class HostedLauncher implements ReplicaLauncher {
         "peer-port", member.peerPort(),
         "client-port", member.clientPort(),
         "etcd-port", member.clientPort(),
-        "roles",
-            member.isWitness()
-                ? List.of("acceptor")
-                : List.of("acceptor", "proposer", "learner", "gateway"));
+        "roles", List.of("acceptor", "proposer", "learner", "gateway"));
   }
 
   private static Config parse(Map<String, Object> values) {

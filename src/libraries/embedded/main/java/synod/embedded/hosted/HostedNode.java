@@ -52,8 +52,7 @@ final class HostedNode implements NodeHandle {
         Optional.of(ballot.proposer()).filter(name -> !name.isEmpty()),
         ballot.epoch(),
         ballot.round(),
-        view.leading(),
-        node.api().config().self().isWitness());
+        view.leading());
   }
 
   private Optional<String> notReady(NodeSummary view) {

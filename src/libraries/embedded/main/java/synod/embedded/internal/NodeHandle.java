@@ -26,8 +26,7 @@ public interface NodeHandle {
       Optional<String> leader,
       long epoch,
       long round,
-      boolean leading,
-      boolean isWitness) {
+      boolean leading) {
     public boolean ready() {
       return notReady.isEmpty();
     }

@@ -20,6 +20,6 @@ public record NodeSpec(
     @Nullable Path file,
     boolean servesClients) {
 
-  /** A member that has all roles, or only an acceptor if it is a witness. */
-  public record Member(String name, String host, int peerPort, int clientPort, boolean isWitness) {}
+  /** A member that has all roles. */
+  public record Member(String name, String host, int peerPort, int clientPort) {}
 }

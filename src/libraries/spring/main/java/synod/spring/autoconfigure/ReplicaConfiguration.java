@@ -120,9 +120,6 @@ class ReplicaConfiguration {
       ReplicaStatus status = replica.status();
       Map<String, Object> details = new TreeMap<>();
       details.put("replicaReady", status.isReady());
-      if (status.isWitness()) {
-        details.put(StoreHealth.WITNESS, true);
-      }
       details.put("clusterLeader", status.leader().orElse(""));
       // A replica without its vote serves reads, but the next instance must not be restarted yet.
       status
@@ -153,8 +150,7 @@ class ReplicaConfiguration {
       builder.clusterName(settings.clusterName());
     }
 
-    add("members", settings.members(), builder::member);
-    add("witnesses", settings.witnesses(), builder::witness);
+    addMembers(builder, settings.members());
     if (!settings.allowed().isEmpty()) {
       builder.allow(settings.allowed().toArray(String[]::new));
     }
@@ -170,21 +166,15 @@ class ReplicaConfiguration {
     return builder;
   }
 
-  /** One of the builder's methods that list a member. */
-  private interface Listing {
-    void add(String name, String host, int peerPort, int clientPort);
-  }
-
-  private static void add(String property, Map<String, String> addresses, Listing listing) {
+  private static void addMembers(SynodReplica.Builder builder, Map<String, String> addresses) {
     // All instances must list the members in the same order, regardless of the property source.
     for (Map.Entry<String, String> each : new TreeMap<>(addresses).entrySet()) {
       Matcher parts = MEMBER.matcher(each.getValue().strip());
       if (!parts.matches()) {
         String problem = " must be HOST:PEER_PORT:CLIENT_PORT, but is " + each.getValue();
-        throw new IllegalArgumentException(
-            "synod.replica." + property + "." + each.getKey() + problem);
+        throw new IllegalArgumentException("synod.replica.members." + each.getKey() + problem);
       }
-      listing.add(
+      builder.member(
           each.getKey(),
           parts.group(1),
           Integer.parseInt(parts.group(2)),

@@ -19,9 +19,6 @@ final class StoreHealth {
   /** The detail that explains why the store is down. */
   static final String ERROR = "error";
 
-  /** The detail of an instance that is a witness. It serves no reads, so none is attempted. */
-  static final String WITNESS = "witness";
-
   /** Contributes details to the health report. An {@link #ERROR} detail fails the check. */
   interface Details {
     Map<String, Object> get();
@@ -48,8 +45,6 @@ final class StoreHealth {
     contributors.forEach(contributor -> details.putAll(contributor.get()));
     if (details.containsKey(ERROR)) {
       return new Report("DOWN", details);
-    } else if (details.containsKey(WITNESS)) {
-      return new Report("UP", details);
     }
     try {
       ReadOptions options = ReadOptions.LINEARIZABLE.withTimeout(TIMEOUT);

@@ -83,7 +83,6 @@ public class SynodAutoConfiguration {
         properties.keyPrefix(),
         Objects.requireNonNull(properties.election().name()),
         properties.election().ttl(),
-        !properties.replica().isWitness(),
         () -> listeners.orderedStream().iterator());
   }
 }

@@ -81,9 +81,7 @@ public record SynodProperties(
    *     gets a private node instead of a member.
    * @param members All replicas by name, as HOST:PEER_PORT:CLIENT_PORT. Must be the same in all
    *     instances.
-   * @param witnesses Further members by name, in the same form, that vote but store no keys. An
-   *     instance that is a witness can use neither the store nor locks, and never becomes the
-   *     leader.
+   * @param witnesses Must not be set, because witnesses were removed in Synod 2.0.
    * @param allowed Patterns of the form NAME@HOST:PEER_PORT for members that may join later, in
    *     which * matches any characters except a period. The cluster can then grow without a
    *     restart.
@@ -108,26 +106,18 @@ public record SynodProperties(
       @DefaultValue Map<String, String> settings,
       @Nullable Path settingsFile) {
     public Replica {
+      // Spring would ignore an unknown property that comes from an environment variable.
       require(
-          witnesses.isEmpty() || !members.isEmpty(),
-          "synod.replica.witnesses needs synod.replica.members");
+          witnesses.isEmpty(),
+          "synod.replica.witnesses was removed in Synod 2.0: list a voter in synod.replica.members instead");
       if (name != null && (!members.isEmpty() || settingsFile != null)) {
         require(
-            members.isEmpty() || members.containsKey(name) || witnesses.containsKey(name),
-            "synod.replica.name is "
-                + name
-                + ", but the members are "
-                + members.keySet()
-                + (witnesses.isEmpty() ? "" : " and the witnesses " + witnesses.keySet()));
+            members.isEmpty() || members.containsKey(name),
+            "synod.replica.name is " + name + ", but the members are " + members.keySet());
         require(
             dataDirectory != null,
             "synod.replica.data-directory must name a directory that survives restarts");
       }
-    }
-
-    /** Whether this instance is one of the witnesses. */
-    boolean isWitness() {
-      return name != null && witnesses.containsKey(name);
     }
 
     /** Whether no cluster is configured, so that the replica is a single development node. */

@@ -26,7 +26,6 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
   private final String prefix;
   private final String name;
   private final Duration ttl;
-  private final boolean stands;
   private final Iterable<LeaderElection.Listener> listeners;
 
   // The following fields are guarded by this object's monitor.
@@ -41,8 +40,6 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
 
   /**
    * @param prefix is put before the name to form the name for {@link SynodClient#election}
-   * @param stands false for an instance that cannot reach the store, and so never becomes the
-   *     leader
    * @param listeners notified when this instance gains or loses leadership; read at each start
    */
   public Candidate(
@@ -50,13 +47,11 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
       String prefix,
       String name,
       Duration ttl,
-      boolean stands,
       Iterable<LeaderElection.Listener> listeners) {
     this.client = client;
     this.prefix = prefix;
     this.name = name;
     this.ttl = ttl;
-    this.stands = stands;
     this.listeners = listeners;
   }
 
@@ -116,7 +111,7 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
 
   @Override
   public void start() {
-    if (!stands || InternalClient.isMock(client)) {
+    if (InternalClient.isMock(client)) {
       // A test may have replaced the client with a mock, which cannot take part in an election.
       return;
     }

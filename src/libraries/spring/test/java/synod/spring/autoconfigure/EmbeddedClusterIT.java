@@ -50,7 +50,7 @@ import synod.spring.SynodLeadership;
 @Timeout(120)
 class EmbeddedClusterIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
-  private static final List<String> NAMES = List.of("n1", "n2", "n3", "n4", "n5", "w");
+  private static final List<String> NAMES = List.of("n1", "n2", "n3", "n4", "n5");
 
   @TempDir Path directory;
   private final List<Integer> ports = FreePorts.find(2 * NAMES.size());
@@ -64,18 +64,18 @@ class EmbeddedClusterIT {
   }
 
   @Test
-  void twoInstancesAndAWitnessTolerateTheLossOfAnInstance() {
-    List<String> all = List.of("n1", "n2", "w");
+  void threeInstancesTolerateTheLossOfAnInstance() {
+    List<String> all = List.of("n1", "n2", "n3");
     all.forEach(name -> start(name, all, "synod.election.name=billing"));
     all.forEach(this::awaitUp);
 
-    assertThat(bean("w", SynodReplica.class).status().isWitness()).isTrue();
-    assertThatThrownBy(client("w").get("a")::block).hasMessageContaining("is a witness");
     instances.remove("n1").close();
 
-    await(() -> bean("n2", SynodLeadership.class).current().isPresent());
+    await(
+        () ->
+            instances.keySet().stream()
+                .anyMatch(name -> bean(name, SynodLeadership.class).current().isPresent()));
     client("n2").put("a", "b").block();
-    assertThat(bean("w", SynodLeadership.class).current()).isEmpty();
   }
 
   @Test
@@ -192,12 +192,8 @@ class EmbeddedClusterIT {
     for (String member : listed) {
       int at = 2 * NAMES.indexOf(member);
       properties.add(
-          "synod.replica.%s.%s=127.0.0.1:%d:%d"
-              .formatted(
-                  member.equals("w") ? "witnesses" : "members",
-                  member,
-                  ports.get(at),
-                  ports.get(at + 1)));
+          "synod.replica.members.%s=127.0.0.1:%d:%d"
+              .formatted(member, ports.get(at), ports.get(at + 1)));
     }
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     context.setClassLoader(new FilteredClassLoader(SynodAutoConfigurationIT.BOOT_4_HEALTH));

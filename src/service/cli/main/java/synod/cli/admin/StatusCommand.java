@@ -49,9 +49,7 @@ public final class StatusCommand extends StoreCommand {
       explanations(answers).stream().map(Launcher.CURRENT::adapt).forEach(streams()::line);
       tolerance(answers).map(Launcher.CURRENT::adapt).ifPresent(streams()::line);
     }
-    boolean serves =
-        statuses(answers).stream()
-            .anyMatch(status -> status.ready() && !kind(status).equals("witness"));
+    boolean serves = statuses(answers).stream().anyMatch(StatusJson::ready);
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
   }
 
@@ -189,7 +187,7 @@ public final class StatusCommand extends StoreCommand {
         Long.toString(status.slots().accepted()),
         Long.toString(status.slots().chosen()),
         Long.toString(status.slots().applied()),
-        kind(status).equals("witness") ? "-" : Long.toString(status.revision()),
+        Long.toString(status.revision()),
         routes(status.transport()));
   }
 

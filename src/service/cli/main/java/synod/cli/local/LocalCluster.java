@@ -1,8 +1,6 @@
 package synod.cli.local;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -120,12 +118,7 @@ public final class LocalCluster {
       return write(directory, members.get(), settings, launcher);
     }
     List<Ports> ports = options.choosePorts(warn);
-    String conf =
-        clusterConf(Collections.nCopies(ports.size(), LOOPBACK), ports, options.witnesses());
-    // An invalid list must not be written, because every later command would refuse the directory.
-    ConfigReader.nodes(
-        ConfigFactory.parseString(
-            conf, ConfigParseOptions.defaults().setOriginDescription("--witnesses")));
+    String conf = clusterConf(Collections.nCopies(ports.size(), LOOPBACK), ports);
     return write(directory, conf, settings, launcher);
   }
 
@@ -141,7 +134,7 @@ public final class LocalCluster {
       List<Ports> ports,
       String settings,
       NodeLauncher launcher) {
-    return write(directory, clusterConf(hosts, ports, List.of()), settings, launcher);
+    return write(directory, clusterConf(hosts, ports), settings, launcher);
   }
 
   private static LocalCluster write(
@@ -197,7 +190,7 @@ public final class LocalCluster {
   }
 
   /**
-   * Restores a backup on every node except the witnesses. No node may have data or be running.
+   * Restores a backup on every node. No node may have data or be running.
    *
    * @throws synod.storage.snapshot.SnapshotException if the backup can't be used
    * @throws synod.storage.file.StorageRefusedException if a node has data
@@ -206,10 +199,7 @@ public final class LocalCluster {
     Config config = files.load();
     for (LocalNode node : nodes) {
       Restore.into(ConfigReader.read(config, node.name()).storage(), backup, revisions);
-      say.accept(
-          node.config().isWitness()
-              ? node.name() + " is a witness, and starts without data"
-              : "restored " + node.name());
+      say.accept("restored " + node.name());
     }
   }
 
@@ -535,18 +525,11 @@ public final class LocalCluster {
     return nodes.stream().map(LocalNode::name).collect(Collectors.joining(", "));
   }
 
-  private static String clusterConf(List<String> hosts, List<Ports> ports, List<String> witnesses) {
+  private static String clusterConf(List<String> hosts, List<Ports> ports) {
     List<String> names = IntStream.rangeClosed(1, ports.size()).mapToObj(i -> "n" + i).toList();
-    if (!names.containsAll(witnesses)) {
-      throw new CommandFailedException(
-          "--witnesses must name nodes of the cluster, which are " + String.join(", ", names));
-    }
     String nodes =
         IntStream.range(0, ports.size())
-            .mapToObj(
-                i ->
-                    node(
-                        names.get(i), hosts.get(i), ports.get(i), witnesses.contains(names.get(i))))
+            .mapToObj(i -> node(names.get(i), hosts.get(i), ports.get(i)))
             .collect(Collectors.joining());
     return """
     # A cluster on this machine, made by "synod cluster start". Synod's own cluster.conf explains the settings.
@@ -563,15 +546,9 @@ public final class LocalCluster {
         .formatted(nodes, String.join(", ", names), ports.size() > 1 ? "n1, n2" : "n1");
   }
 
-  private static String node(String name, String host, Ports ports, boolean isWitness) {
+  private static String node(String name, String host, Ports ports) {
     String etcd = ports.etcd() == 0 ? "" : ", etcd-port = " + ports.etcd();
-    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor%s] }%n"
-        .formatted(
-            name,
-            host,
-            ports.akka(),
-            ports.http(),
-            etcd,
-            isWitness ? "" : ", proposer, learner, gateway");
+    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
+        .formatted(name, host, ports.akka(), ports.http(), etcd);
   }
 }

@@ -13,6 +13,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
 import synod.concurrent.Causes;
 import synod.membership.Member;
+import synod.membership.MemberRules;
 import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
 import synod.node.config.Ports;
@@ -38,13 +39,6 @@ public final class NewClusterOptions implements AutoCloseable {
       description =
           "Number of nodes in a new cluster (5). Without any option for nodes or ports, a new cluster follows an edited cluster.conf.")
   private @Nullable Integer nodes;
-
-  @Option(
-      names = "--witnesses",
-      paramLabel = "NODE",
-      split = ",",
-      description = "The nodes of a new cluster that vote, but store no keys.")
-  private List<String> witnesses = List.of();
 
   @Option(
       names = "--free-ports",
@@ -81,16 +75,13 @@ public final class NewClusterOptions implements AutoCloseable {
 
   /** Whether any option was given. */
   boolean describesNodes() {
-    return nodes != null
-        || !witnesses.isEmpty()
-        || freePorts
-        || peerPort != null
-        || clientPort != null;
+    return nodes != null || freePorts || peerPort != null || clientPort != null;
   }
 
-  /** The names of the nodes that are only acceptors. */
-  List<String> witnesses() {
-    return witnesses;
+  @Option(names = "--witnesses", hidden = true)
+  void refuseWitnesses(String names) {
+    throw new UsageException(
+        "leave out --witnesses " + names + ", because " + MemberRules.NO_WITNESSES);
   }
 
   private int count() {
@@ -185,11 +176,6 @@ public final class NewClusterOptions implements AutoCloseable {
       throw new CommandFailedException(
           "%s%d nodes, not %d%s, or list more nodes in its cluster.conf"
               .formatted(has, cluster.nodes().size(), nodes, advice));
-    }
-    for (String witness : witnesses) {
-      if (!cluster.node(witness).config().isWitness()) {
-        throw new CommandFailedException(has + "no witness " + witness + advice);
-      }
     }
     if (differs(peerPort, first.peerPort(), usual.akka())
         || differs(clientPort, first.clientPort(), usual.http())) {

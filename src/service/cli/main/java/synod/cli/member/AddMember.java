@@ -9,12 +9,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.UsageException;
 import synod.membership.Member;
+import synod.membership.MemberRules;
 
 @Command(
     name = "add",
     description = {
       "Add a member, and print the cluster.conf to start it with.",
-      "A voter or a witness gets its vote automatically once it has caught up."
+      "A voter gets its vote automatically once it has caught up."
     })
 final class AddMember extends MemberChange {
   @Parameters(paramLabel = "NODE", description = "The new node's name.")
@@ -25,18 +26,19 @@ final class AddMember extends MemberChange {
   @Option(
       names = "--kind",
       paramLabel = "KIND",
-      description =
-          "voter (the default), replica (does not vote) or witness (votes, but stores no keys).")
+      description = "voter (the default) or replica (does not vote).")
   private @Nullable String kind;
 
   @Override
   public int run() {
+    if ("witness".equals(kind)) {
+      throw new UsageException(MemberRules.NO_WITNESSES);
+    }
     Member.Kind wanted =
         Stream.of(Member.Kind.values())
             .filter(each -> each.label().equals(kind == null ? "voter" : kind))
             .findFirst()
-            .orElseThrow(
-                () -> new UsageException("--kind must be voter, replica or witness, not " + kind));
+            .orElseThrow(() -> new UsageException("--kind must be voter or replica, not " + kind));
     MemberList members = add(name, MemberEntry.rolesOf(wanted), address);
     Member.Kind actual = members.require(name).kind();
     if (kind != null && actual != wanted) {

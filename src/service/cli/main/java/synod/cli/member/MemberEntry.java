@@ -155,7 +155,6 @@ record MemberEntry(MemberJson json) {
     return switch (kind) {
       case VOTER -> List.of("acceptor", "proposer", "learner", "gateway");
       case REPLICA -> List.of("learner", "gateway");
-      case WITNESS -> List.of("acceptor");
     };
   }
 
@@ -172,6 +171,6 @@ record MemberEntry(MemberJson json) {
             akkaPort,
             json.clientPort(),
             hasClientPorts() ? ", etcd-port = " + etcdPort() : "",
-            rolesOf(kind() == Member.Kind.WITNESS ? Member.Kind.WITNESS : Member.Kind.VOTER));
+            rolesOf(Member.Kind.VOTER));
   }
 }

@@ -10,7 +10,7 @@ import synod.membership.Member;
     name = "promote",
     description = {
       "Make replicas voters in one change, once they have caught up.",
-      "For a new voter or witness, wait until it has its vote."
+      "For a new voter, wait until it has its vote."
     })
 final class PromoteMembers extends MemberChange {
   @Parameters(arity = "1..*", paramLabel = "NODE", description = "The nodes' names.")

@@ -62,12 +62,8 @@ final class ReplaceMember extends MemberChange {
   private Optional<MemberRequest> swap(MemberList members, String name) {
     MemberEntry leaving = members.require(old);
     MemberEntry arriving = members.require(name);
-    if (leaving.kind() != Member.Kind.REPLICA && arriving.kind() == Member.Kind.REPLICA) {
-      arriving =
-          arriving.withRoles(
-              leaving.kind() == Member.Kind.VOTER
-                  ? leaving.roles()
-                  : MemberEntry.rolesOf(Member.Kind.VOTER));
+    if (leaving.kind() == Member.Kind.VOTER && arriving.kind() == Member.Kind.REPLICA) {
+      arriving = arriving.withRoles(leaving.roles());
     }
     return Optional.of(members.request().with(arriving).without(List.of(old)));
   }

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
@@ -29,7 +28,6 @@ import synod.storage.file.Identity;
  *
  * @param name the value of {@code --name}
  * @param members peer URLs by name, including this node
- * @param witnesses the names of the members that the flags make witnesses
  * @param isRunning whether an empty node must join a running cluster
  * @param advertised the node's current peer URL, if it is given
  */
@@ -37,7 +35,6 @@ record EtcdCluster(
     EtcdData data,
     String name,
     Map<String, URI> members,
-    Set<String> witnesses,
     boolean isRunning,
     Optional<URI> advertised,
     int clientPort) {
@@ -46,8 +43,6 @@ record EtcdCluster(
    * from {@code --initial-cluster-token} would hide a foreign data directory from its peers.
    */
   private static final String CLUSTER_NAME = "etcd-cluster";
-
-  private record Entry(Address address, boolean isWitness) {}
 
   /** The node's name. Like etcd, a node keeps its data when {@code --name} changes. */
   String node() {
@@ -70,45 +65,25 @@ record EtcdCluster(
         Stream.concat(recorded.nodes().stream(), recorded.former().stream())
             .filter(member -> member.name().equals(stored.node()))
             .findFirst();
-    Entry self =
-        new Entry(
-            advertised
-                .map(EtcdCluster::address)
-                .or(() -> own.map(Member::address))
-                .orElse(address(requireNonNull(members.get(name)))),
-            own.map(Member::isWitness).orElse(witnesses.contains(name)));
-    Map<String, Entry> listed = listed(stored.node());
-    listed.values().removeIf(entry -> entry.address.equals(self.address));
+    Address self =
+        advertised
+            .map(EtcdCluster::address)
+            .or(() -> own.map(Member::address))
+            .orElse(address(requireNonNull(members.get(name))));
+    Map<String, Address> listed = listed(stored.node());
+    listed.values().removeIf(self::equals);
     listed.put(stored.node(), self);
-    if (self.isWitness && listed.size() == 1) {
-      // A witness alone is not a valid list.
-      recorded
-          .nodes()
-          .forEach(
-              member ->
-                  listed.putIfAbsent(
-                      member.name(), new Entry(member.address(), member.isWitness())));
-    }
     return config(settings, stored.node(), listed);
   }
 
   /** Returns the configuration of a node that belongs to no cluster yet. */
   Config ofFlags(Map<String, String> settings, String node) {
-    if (!members.keySet().containsAll(witnesses)) {
-      throw new CommandFailedException(
-          "--witnesses must name members of --initial-cluster, which has "
-              + String.join(", ", members.keySet()));
-    }
     return config(settings, node, listed(node));
   }
 
-  private Map<String, Entry> listed(String node) {
-    Map<String, Entry> listed = new LinkedHashMap<>();
-    members.forEach(
-        (member, url) ->
-            listed.put(
-                member.equals(name) ? node : member,
-                new Entry(address(url), witnesses.contains(member))));
+  private Map<String, Address> listed(String node) {
+    Map<String, Address> listed = new LinkedHashMap<>();
+    members.forEach((member, url) -> listed.put(member.equals(name) ? node : member, address(url)));
     return listed;
   }
 
@@ -128,7 +103,7 @@ record EtcdCluster(
     }
   }
 
-  private Config config(Map<String, String> others, String self, Map<String, Entry> listed) {
+  private Config config(Map<String, String> others, String self, Map<String, Address> listed) {
     Map<String, String> settings = new HashMap<>(others);
     // As in etcd, restored members form a cluster even if they keep the flags with which they
     // joined.
@@ -152,13 +127,12 @@ record EtcdCluster(
    * Renders a member's configuration entry. The local node uses one port for all clients. The
    * client ports of other members are unknown.
    */
-  private String node(String member, Entry entry, boolean isSelf) {
-    return "{ name = %s, host = %s, peer-port = %s, client-port = %s, roles = [acceptor%s] }"
+  private String node(String member, Address address, boolean isSelf) {
+    return "{ name = %s, host = %s, peer-port = %s, client-port = %s, roles = [acceptor, proposer, learner, gateway] }"
         .formatted(
             quoteString(member),
-            quoteString(entry.address.host()),
-            entry.address.port(),
-            isSelf ? clientPort + ", etcd-port = " + clientPort : 0,
-            entry.isWitness ? "" : ", proposer, learner, gateway");
+            quoteString(address.host()),
+            address.port(),
+            isSelf ? clientPort + ", etcd-port = " + clientPort : 0);
   }
 }

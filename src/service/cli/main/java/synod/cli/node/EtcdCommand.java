@@ -108,13 +108,10 @@ public final class EtcdCommand implements Runnable {
         node,
         ConfigReader.akkaConfig(config, node),
         () -> new ClientEndpoint(options),
-        () -> {
-          log.info(
-              node.self().isWitness()
-                  ? "{} is a witness, which stores no keys; it reports its health at {}"
-                  : "{} serves clients at {}",
-              node.self().name(),
-              String.join(", ", options.clientUrls()));
-        });
+        () ->
+            log.info(
+                "{} serves clients at {}",
+                node.self().name(),
+                String.join(", ", options.clientUrls())));
   }
 }

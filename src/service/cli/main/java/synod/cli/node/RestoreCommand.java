@@ -29,7 +29,6 @@ import synod.store.Renumbering.Revisions;
     description = {
       "Restore a backup on a new node, before its first start.",
       "Restore every node of the new cluster from the same file; the cluster forms once all of them are running.",
-      "A witness needs no backup: it starts with an empty data directory.",
       "Specify NAME if you use \"synod node\", or --data-dir if you use \"synod etcd\".",
       "\"synod etcd\" then needs --initial-cluster, even for a single member.",
       "If a restore is interrupted, the node refuses to start until you repeat the restore."
@@ -75,10 +74,6 @@ public final class RestoreCommand implements Runnable {
       DataDirectory.makeParent(config.dataDirectory());
       Restore.into(config.storage(), backup, revisions);
     }
-    boolean isWitness = config != null && config.self().isWitness();
-    spec.commandLine()
-        .getOut()
-        .println(
-            isWitness ? name + " is a witness, and starts without data" : numbering.report(backup));
+    spec.commandLine().getOut().println(numbering.report(backup));
   }
 }

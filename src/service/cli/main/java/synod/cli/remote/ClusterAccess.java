@@ -296,12 +296,7 @@ public final class ClusterAccess implements AutoCloseable {
     ClientSettings.Builder settings = ClientSettings.builder();
     List<HttpAddress> gateways = addresses().stream().filter(HttpAddress::servesClients).toList();
     if (gateways.isEmpty()) {
-      boolean isWitness =
-          configured().stream().anyMatch(node -> node.name().equals(only) && node.isWitness());
-      throw new UsageException(
-          isWitness
-              ? only + " is a witness, which stores no keys; leave out --node, or name another node"
-              : "none of the nodes serves clients: they have no gateway");
+      throw new UsageException("none of the nodes serves clients: they have no gateway");
     }
     gateways.forEach(node -> settings.node(node.name(), node.host(), node.port()));
     trust().ifPresent(settings::tls);

@@ -612,24 +612,24 @@ class OneShotIT {
   }
 
   @Test
-  void aRequestToAWitnessSaysWhatItIs(@TempDir Path files) throws IOException {
+  void aRequestToANodeWithoutAGatewayIsRefused(@TempDir Path files) throws IOException {
     String conf =
         """
         synod.cluster {
-          name = synod, acceptors = [a, b, w], seed-nodes = [a], quorum { phase1 = 2, phase2 = 2 }
+          name = synod, acceptors = [a, b], seed-nodes = [a], quorum { phase1 = 2, phase2 = 2 }
           nodes = [
             { name = a, host = a, peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }
             { name = b, host = b, peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }
-            { name = w, host = 127.0.0.1, peer-port = 1, client-port = %s, roles = [acceptor] }
+            { name = c, host = 127.0.0.1, peer-port = 1, client-port = %s, roles = [learner] }
           ]
         }
         """;
     String port = node(Reply.json(200, "{}")).address().split(":")[1];
     Path file = Files.writeString(files.resolve("cluster.conf"), conf.formatted(port));
 
-    assertThat(runAsIs("get", "key", "--cluster", file.toString(), "--node", "w")).isEqualTo(2);
+    assertThat(runAsIs("get", "key", "--cluster", file.toString(), "--node", "c")).isEqualTo(2);
 
-    assertThat(complaint()).contains("w is a witness, which stores no keys");
+    assertThat(complaint()).contains("they have no gateway");
   }
 
   @Test
@@ -745,26 +745,24 @@ class OneShotIT {
   }
 
   @Test
-  void statusShowsWitnessesAndWhyANodeIsIsolated() {
+  void statusShowsWhyANodeIsIsolated() {
     String status =
         """
         {"node":"%s","ready":%s,"notReady":%s,"cluster":{"membership":"%s"},"roles":{"acceptor":{"state":"up"}},
-         "config":{"nodes":[{"name":"a","kind":"voter"},{"name":"w","kind":"witness"}],
-           "acceptors":["a","w"],"quorums":{"phase1":2,"phase2":2}}}
+         "config":{"nodes":[{"name":"a","kind":"voter"},{"name":"b","kind":"voter"}],
+           "acceptors":["a","b"],"quorums":{"phase1":2,"phase2":2}}}
         """;
     FakeNode fenced =
         node(
             Reply.of(
                 StatusJson.class, status.formatted("a", false, "\"it is claimed\"", "fenced")));
-    FakeNode witness =
-        node(Reply.of(StatusJson.class, status.formatted("w", true, null, "voting")));
+    FakeNode other =
+        node(Reply.of(StatusJson.class, status.formatted("b", false, "\"no leader\"", "voting")));
 
-    assertThat(runAsIs("status", "--http", fenced.address() + "," + witness.address()))
-        .isEqualTo(1);
+    assertThat(runAsIs("status", "--http", fenced.address() + "," + other.address())).isEqualTo(1);
 
     assertThat(printed())
         .containsPattern("voter +fenced")
-        .containsPattern("witness +ready")
         .contains(": it is claimed", "1 of 2 acceptors vote", "\"synod health\" says what to do");
   }
 

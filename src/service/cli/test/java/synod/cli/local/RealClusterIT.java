@@ -125,17 +125,10 @@ class RealClusterIT {
   }
 
   @Test
-  void aRestoredClusterWithAWitnessIsRestartedAndSurvivesTheLossOfAVoter() throws Exception {
+  void aRestoredClusterIsRestartedAndSurvivesTheLossOfAVoter() throws Exception {
     String dir = "--dir=" + directory.resolve("c");
     Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
-    synod(
-        "cluster",
-        "restore",
-        backup.toString(),
-        dir,
-        "--nodes=3",
-        "--witnesses=n3",
-        "--free-ports");
+    synod("cluster", "restore", backup.toString(), dir, "--nodes=3", "--free-ports");
     cluster = LocalCluster.open(directory.resolve("c"), NodeLauncher.BESIDE_OTHERS);
     cluster.start(TIMEOUT, System.out::println);
     put(cluster.node("n1"), "k", "kept");
@@ -147,7 +140,7 @@ class RealClusterIT {
                 "list",
                 "--cluster",
                 new LocalFiles(cluster.directory()).cluster().toString()))
-        .containsPattern("n3 .* witness +yes +ready");
+        .containsPattern("n3 .* voter +yes +ready");
 
     cluster.node("n1").kill();
     assertThat(get(cluster.node("n2"), "k")).isEqualTo("kept");

@@ -33,7 +33,6 @@ import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.Streams;
 import synod.endpoint.ClientEndpoint;
 import synod.membership.MemberState;
-import synod.membership.NodeRecord;
 import synod.node.Synod;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
@@ -237,38 +236,9 @@ class EtcdClusterIT {
   }
 
   @Test
-  void anAddedWitnessStaysAWitnessWithoutItsFlags() throws Exception {
-    String both =
-        "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
-            .formatted(a.akka(), b.akka());
-    try (Synod first = start(settings("a", a))) {
-      ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.akka()));
-      start(settings("b", b, both, "--initial-cluster-state=existing", "--witnesses=b")).close();
-
-      assertThatThrownBy(settings("b", b, "--force-new-cluster")::config)
-          .hasMessageContaining("b is a witness");
-      try (Synod witness = start(settings("b", b))) {
-        assertThat(witness.api().config().self().isWitness()).isTrue();
-        assertThat(first.api().monitor().members().configuration().witnesses())
-            .containsExactly("b");
-        assertThat(post("/v3/kv/put", "{\"key\":\"aw==\"}")).contains("\"revision\":\"2\"");
-      }
-    }
-  }
-
-  @Test
-  void aWitnessDropsRestoredData() throws Exception {
-    String both = "--initial-cluster=a=http://127.0.0.1:%d,b=http://b:1".formatted(a.akka());
-    EtcdSettings settings = settings("a", a, both, "--witnesses=a");
-    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
-    settings.data().restore(BackupFile.verify(backup), Revisions.KEEP);
-
-    settings.data().assignTo(ConfigReader.read(settings.config(), "a"));
-
-    NodeRecord stored = Identity.read(directory.resolve("a/a")).membership();
-    assertThat(stored.origin()).isEmpty();
-    assertThat(stored.ignored()).containsExactly(EmptyBackup.CLUSTER);
-    assertThat(directory.resolve("a/a/state/CURRENT")).doesNotExist();
+  void theFlagForWitnessesIsRefused() {
+    assertThatThrownBy(() -> settings("a", a, "--witnesses=a"))
+        .hasMessageContaining("Witnesses were removed");
   }
 
   @Test

@@ -95,18 +95,16 @@ class RestoreCommandTest {
   }
 
   @Test
-  void allNodesIgnoreTheReplacedClusterAndAWitnessGetsNoData(@TempDir Path directory)
-      throws IOException {
+  void allNodesIgnoreTheReplacedCluster(@TempDir Path directory) throws IOException {
     Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
-    String command =
-        "cluster restore %s --dir %s --nodes 3 --witnesses n3".formatted(backup, directory);
+    String command = "cluster restore %s --dir %s --nodes 3".formatted(backup, directory);
 
     assertThat(Main.commandLine().execute(command.split(" "))).isZero();
 
     for (String node : List.of("n1", "n2", "n3")) {
       NodeRecord stored = Identity.read(directory.resolve("data").resolve(node)).membership();
       assertThat(stored.ignored()).containsExactly(EmptyBackup.CLUSTER);
-      assertThat(stored.origin().isEmpty()).isEqualTo(node.equals("n3"));
+      assertThat(stored.origin()).isNotEmpty();
     }
   }
 

@@ -238,8 +238,7 @@ class EpochScenariosTest {
     void nextEpoch(long from, String... members) {
       Quorums quorums = Quorums.majority(List.of(members));
       SortedSet<String> none = new TreeSet<>();
-      epochs.add(
-          new Configuration(epochs.size(), from, quorums, new TreeSet<>(PROPOSERS), none, none));
+      epochs.add(new Configuration(epochs.size(), from, quorums, new TreeSet<>(PROPOSERS), none));
     }
 
     void enters(String name, int epoch) {

@@ -34,7 +34,7 @@ public interface NodeAdmin {
   /** Transfers leadership to a node that runs a proposer, which may be this node. */
   CompletionStage<LeaderTransfer> moveLeader(String to, Duration timeout);
 
-  /** Computes the digest of this node's replica. The node must not be a witness. */
+  /** Computes the digest of this node's replica. */
   CompletionStage<ReplicaDigest> digest(Duration timeout);
 
   // Chaos

@@ -77,8 +77,7 @@ public final class ClusterReader {
         problem -> entries.get(problem.index()).problem(problem.field(), problem.text()));
     if (ofEntries.isEmpty()) {
       checkAkkaPorts(entries);
-      (quorums == null ? MemberRules.problems(nodes) : MemberRules.problems(nodes, quorums))
-          .forEach(problem -> settings.problem(NODES, problem));
+      MemberRules.problems(nodes).forEach(problem -> settings.problem(NODES, problem));
     }
   }
 

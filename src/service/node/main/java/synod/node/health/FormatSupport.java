@@ -12,7 +12,7 @@ import synod.node.state.NodeCondition;
 
 /**
  * Whether an upgrade can be finalized, as a pure function of the members' reports. Every member
- * counts, including replicas and witnesses.
+ * counts, including replicas.
  *
  * @param current the cluster's {@link FormatVersion}
  * @param target the highest version that any member supports; at least {@code current}

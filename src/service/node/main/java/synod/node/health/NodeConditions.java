@@ -39,8 +39,7 @@ public final class NodeConditions {
             monitor.exceedsQuota(),
             disk.freeBytes(),
             replica.dataBytes(),
-            config.limits().quotaBytes(),
-            config.limits().lowSpaceBytes()),
+            config.limits().quotaBytes()),
         new NodeCondition.Memory(
             config.admission().heap(),
             monitor.replicaSize().indexBytes(),

@@ -44,7 +44,6 @@ public record MembershipPublishers(
         null,
         new TreeMap<>(),
         new TreeMap<>(),
-        List.of(),
-        null);
+        List.of());
   }
 }

@@ -1,11 +1,8 @@
 package synod.node.membership;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,7 +10,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import synod.log.Log;
 import synod.membership.Members;
@@ -22,13 +18,11 @@ import synod.node.config.HeapBudget;
 import synod.node.health.NodeEvent;
 import synod.node.runtime.NodeContext;
 import synod.node.state.AdmissionLimits;
-import synod.node.state.LogReserve;
 import synod.node.state.MemberHeaps;
 import synod.node.state.NodeCondition;
 import synod.node.state.Publisher;
 import synod.node.state.ReplicaSize;
 import synod.paxos.Quorums;
-import synod.paxos.Role;
 
 /**
  * Derives from the members' reports what this node may admit: the limits of the smallest heap,
@@ -62,23 +56,8 @@ final class PeerConditions {
     Map<String, NodeCondition> conditions = new TreeMap<>();
     view.verifiedReports()
         .forEach(report -> conditions.put(report.name(), NodeCondition.of(report)));
-    apply(members, conditions, votingDisks(members, view, conditions));
-  }
-
-  /**
-   * Publishes the limits that follow from the members' conditions.
-   *
-   * @param conditions the conditions of the members that answer, by name
-   * @param voting the disks among them that have a vote
-   */
-  void apply(
-      Members members,
-      Map<String, NodeCondition> conditions,
-      Map<String, NodeCondition.Space> voting) {
     SortedSet<String> refusing = refusingPuts(members.quorums(), conditions);
-    Optional<LogReserve> reserve = logReserve(members, voting);
-    Optional<String> reason =
-        reserve.map(LogReserve::reason).or(() -> whyNoPuts(refusing, conditions));
+    Optional<String> reason = whyNoPuts(refusing, conditions);
     AdmissionLimits before = limits.get();
     MemberHeaps heaps = before.heaps();
     for (Map.Entry<String, NodeCondition> member : conditions.entrySet()) {
@@ -86,8 +65,8 @@ final class PeerConditions {
       heaps = heaps.reported(member.getKey(), memory.heap(), members.nodes());
       warnOfSmallHeap(member.getKey(), memory);
     }
-    long results = resultLimit(members.nodesWith(Role.LEARNER), refusing, conditions);
-    limits.publish(new AdmissionLimits(reason, refusing, reserve, results, heaps));
+    long results = resultLimit(refusing, conditions);
+    limits.publish(new AdmissionLimits(reason, refusing, results, heaps));
     if (!reason.equals(before.whyNoPuts()) || !refusing.equals(before.overQuota())) {
       node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing, reason.orElse("")));
     }
@@ -119,68 +98,16 @@ final class PeerConditions {
   }
 
   /**
-   * Returns the limit on writes while a quorum needs a nearly full acceptor, and too few voters run
-   * for its log to be trimmed.
-   *
-   * @param voting the disks that have a vote and answer, by the name of their member
-   */
-  static Optional<LogReserve> logReserve(Members members, Map<String, NodeCondition.Space> voting) {
-    Quorums quorums = members.quorums();
-    Set<String> full = having(voting, NodeCondition.Space::nearlyFull);
-    if (full.isEmpty() || quorums.isPhase2(having(voting, space -> !space.nearlyFull()))) {
-      return Optional.empty();
-    }
-    Set<String> voters = new TreeSet<>(members.nodesWith(Role.LEARNER));
-    voters.retainAll(quorums.acceptors());
-    Set<String> missing = new TreeSet<>(voters);
-    missing.removeAll(voting.keySet());
-    voters.removeAll(missing);
-    if (quorums.blocksPhase1(voters)) {
-      return Optional.empty();
-    }
-    Set<String> withRoom =
-        having(voting, space -> !LogReserve.isReachedBy(space.freeBytes(), space.lowBytes()));
-    return Optional.of(
-        new LogReserve(
-            !quorums.isPhase2(withRoom),
-            String.format(
-                Locale.ROOT,
-                "the disk of %s is nearly full, and its log cannot be trimmed without %s: start or replace %2$s, or free or add disk space",
-                String.join(", ", full),
-                String.join(", ", missing))));
-  }
-
-  private static Map<String, NodeCondition.Space> votingDisks(
-      Members members, MembershipView view, Map<String, NodeCondition> conditions) {
-    Map<String, NodeCondition.Space> voting = new TreeMap<>();
-    conditions.forEach(
-        (name, condition) -> {
-          if (members.admits(name, requireNonNull(view.reports().get(name)).disk())) {
-            voting.put(name, condition.space());
-          }
-        });
-    return voting;
-  }
-
-  private static Set<String> having(
-      Map<String, NodeCondition.Space> disks, Predicate<NodeCondition.Space> condition) {
-    Set<String> names = new TreeSet<>(disks.keySet());
-    names.removeIf(name -> !condition.test(disks.get(name)));
-    return names;
-  }
-
-  /**
    * Returns how many bytes of results the sessions may store freely: the smallest quota of a
    * replica, or {@link #RESULTS_ON_FULL_DISKS} while full disks cause puts to be refused.
    */
-  static long resultLimit(
-      List<String> replicas, SortedSet<String> refusing, Map<String, NodeCondition> conditions) {
+  static long resultLimit(SortedSet<String> refusing, Map<String, NodeCondition> conditions) {
     long limit = Long.MAX_VALUE;
     for (Map.Entry<String, NodeCondition> member : conditions.entrySet()) {
       NodeCondition.Space space = member.getValue().space();
       if (space.nearlyFull() && refusing.contains(member.getKey())) {
         limit = Math.min(limit, RESULTS_ON_FULL_DISKS);
-      } else if (space.quotaBytes() > 0 && replicas.contains(member.getKey())) {
+      } else if (space.quotaBytes() > 0) {
         limit = Math.min(limit, space.quotaBytes());
       }
     }
@@ -230,11 +157,10 @@ final class PeerConditions {
 
   private void warnOfSmallHeap(String name, NodeCondition.Memory memory) {
     long heap = node.config().admission().heap();
-    long indexBytes = node.config().self().isWitness() ? 0 : memory.indexBytes();
     LongPredicate isSufficient =
         size ->
             HeapBudget.largestRequest(size) >= memory.maxRequestBytes()
-                && HeapBudget.indexLimit(size) > indexBytes;
+                && HeapBudget.indexLimit(size) > memory.indexBytes();
     if (!hasWarnedOfHeap && !name.equals(node.name()) && !isSufficient.test(heap)) {
       hasWarnedOfHeap = true;
       LOG.warn(

@@ -102,11 +102,6 @@ final class Admission {
     if (!(operation instanceof Operation.Write write)) {
       return Optional.empty();
     }
-    Optional<String> full =
-        inputs.limits().get().logReserve().flatMap(reserve -> reserve.refusal(write.command()));
-    if (full.isPresent()) {
-      return Optional.of(new Outcome.Refused(Reason.QUOTA_EXCEEDED, full.get()));
-    }
     MemberHeaps heaps = inputs.limits().get().heaps();
     long indexBytes = inputs.size().get().indexBytes();
     MemberHeaps.Heap smallest = heaps.smallest();
@@ -114,7 +109,7 @@ final class Admission {
     // Opening a session may use the reserved part of the memory budget, because a client needs a
     // session to delete keys.
     if (command instanceof Command.OpenSession
-        ? indexBytes >= HeapBudget.KEY_INDEX.of(heaps.smallestReplica().bytes())
+        ? indexBytes >= HeapBudget.KEY_INDEX.of(heaps.smallest().bytes())
         : heaps.isIndexFull(indexBytes)
             && (command instanceof Command.GrantLease || longestNewKey(command) > 0)) {
       return Optional.of(
@@ -147,7 +142,7 @@ final class Admission {
 
   /** Longer keys that exist already, for example after a restore, can still be overwritten. */
   private Optional<String> checkNewKeys(Command command) {
-    MemberHeaps.Heap heap = inputs.limits().get().heaps().smallestReplica();
+    MemberHeaps.Heap heap = inputs.limits().get().heaps().smallest();
     long limit = HeapBudget.largestKey(heap.bytes());
     long length =
         measurePuts(command, key -> key.length, Math::max) > limit ? longestNewKey(command) : 0;

@@ -146,10 +146,7 @@ public final class Requests {
    */
   public Optional<String> whyNotServing() {
     if (!config.has(Role.GATEWAY)) {
-      return Optional.of(
-          config.self().isWitness()
-              ? "this node is a witness, which stores no keys; send the request to another member"
-              : "this node runs no gateway; send the request to another member");
+      return Optional.of("this node runs no gateway; send the request to another member");
     }
     // The replica of such a node is no longer updated, and neither are its users and roles.
     MemberState membership = inputs.membership().get().state();

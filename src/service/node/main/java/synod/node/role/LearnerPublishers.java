@@ -11,7 +11,7 @@ import synod.node.state.ReplicaSize;
 import synod.node.state.ReplicaView;
 
 /**
- * The facts that the learner owns. A witness has no replica, and publishes only the first two.
+ * The facts that the learner owns.
  *
  * @param users the users and roles in the replica
  * @param commits how long the learner takes to apply and commit a batch of slots

@@ -66,7 +66,7 @@ public final class AccessKnowledge {
   /**
    * Whether this node has missed a change of the users for longer than {@link #USERS_LAG_MAX}. The
    * change does not matter if users are disabled both before and after it, because they then decide
-   * nothing. A witness, which stores no users, depends on that exception.
+   * nothing.
    */
   public boolean isOutdated() {
     NodeCondition.Users reported = elsewhere.get().required();

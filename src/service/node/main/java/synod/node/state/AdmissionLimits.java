@@ -13,17 +13,11 @@ import synod.node.config.NodeConfig;
  * @param whyNoPuts the limit that causes puts to be refused, and how to raise it; empty if they are
  *     accepted
  * @param overQuota the nodes that exceed their disk quota. Puts are refused while there are any
- * @param logReserve the limit on all writes; empty unless a needed log is nearly full and cannot be
- *     trimmed
  * @param resultLimit the {@link ReplicaView#resultBytes} above which sessions must acknowledge
  *     results sooner
  */
 public record AdmissionLimits(
-    Optional<String> whyNoPuts,
-    SortedSet<String> overQuota,
-    Optional<LogReserve> logReserve,
-    long resultLimit,
-    MemberHeaps heaps) {
+    Optional<String> whyNoPuts, SortedSet<String> overQuota, long resultLimit, MemberHeaps heaps) {
   public AdmissionLimits {
     overQuota = Collections.unmodifiableSortedSet(new TreeSet<>(overQuota));
   }
@@ -34,6 +28,6 @@ public record AdmissionLimits(
         MemberHeaps.UNKNOWN.reported(
             config.self().name(), config.admission().heap(), List.of(config.self()));
     return new AdmissionLimits(
-        Optional.empty(), Collections.emptySortedSet(), Optional.empty(), Long.MAX_VALUE, heaps);
+        Optional.empty(), Collections.emptySortedSet(), Long.MAX_VALUE, heaps);
   }
 }

@@ -4,22 +4,20 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import synod.membership.Member;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 
 /**
- * The heap sizes of the cluster's members. Every member holds every log entry, and every replica
- * holds the whole key index, so the smallest heaps determine what may be admitted. A member that is
- * down still counts, because it must be able to catch up.
+ * The heap sizes of the cluster's members. Every member holds every log entry and the whole key
+ * index, so the smallest heap determines what may be admitted. A member that is down still counts,
+ * because it must be able to catch up.
  *
  * @param bytes the usable heap of each member that has reported it, by name
- * @param smallest the heap that limits the size of a request
- * @param smallestReplica the heap that limits the key index
+ * @param smallest the heap that limits the size of a request and of the key index
  */
-public record MemberHeaps(Map<String, Long> bytes, Heap smallest, Heap smallestReplica) {
-  static final MemberHeaps UNKNOWN = new MemberHeaps(Map.of(), Heap.UNLIMITED, Heap.UNLIMITED);
+public record MemberHeaps(Map<String, Long> bytes, Heap smallest) {
+  static final MemberHeaps UNKNOWN = new MemberHeaps(Map.of(), Heap.UNLIMITED);
 
   /** A member's usable heap, in bytes. */
   public record Heap(String member, long bytes) {
@@ -36,17 +34,12 @@ public record MemberHeaps(Map<String, Long> bytes, Heap smallest, Heap smallestR
     Map<String, Long> known = new HashMap<>(bytes);
     known.put(member, heap);
     known.keySet().retainAll(members.stream().map(Member::name).toList());
-    return new MemberHeaps(
-        Map.copyOf(known),
-        least(members.stream(), known),
-        least(members.stream().filter(node -> !node.isWitness()), known));
-  }
-
-  private static Heap least(Stream<Member> members, Map<String, Long> known) {
-    return members
-        .map(node -> new Heap(node.name(), known.getOrDefault(node.name(), Long.MAX_VALUE)))
-        .min(Comparator.comparingLong(Heap::bytes))
-        .orElse(Heap.UNLIMITED);
+    Heap least =
+        members.stream()
+            .map(node -> new Heap(node.name(), known.getOrDefault(node.name(), Long.MAX_VALUE)))
+            .min(Comparator.comparingLong(Heap::bytes))
+            .orElse(Heap.UNLIMITED);
+    return new MemberHeaps(Map.copyOf(known), least);
   }
 
   /** Returns the {@link HeapBudget#bufferBytes} of the smallest heap, which may be this node's. */
@@ -59,20 +52,20 @@ public record MemberHeaps(Map<String, Long> bytes, Heap smallest, Heap smallestR
    * If all members use this room, the index is still small enough to be loaded at a restart.
    */
   public long roomForPendingKeys(long indexBytes) {
-    return (HeapBudget.loadableIndex(smallestReplica.bytes()) - indexBytes) / (bytes.size() + 1);
+    return (HeapBudget.loadableIndex(smallest.bytes()) - indexBytes) / (bytes.size() + 1);
   }
 
   public boolean isIndexFull(long indexBytes) {
-    return indexBytes >= smallestReplica.indexLimit();
+    return indexBytes >= smallest.indexLimit();
   }
 
   /** Explains to a client or operator which limit a full index has reached, and how to raise it. */
   public String describeFullIndex(long indexBytes) {
     return "the key index has reached its limit of "
-        + (smallestReplica.indexLimit() >> 20)
+        + (smallest.indexLimit() >> 20)
         + " MiB, so new keys and leases are refused. Delete keys and compact the history, or raise the limit on "
-        + smallestReplica.member()
+        + smallest.member()
         + ": "
-        + HeapBudget.adviceForIndex(smallestReplica.bytes(), indexBytes);
+        + HeapBudget.adviceForIndex(smallest.bytes(), indexBytes);
   }
 }

@@ -45,16 +45,9 @@ public record NodeCondition(
    * @param overQuota whether the data has exceeded the quota, and not yet dropped to 10% below it
    * @param dataBytes the size that counts against the quota
    * @param quotaBytes 0 for no quota
-   * @param lowBytes the free space below which the acceptor refuses all values; 0 if there is no
-   *     such limit
    */
   public record Space(
-      boolean nearlyFull,
-      boolean overQuota,
-      long freeBytes,
-      long dataBytes,
-      long quotaBytes,
-      long lowBytes) {}
+      boolean nearlyFull, boolean overQuota, long freeBytes, long dataBytes, long quotaBytes) {}
 
   /** The node's heap, and the sizes that it expects the other members to support, in bytes. */
   public record Memory(long heap, long indexBytes, int maxRequestBytes) {}
@@ -140,7 +133,6 @@ public record NodeCondition(
                     .optional(
                         each.nomination, (end, own) -> end.varint(own.rank).string(own.founder)))
         .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
-        .varint(space.lowBytes)
         .list(hangingFiles, ByteWriter::string)
         .toBytes();
   }
@@ -154,11 +146,7 @@ public record NodeCondition(
     ByteReader from = new ByteReader(report.condition());
     String failure = from.string();
     String trouble = from.string();
-    boolean nearlyFull = from.bool();
-    boolean overQuota = from.bool();
-    long freeBytes = from.varint();
-    long dataBytes = from.varint();
-    long quotaBytes = from.varint();
+    Space space = new Space(from.bool(), from.bool(), from.varint(), from.varint(), from.varint());
     Memory memory = new Memory(from.varint(), from.varint(), from.intVarint());
     Software software = new Software(from.string(), from.intVarint(), from.intVarint());
     List<String> differing = from.list(ByteReader::string);
@@ -170,7 +158,6 @@ public record NodeCondition(
         from.optional(
             in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
     List<Refusing> refusing = from.list(in -> new Refusing(in.string(), in.string()));
-    Space space = new Space(nearlyFull, overQuota, freeBytes, dataBytes, quotaBytes, from.varint());
     // A condition of release 1.1.0 ends here.
     List<String> hangingFiles = from.remaining() == 0 ? List.of() : from.list(ByteReader::string);
     return new NodeCondition(

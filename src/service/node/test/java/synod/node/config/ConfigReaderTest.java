@@ -219,19 +219,17 @@ class ConfigReaderTest {
   }
 
   @Test
-  void aClusterWithoutAProposerOrVoterIsRefused() {
+  void aClusterWithoutAProposerIsRefused() {
     assertThat(
             problems(
                 """
                 synod.security.allow-insecure = on
                 synod.cluster.acceptors = [n1], synod.cluster.seed-nodes = [n1]
                 synod.cluster.nodes = [
-                  { name = n1, host = h, peer-port = 1, client-port = 2, roles = [acceptor] }
+                  { name = n1, host = h, peer-port = 1, client-port = 2, roles = [acceptor, learner, gateway] }
                 ]
                 """))
-        .satisfiesExactly(
-            problem -> assertThat(problem).contains("no node is a voter"),
-            problem -> assertThat(problem).contains("no node has the role proposer"));
+        .satisfiesExactly(problem -> assertThat(problem).contains("no node has the role proposer"));
   }
 
   @Test
@@ -262,8 +260,17 @@ class ConfigReaderTest {
   }
 
   @Test
+  void aWitnessIsRefused() {
+    assertThat(problems(two("h", 1, "[acceptor]")))
+        .singleElement()
+        .asString()
+        .startsWith("synod.cluster.nodes[1].roles: n2 has only the role acceptor")
+        .contains("witnesses were removed");
+  }
+
+  @Test
   void aProblemOfANodeNamesTheLineOfThatNode() {
-    assertThat(problems(two("other", 11, "[acceptor]")))
+    assertThat(problems(two("other", 11, "[acceptor, learner, gateway]")))
         .singleElement()
         .asString()
         .startsWith("synod.cluster.nodes[1].peer-port: other:11 is n1's peer port")
@@ -279,7 +286,7 @@ class ConfigReaderTest {
                 synod.security.allow-insecure = on
                 synod.cluster.acceptors = [a, p], synod.cluster.seed-nodes = [a, p]
                 synod.cluster.nodes = [
-                  { name = a, host = h, peer-port = 1, client-port = 2, roles = [acceptor] }
+                  { name = a, host = h, peer-port = 1, client-port = 2, roles = [acceptor, learner, gateway] }
                   { name = p, host = h, peer-port = 3, client-port = 4, roles = [acceptor, proposer, learner, gateway] }
                   { name = l, host = h, peer-port = 5, client-port = 6, roles = [learner] }
                 ]
@@ -289,7 +296,7 @@ class ConfigReaderTest {
     assertThat(copy.self().roles()).containsExactly(Role.LEARNER);
     assertThat(copy.nodes())
         .extracting(Member::kind)
-        .containsExactly(Member.Kind.WITNESS, Member.Kind.VOTER, Member.Kind.REPLICA);
+        .containsExactly(Member.Kind.VOTER, Member.Kind.VOTER, Member.Kind.REPLICA);
     assertThat(copy.quorums().phase2()).isEqualTo(2);
   }
 
@@ -312,7 +319,7 @@ class ConfigReaderTest {
     assertThat(fingerprint("synod.timing.request-timeout = 1 s")).isEqualTo(fingerprint);
     assertThat(fingerprint("synod.cluster.name = other")).isNotEqualTo(fingerprint);
     assertThat(fingerprint("synod.cluster.quorum.phase1 = 4")).isEqualTo(fingerprint);
-    assertThat(fingerprint(two("h", 1, "[acceptor]"))).isEqualTo(fingerprint);
+    assertThat(fingerprint(two("h", 1, "[acceptor, learner, gateway]"))).isEqualTo(fingerprint);
   }
 
   @ParameterizedTest

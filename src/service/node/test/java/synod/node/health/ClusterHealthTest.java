@@ -73,7 +73,7 @@ class ClusterHealthTest {
               List.of());
       RoleProgress progress =
           new RoleProgress(
-              0, applied, applied, applied, 1, Ballot.NONE, leads, true, accepts, true, null);
+              0, applied, applied, applied, Ballot.NONE, leads, true, accepts, true, null);
       return new PeerReport(
           self,
           1,

@@ -17,7 +17,7 @@ import synod.node.state.NodeCondition;
 
 class NodeConditionTest {
   private static final NodeCondition.Space SPACE =
-      new NodeCondition.Space(true, false, Long.MAX_VALUE, 2, 3, 64);
+      new NodeCondition.Space(true, false, Long.MAX_VALUE, 2, 3);
   private static final NodeCondition.Memory MEMORY =
       new NodeCondition.Memory(4, 5, Integer.MAX_VALUE);
   private static final NodeCondition.Software SOFTWARE = new NodeCondition.Software("1.2.3", 6, 5);

@@ -89,10 +89,6 @@ public final class EtcdError extends RuntimeException {
   public static final EtcdError TOO_FEW_STARTED =
       of(Code.FAILED_PRECONDITION, "re-configuration failed due to not enough started members");
   public static final EtcdError NO_LEADER = of(Code.UNAVAILABLE, "no leader");
-
-  /** etcd's clients repeat even a write at another endpoint after exactly this error. */
-  static final EtcdError NOT_FOR_LEARNER = of(Code.UNAVAILABLE, "rpc not supported for learner");
-
   public static final EtcdError STOPPED = of(Code.UNAVAILABLE, "server stopped");
 
   /**

@@ -41,7 +41,6 @@ public final class SnapshotHandler {
     Operation read = options.read(target, new Query.Revisions());
     boolean isSalvage =
         read instanceof Operation.StaleRead
-            && !nodeApi.config().self().isWitness()
             && nodeApi.monitor().summary().membership().kind().isIsolated();
     return (isSalvage ? CompletableFuture.completedFuture(0L) : awaitState(read, timeout))
         .thenComposeAsync(

@@ -10,7 +10,6 @@ import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
-import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.node.NodeApi;
@@ -54,9 +53,6 @@ public final class StatusHandler {
    * same checksum.
    */
   public CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
-    if (nodeApi.config().self().isWitness()) {
-      throw new Problem(Problem.Type.UNAVAILABLE, nodeApi.requests().whyNotServing().orElseThrow());
-    }
     Duration timeout = options.longTimeout(request, target);
     return AdminAnswers.of("learner", nodeApi.admin().digest(timeout))
         .thenApply(digest -> Json.response(200, Digest.of(digest)));

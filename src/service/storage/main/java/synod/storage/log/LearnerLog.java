@@ -112,18 +112,13 @@ public final class LearnerLog implements ChosenLog {
     release(Math.min(Math.min(trimmedBelow, releasableBelow), range.upTo() + 1), false);
   }
 
-  /** The acceptor's trim point, which may not be durable yet. */
-  public synchronized long trimmedBelow() {
-    return trimmedBelow;
-  }
-
   /**
    * Reports that the learner no longer needs the values below a slot. A node that votes keeps them
-   * until its acceptor has trimmed them, because a witness cannot use a snapshot instead, and
-   * because a witness may hold their only copy.
+   * until its acceptor has trimmed them, so that a peer that lags can fetch these values instead of
+   * a whole snapshot.
    *
    * @param below at most one more than the last slot that is durable in the learner's state
-   * @param votes whether this node is a witness, or its acceptor has a vote
+   * @param votes whether this node's acceptor has a vote
    */
   public synchronized void releaseApplied(long below, boolean votes) {
     if (votes) {
