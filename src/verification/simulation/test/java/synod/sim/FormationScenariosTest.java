@@ -1,12 +1,9 @@
 package synod.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import synod.membership.BootstrapResult;
-import synod.membership.BootstrapResult.Status;
 import synod.sim.base.Swarm;
 import synod.sim.node.Mutant;
 import synod.sim.node.SimDisk;
@@ -24,9 +21,8 @@ class FormationScenariosTest {
   private SimNode b;
   private SimNode c;
 
-  private void start(long seed, String... witnesses) {
-    script =
-        new Script(seed, Mutant.NONE, false, List.of("a", "b", "c"), List.of(), List.of(witnesses));
+  private void start(long seed) {
+    script = new Script(seed, Mutant.NONE, false, List.of("a", "b", "c"), List.of());
     a = script.sim.node("a");
     b = script.sim.node("b");
     c = script.sim.node("c");
@@ -83,29 +79,6 @@ class FormationScenariosTest {
       a.start();
       script.write(c, "first");
     }
-  }
-
-  /** If a then lost its disk, only the witness would hold the writes, and it has no keys. */
-  @Test
-  void aBootstrapNeedsASecondVoterButNotTheWitness() {
-    start(1, "c");
-    script.isolate(b);
-    script.isolate(c);
-    script.pass(TRYING);
-    assertThat(a.view().state().problem().orElse(""))
-        .contains("2 acceptors are up, including two voters");
-
-    script.reconnect(c);
-    script.pass(TRYING);
-    assertThat(a.view().state().problem().orElse("")).doesNotContain("bootstrap");
-    BootstrapResult refusal = script.bootstrap(a);
-    assertThat(refusal.status()).isEqualTo(Status.REFUSED);
-    assertThat(refusal.detail()).contains("a is the only voter").endsWith("Start b");
-
-    script.isolate(c);
-    script.reconnect(b);
-    script.pass(TRYING);
-    assertThat(script.bootstrap(a).status()).isEqualTo(Status.FORMED);
   }
 
   private void formWithoutTheThird(SimNode one, SimNode other) {

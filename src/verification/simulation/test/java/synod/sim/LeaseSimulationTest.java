@@ -33,7 +33,7 @@ class LeaseSimulationTest {
   private final List<Lease> leases = new ArrayList<>();
 
   private void start(long seed) {
-    script = new Script(seed, Mutant.NONE, false, NAMES, List.of(), List.of());
+    script = new Script(seed, Mutant.NONE, false, NAMES, List.of());
     nodes = NAMES.stream().map(script.sim::node).toList();
     script.write(nodes.get(0), "first");
     process = ClientProcess.withoutFaults(script.sim, "app");

@@ -55,7 +55,7 @@ class OutgrownDiskTest {
 
   private void run(Consumer<List<SimNode>> body) {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      script = new Script(seed, Mutant.NONE, false, List.of("a", "b", "c"), List.of(), List.of());
+      script = new Script(seed, Mutant.NONE, false, List.of("a", "b", "c"), List.of());
       a = script.sim.node("a");
       b = script.sim.node("b");
       c = script.sim.node("c");

@@ -77,8 +77,7 @@ final class HttpLoad implements TortureLoad {
     StoreClient client =
         new StoreClient(
             name, newHttp(), history, shared.acknowledged(), shared.tally(), timeouts, random);
-    return new TortureClient(
-        client, shared.lab()::replicas, shared.availability(), registers, random);
+    return new TortureClient(client, shared.lab()::nodes, shared.availability(), registers, random);
   }
 
   /** Creates a separate HTTP client, so that each test client has its own connections. */
@@ -100,6 +99,6 @@ final class HttpLoad implements TortureLoad {
   public void check(RunReport report) throws IOException {
     lock.addTo(report);
     report.checkHistory(historyFile);
-    report.auditDisks(shared.lab().replicas(), shared.acknowledged());
+    report.auditDisks(shared.lab().nodes(), shared.acknowledged());
   }
 }

@@ -59,7 +59,6 @@ import synod.torture.machine.Lab;
       "                   again, or the reverse; also with kill -9 of another node in the middle",
       "  frozen           a machine is frozen, replaced, and then continues; it must not serve, and must stop",
       "  growth           the cluster shrinks to one member and grows again; that member then restarts on a copy from before the growth",
-      "  witness          a witness replaces a voter; then the witness and a voter lose their disks, one after the other",
       "  turnover         all five machines are replaced one after the other, then the cluster shrinks to three and grows again",
       "  turnover-kill    the same with kill -9 of another node in each of these changes",
       "  roles            chaos stops single roles continuously, alongside all other faults",

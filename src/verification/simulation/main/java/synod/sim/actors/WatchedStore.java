@@ -73,9 +73,7 @@ final class WatchedStore implements OrderedStore {
 
   private void make(List<Change> changes) {
     store.commit(changes);
-    if (!host.isWitness()) {
-      host.sim().watch().compared(host, new KvStateMachine(store));
-    }
+    host.sim().watch().compared(host, new KvStateMachine(store));
     if (host.sim().random().nextInt(20) == 0) {
       store.flush();
     }

@@ -86,7 +86,6 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
         swarm.acceptors(),
         swarm.learners(),
         swarm.spares(),
-        swarm.witnesses(),
         swarm.quorums(),
         swarm.settings(),
         net(swarm.net()),

@@ -20,7 +20,6 @@ import synod.paxos.Quorums;
  * @param learners names of additional nodes that only learn and serve clients
  * @param spares names of additional nodes that run all roles but aren't initial acceptors; empty if
  *     the membership doesn't change
- * @param witnesses names of the acceptors and spares that have no replica
  * @param faults the mean time between two faults of each enabled kind, in nanoseconds
  * @param changes the number of chosen membership changes after which the faults end
  * @param pace the mean time that a client waits between two operations, in nanoseconds
@@ -30,7 +29,6 @@ public record Swarm(
     List<String> acceptors,
     List<String> learners,
     List<String> spares,
-    List<String> witnesses,
     Quorums quorums,
     PaxosSettings settings,
     Net net,
@@ -169,7 +167,6 @@ public record Swarm(
         acceptors,
         names("z", random.nextInt(6) == 0 ? 1 : 0),
         List.of(),
-        List.of(),
         new Quorums(acceptors, q1, q2),
         settings(random),
         net(random),
@@ -223,7 +220,6 @@ public record Swarm(
         acceptors,
         learners,
         others,
-        witnesses,
         quorums,
         roomier,
         net,
@@ -255,7 +251,6 @@ public record Swarm(
         few,
         List.of(),
         spares.subList(0, Math.min(spares.size(), 1 + spares.size() / 4)),
-        witnesses.stream().filter(name -> few.contains(name) || spares.contains(name)).toList(),
         fits ? quorums : new Quorums(few, 2, 2),
         settings,
         net,
@@ -266,37 +261,6 @@ public record Swarm(
         2,
         Math.min(keys, 2),
         500 * MILLI * fewClients / fewOperations,
-        commitBytes,
-        snapshots);
-  }
-
-  /**
-   * Returns a copy of these parameters in which the third and fifth acceptor and the first spare
-   * are witnesses, as far as they exist and the other acceptors can still trim the log.
-   */
-  public Swarm withWitnesses() {
-    List<String> names = new ArrayList<>();
-    for (String name : List.of("n3", "n5")) {
-      if (acceptors.contains(name) && names.size() + 1 < quorums.phase1()) {
-        names.add(name);
-      }
-    }
-    spares.stream().findFirst().ifPresent(names::add);
-    return new Swarm(
-        acceptors,
-        learners,
-        spares,
-        names,
-        quorums,
-        settings,
-        net,
-        disk,
-        faults,
-        clients,
-        operations,
-        changes,
-        keys,
-        pace,
         commitBytes,
         snapshots);
   }

@@ -356,6 +356,6 @@ public final class EtcdWorkload implements TortureLoad {
     findings.problems().forEach(report::problem);
     // The on-disk history is compacted, so writes are verified by the final range reads instead of
     // being looked up individually.
-    report.auditDisks(shared.lab().replicas(), new Acknowledged());
+    report.auditDisks(shared.lab().nodes(), new Acknowledged());
   }
 }

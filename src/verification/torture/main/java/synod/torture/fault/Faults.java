@@ -26,7 +26,6 @@ import static synod.torture.machine.FaultKind.TURNOVER;
 import static synod.torture.machine.FaultKind.TURNOVER_KILL;
 import static synod.torture.machine.FaultKind.VANISH;
 import static synod.torture.machine.FaultKind.WIPE_ALL;
-import static synod.torture.machine.FaultKind.WITNESS;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +80,6 @@ public final class Faults {
     faults.addMembers("grow and shrink", MemberFaults::growAndShrink);
     faults.add(FROZEN, "", fault -> new MemberFaults(fault, false).replaceFrozen());
     faults.add(GROWTH, "", fault -> new MemberFaults(fault, false).growFromOne());
-    faults.add(WITNESS, "", fault -> new MemberFaults(fault, false).useWitness());
     faults.add(TURNOVER, "", fault -> new MemberFaults(fault, false).turnOver());
     faults.add(TURNOVER_KILL, "", fault -> new MemberFaults(fault, true).turnOver());
     machines.clocks().ifPresent(clocks -> faults.addClocks(new ClockFaults(lab, clocks)));

@@ -103,7 +103,7 @@ final class HostileFaults {
     ByteString value = ByteString.copyFrom(new byte[1_000_000]);
     Injection.ask(
         "a large value is written",
-        fault.lab().replicas(),
+        fault.lab().nodes(),
         node -> post(fault, node, "put", Map.of("key", base64(PREFIX), "value", base64(value))));
     byte[] read = RangeRequest.newBuilder().setKey(PREFIX).build().toByteArray();
     Effect effect =
@@ -122,7 +122,7 @@ final class HostileFaults {
               .toList();
       Injection.ask(
           "keys are written",
-          fault.lab().replicas(),
+          fault.lab().nodes(),
           node -> post(fault, node, "txn", Map.of("success", puts)));
     }
     byte[] messages = watches(WATCHES);
@@ -145,9 +145,7 @@ final class HostileFaults {
   private static void deleteKeys(Injection fault) {
     Map<String, String> range = Map.of("key", base64(PREFIX), "range_end", base64(PREFIX_END));
     Injection.ask(
-        "keys are deleted",
-        fault.lab().replicas(),
-        node -> post(fault, node, "deleterange", range));
+        "keys are deleted", fault.lab().nodes(), node -> post(fault, node, "deleterange", range));
   }
 
   private static HttpAnswer post(

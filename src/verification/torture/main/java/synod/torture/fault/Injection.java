@@ -164,10 +164,7 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
   /** Creates a new key through one of the nodes, and returns its path once it is acknowledged. */
   String writeMarker(List<LocalNode> nodes) {
     String marker = "/v1/kv/marker-" + Long.toHexString(random.nextLong());
-    ask(
-        "a write succeeds",
-        nodes.stream().filter(node -> !node.config().isWitness()).toList(),
-        node -> send(node, "PUT", marker, WRITE_TIMEOUT).requireOk());
+    ask("a write succeeds", nodes, node -> send(node, "PUT", marker, WRITE_TIMEOUT).requireOk());
     return marker;
   }
 
@@ -206,7 +203,7 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
   private void requireRefusal(LocalNode node, String why, String method, String path) {
     try {
       int status = send(node, method, path, PROBE_TIMEOUT).status();
-      if (status < 500 && !node.config().isWitness()) {
+      if (status < 500) {
         throw new CommandFailedException(
             "%s %s, but answered %s %s with %d; see %s"
                 .formatted(node.name(), why, method, path, status, node.log()));

@@ -106,37 +106,10 @@ final class MemberFaults {
     RepairFaults repairs = new RepairFaults(fault);
     fault.writeMarker(List.of(first));
     Path copy = repairs.copyOf(first);
-    join(leaving.size(), false);
+    join(leaving.size());
     boolean caughtUp = repairs.rollBack(first, copy, outage);
     Effect grown = effect(leaving, "; " + first.name() + " caught up from its copy");
     return new Effect(grown.occurred() && caughtUp, grown.evidence());
-  }
-
-  /**
-   * Replaces a voter with a witness. The witness and then a voter lose their disks, and the other
-   * members must serve writes meanwhile. Finally, a new voter replaces the witness.
-   */
-  Effect useWitness() {
-    List<LocalNode> nodes = fault.shuffledNodes();
-    LocalNode old = nodes.get(0);
-    Outage outage = Outage.draw(fault, Outage.values());
-    fault.hold("in place of " + old.name() + outage.remark(), 0);
-    LocalNode witness = join(1, true).get(0);
-    shrink(List.of(old));
-    RepairFaults repairs = new RepairFaults(fault);
-    boolean repaired = repairs.wipe(witness, outage);
-    // With these nodes down, every quorum includes the witness.
-    List<LocalNode> absent = nodes.subList(2, 1 + lab.size() / 2);
-    absent.forEach(LocalNode::kill);
-    repaired &= repairs.wipe(nodes.get(1), Outage.NONE);
-    absent.forEach(lab::start);
-    lab.awaitServing(lab.nodes());
-    join(1, false);
-    shrink(List.of(witness));
-    String wiped =
-        "; the witness %s and %s were wiped".formatted(witness.name(), nodes.get(1).name());
-    Effect replaced = effect(List.of(old, witness), wiped);
-    return new Effect(replaced.occurred() && repaired, replaced.evidence());
   }
 
   /** Adds members and then removes members, or vice versa. */
@@ -178,17 +151,17 @@ final class MemberFaults {
   }
 
   private void replace(LocalNode old) {
-    join(1, false, old);
+    join(1, old);
     dismiss(List.of(old));
   }
 
   private void resize(List<LocalNode> leaving, boolean growsFirst) {
     if (growsFirst) {
-      join(STEP, false);
+      join(STEP);
       shrink(leaving);
     } else {
       shrink(leaving);
-      join(STEP, false);
+      join(STEP);
     }
   }
 
@@ -208,8 +181,8 @@ final class MemberFaults {
    *
    * @param leaving members that are about to be removed, and that may be down
    */
-  private List<LocalNode> join(int count, boolean isWitness, LocalNode... leaving) {
-    List<LocalNode> joined = Stream.generate(() -> lab.listNew(isWitness)).limit(count).toList();
+  private List<LocalNode> join(int count, LocalNode... leaving) {
+    List<LocalNode> joined = Stream.generate(lab::listNew).limit(count).toList();
     joined.forEach(lab::start);
     joined.forEach(node -> fault.awaitState(node, "finds the cluster", s -> !s.equals("forming")));
     change(

@@ -31,7 +31,6 @@ public enum FaultKind {
   MEMBERS,
   FROZEN,
   GROWTH,
-  WITNESS,
   TURNOVER,
   TURNOVER_KILL,
   ROLES;

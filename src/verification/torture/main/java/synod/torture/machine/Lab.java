@@ -121,17 +121,17 @@ public final class Lab implements AutoCloseable {
    * Sets up a new machine and lists its node in the configuration of all members, which admit the
    * node once it has been started.
    */
-  public LocalNode listNew(boolean isWitness) {
+  public LocalNode listNew() {
     String name = newMachine();
-    Set<Role> roles = isWitness ? Set.of(Role.ACCEPTOR) : EnumSet.allOf(Role.class);
-    Member added = member(name, machines.ports(1).get(0), roles);
+    Member added = member(name, machines.ports(1).get(0));
     list(Stream.concat(nodes().stream().map(LocalNode::config), Stream.of(added)).toList());
     return cluster().node(name);
   }
 
-  private Member member(String name, Ports ports, Set<Role> roles) {
+  private Member member(String name, Ports ports) {
     Member.EtcdPort etcd = new Member.EtcdPort(ports.etcd(), true);
-    return new Member(name, machines.host(name), ports.akka(), ports.http(), etcd, roles);
+    return new Member(
+        name, machines.host(name), ports.akka(), ports.http(), etcd, EnumSet.allOf(Role.class));
   }
 
   private void list(List<Member> members) {
@@ -198,7 +198,7 @@ public final class Lab implements AutoCloseable {
    */
   public LocalNode twin(LocalNode node, List<LocalNode> peers) {
     Path home = directory.resolve("twins").resolve(++twins + "-" + node.name());
-    Member twin = member(node.name(), Ports.free(1).get(0), node.config().roles());
+    Member twin = member(node.name(), Ports.free(1).get(0));
     configure(home, Stream.concat(peers.stream().map(LocalNode::config), Stream.of(twin)).toList());
     Shell.files(home + " can't be written", () -> Files.createDirectories(home.resolve("data")));
     return LocalCluster.open(home, launcher()).node(node.name());
@@ -288,11 +288,6 @@ public final class Lab implements AutoCloseable {
 
   public List<LocalNode> nodes() {
     return cluster().nodes();
-  }
-
-  /** The nodes that serve clients, which are all nodes except a witness. */
-  public List<LocalNode> replicas() {
-    return nodes().stream().filter(node -> !node.config().isWitness()).toList();
   }
 
   /** Returns the normal number of nodes. The actual number may differ during membership changes. */

@@ -39,8 +39,7 @@ public final class Machines {
           FaultKind.OLD_DISK,
           FaultKind.CLONED_DISK,
           FaultKind.FOREIGN_DISK,
-          FaultKind.GROWTH,
-          FaultKind.WITNESS);
+          FaultKind.GROWTH);
 
   private final String runName = "synod-" + ProcessHandle.current().pid();
   private final Set<FaultKind> wanted;
