@@ -196,15 +196,6 @@ class SharedHomeIT {
   }
 
   @Test
-  void theChoiceThatAnOlderReleaseHasStoredStartsNoFailures() throws IOException {
-    hosts("n1 lab1");
-    succeed("install");
-    Files.createFile(home.resolve("synod-n1/etc/chaos"));
-
-    assertThat(succeed("install")).contains("chaos allowed");
-  }
-
-  @Test
   void theStatusComesFromTheNodeAndNotFromItsLog() throws IOException {
     script("package/scripts/synod", NODE.replace("exit 0", "{ test ! -e ~/no-quorum; exit; }"));
     hosts("n1 lab1");

@@ -24,7 +24,6 @@ import synod.node.health.AkkaStatus;
 import synod.node.health.NodeMonitor;
 import synod.node.message.MalformedMessage;
 import synod.node.message.RoleMessage;
-import synod.node.peer.channel.OlderRelease;
 import synod.node.peer.channel.PeerTraffic;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -125,21 +124,6 @@ class AkkaTransportIT {
 
       await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
       assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();
-      assertServes(cluster, List.of("n1", "n2"));
-    }
-  }
-
-  @Test
-  void noRouteIsConfirmedToOrFromAnOlderRelease() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
-      awaitRoutes(cluster, List.of("n1", "n2"));
-
-      // Like release 1.1.0, n2 keeps asking for routes and would answer n1's questions.
-      OlderRelease.pretend(status(cluster, "n1").peers().get("n2"));
-
-      await(() -> !route(cluster, "n1", "n2").usesAkka(), "n1 falls back to the channel");
-      await(() -> !route(cluster, "n2", "n1").usesAkka(), "n2 falls back to the channel");
-      assertThat(route(cluster, "n1", "n2").reason()).isEqualTo("n2 runs an older release");
       assertServes(cluster, List.of("n1", "n2"));
     }
   }

@@ -51,7 +51,7 @@ class EveryCommandTest {
   void theCommandsOfTheFirstFormatAreFinal() {
     assertThat(Stream.of(CommandKind.values()).filter(kind -> kind.formatVersion() <= 1))
         .map(kind -> kind.code() + "=" + kind)
-        .as("the commands that release 1.1.0 knows; a new command needs a later format version")
+        .as("the commands of format 1; a new command needs a later format version")
         .containsExactlyInAnyOrder(
             ("1=PUT 2=DELETE 3=OPEN_SESSION 4=KEEP_ALIVE 5=CLOSE_SESSION 6=RAISE_VERSION 7=COMPACT"
                     + " 8=REPORT_STATE 10=TRANSACT 11=GRANT_LEASE 12=RENEW_LEASES 13=REVOKE_LEASE"

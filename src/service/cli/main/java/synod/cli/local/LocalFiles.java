@@ -106,7 +106,7 @@ public record LocalFiles(Path directory) {
   private boolean isCopied(String node) throws IOException {
     try {
       return Collections.disjoint(Files.readAllLines(origin(node)), directoryIds());
-    } catch (NoSuchFileException stoppedOrStartedByAnOlderRelease) {
+    } catch (NoSuchFileException stopped) {
       return false;
     }
   }

@@ -59,10 +59,7 @@ final class Settings {
     return problems;
   }
 
-  /**
-   * Returns the likely mistakes that do not prevent a start, because earlier releases accepted
-   * them.
-   */
+  /** Returns the likely mistakes that do not prevent a start. */
   List<String> warnings() {
     return warnings;
   }

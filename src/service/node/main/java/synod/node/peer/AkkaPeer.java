@@ -17,9 +17,8 @@ import synod.node.state.NodeCondition;
  * @param address the host that the cluster has recorded, with the Akka port that the peer reports
  * @param hasJoined whether the peer is in an Akka cluster, or is founding one
  * @param ticket the ticket that the peer has issued to this node
- * @param usesJackson whether the peer {@linkplain PeerTraffic#usesJackson can have a route}
  */
-record AkkaPeer(String name, Address address, boolean hasJoined, long ticket, boolean usesJackson) {
+record AkkaPeer(String name, Address address, boolean hasJoined, long ticket) {
   /** Returns the peers that answer and to which the channel is up, sorted by name. */
   static List<AkkaPeer> all(NodeContext node, PeerChannels channels) {
     MembershipView view = node.membership().get();
@@ -36,9 +35,7 @@ record AkkaPeer(String name, Address address, boolean hasJoined, long ticket, bo
           && channel.process() == report.process()) {
         String host = Hosts.bracketed(route.address().host());
         Address address = new Address("akka", node.config().clusterName(), host, akka.port());
-        peers.add(
-            new AkkaPeer(
-                report.name(), address, akka.hasJoined(), channel.ticket(), channel.usesJackson()));
+        peers.add(new AkkaPeer(report.name(), address, akka.hasJoined(), channel.ticket()));
       }
     }
     return peers;

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import synod.log.Log;
 import synod.node.message.RoleMessage;
-import synod.node.peer.channel.PeerChannels;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Role;
@@ -31,9 +30,6 @@ import synod.paxos.Role;
  * <p>The Receptionist lists only members of this node's Akka cluster, which admits no restarted
  * node at its old address while another member is silent. Akka's remoting needs no membership, so a
  * directory that has not been found in time is asked at its well-known path.
- *
- * <p>A node of release 1.1.0 encodes Paxos messages differently. It is neither asked nor answered,
- * so the peer channel carries its messages in both directions.
  */
 final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
   static final String NAME = "roles";
@@ -133,7 +129,7 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
     unlisted.keySet().retainAll(tickets);
     boolean asksAll = ++ticks % IDLE_INTERVALS == 0;
     for (AkkaPeer peer : peers) {
-      List<ActorRef<Command>> asked = peer.usesJackson() ? directoriesOf(peer) : List.of();
+      List<ActorRef<Command>> asked = directoriesOf(peer);
       if (!routes.takeUse(peer.name()) && !asksAll && routes.routeTo(peer.name()) != null) {
         continue;
       }
@@ -169,8 +165,7 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
   }
 
   private Behavior<Command> onGetRoles(GetRoles question) {
-    PeerChannels.Sender sender = routes.channels().holderOf(question.ticket());
-    if (sender != null && sender.traffic().usesJackson()) {
+    if (routes.channels().holderOf(question.ticket()) != null) {
       Map<Role, ActorRef<RoleMessage>> actors = new EnumMap<>(Role.class);
       for (Role role : Role.values()) {
         ActorRef<? super RoleMessage> actor = roles.get(role).actor();

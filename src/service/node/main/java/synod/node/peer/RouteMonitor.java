@@ -70,11 +70,6 @@ final class RouteMonitor {
             AkkaStatus.Route.akka(acceptor == null ? null : acceptor.path().toString()));
         continue;
       }
-      if (!peer.usesJackson()) {
-        // This fallback is part of an upgrade, and is therefore never reported as a problem.
-        shown.put(peer.name(), AkkaStatus.Route.channel(peer.name() + " runs an older release"));
-        continue;
-      }
       long began = fallbackSince.getOrDefault(peer.ticket(), node.now());
       String reason = whyNoRoute(stage, peer, node.now() - began);
       shown.put(peer.name(), AkkaStatus.Route.channel(reason));

@@ -158,8 +158,7 @@ public record NodeCondition(
         from.optional(
             in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
     List<Refusing> refusing = from.list(in -> new Refusing(in.string(), in.string()));
-    // A condition of release 1.1.0 ends here.
-    List<String> hangingFiles = from.remaining() == 0 ? List.of() : from.list(ByteReader::string);
+    List<String> hangingFiles = from.list(ByteReader::string);
     return new NodeCondition(
         failure,
         trouble,

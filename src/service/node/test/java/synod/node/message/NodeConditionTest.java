@@ -55,19 +55,9 @@ class NodeConditionTest {
     assertThat(decode(Arrays.copyOf(FULL.encode(), 1000))).isEqualTo(FULL);
   }
 
-  /** Release 1.1.0 lacks the list of hanging files, which takes one byte if it is empty. */
-  private static byte[] ofPreviousRelease() {
-    return Arrays.copyOf(BARE.encode(), BARE.encode().length - 1);
-  }
-
-  @Test
-  void aConditionOfThePreviousReleaseIsAccepted() {
-    assertThat(decode(ofPreviousRelease())).isEqualTo(BARE);
-  }
-
   @Test
   void aTruncatedConditionIsRefused() {
-    byte[] whole = ofPreviousRelease();
+    byte[] whole = FULL.encode();
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);

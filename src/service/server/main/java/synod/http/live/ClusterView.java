@@ -279,7 +279,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     return StreamEvent.of(EventJson.head(kind, node).put("by", name()));
   }
 
-  /** Returns a phase's name in the events, which older nodes and pages also read. */
+  /** Returns a phase's name in the events, which is part of the HTTP API. */
   private static String label(Proposer.Phase phase) {
     return switch (phase) {
       case FOLLOWING -> "following";

@@ -44,20 +44,6 @@ record Build(String label, Path root) {
     return output;
   }
 
-  /**
-   * Whether this build has the encoding that release 1.1.0 uses for Paxos messages on Akka. The
-   * version number does not show this, because it changes only with a release.
-   */
-  boolean predatesJackson() {
-    return Files.exists(root.resolve("src/node/main/java/synod/node/peer/PaxosSerializer.java"));
-  }
-
-  /** Release 1.1.0 does not have its modules in groups. */
-  private Path embeddedModule() {
-    Path grouped = root.resolve("src/libraries/embedded");
-    return Files.isDirectory(grouped) ? grouped : root.resolve("src/embedded");
-  }
-
   /** The class path of an application that embeds a replica of this build. */
   String embeddedClassPath() throws IOException {
     List<String> jars = new ArrayList<>();
@@ -70,8 +56,7 @@ record Build(String label, Path root) {
         String name = jar.getFileName().toString();
         if (name.startsWith("synod-client")) {
           jars.add(
-              embeddedModule()
-                  .resolve("target")
+              root.resolve("src/libraries/embedded/target")
                   .resolve(name.replace("client", "embedded"))
                   .toString());
         }

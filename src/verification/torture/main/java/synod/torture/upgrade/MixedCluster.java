@@ -93,14 +93,6 @@ final class MixedCluster {
     return List.copyOf(nodes);
   }
 
-  /** The names of the running nodes whose build {@link Build#predatesJackson}. */
-  List<String> predatingJackson() {
-    return running.entrySet().stream()
-        .filter(entry -> entry.getValue().build.predatesJackson())
-        .map(entry -> entry.getKey().name)
-        .toList();
-  }
-
   /** Lists another node in the configuration, but does not start it. */
   Node add() throws IOException {
     List<Integer> ports = FreePorts.find(2);

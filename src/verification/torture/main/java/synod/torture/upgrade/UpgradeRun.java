@@ -189,43 +189,26 @@ final class UpgradeRun {
         return Optional.of(node.name() + " has no cluster");
       }
       for (Finding finding : health.findings()) {
-        if (!isDueToUpgrade(finding)) {
+        if (!finding.check().equals("version")) {
           return Optional.of(finding.problem());
         }
       }
       Map<String, AkkaStatus.Route> routes = status.transport().routes();
       if (health.voting() < nodes.size()) {
         return Optional.of("not all members vote, according to " + node.name());
-      } else if (launcher == NodeStart.NODE && !areExpected(node, routes)) {
+      } else if (launcher == NodeStart.NODE && !allUseAkka(routes)) {
         return Optional.of(node.name() + " has unexpected routes: " + routes);
       }
     }
     return Optional.empty();
   }
 
-  /** Release 1.1.0 reports that it has no route to a later release. */
-  private boolean isDueToUpgrade(Finding finding) {
-    String check = finding.check();
-    List<String> earlier = cluster.predatingJackson();
-    return check.equals("version")
-        || (check.equals("route")
-            && earlier.stream().anyMatch(name -> name.equals(finding.member()))
-            && earlier.size() < cluster.nodes().size());
-  }
-
   /**
    * Two nodes must use Akka, because the fallback to the peer channel would hide an incompatible
-   * change of Akka's messages. Only release 1.1.0 and a later release must use the channel.
+   * change of Akka's messages.
    */
-  private boolean areExpected(Node node, Map<String, AkkaStatus.Route> routes) {
-    List<String> earlier = cluster.predatingJackson();
-    for (Map.Entry<String, AkkaStatus.Route> route : routes.entrySet()) {
-      boolean isMixed = earlier.contains(node.name()) != earlier.contains(route.getKey());
-      if (!route.getValue().via().equals(isMixed ? "channel" : "akka")) {
-        return false;
-      }
-    }
-    return true;
+  private static boolean allUseAkka(Map<String, AkkaStatus.Route> routes) {
+    return routes.values().stream().allMatch(AkkaStatus.Route::usesAkka);
   }
 
   private Optional<String> countSnapshot(Node node) throws IOException {

@@ -155,7 +155,6 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     from = hello.from();
     process = hello.incarnation();
     traffic = channels.traffic(from);
-    traffic.protocolVersion = version.getAsInt();
     long ticket = channels.known(hello, context.channel());
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
     ByteWriter welcome = new ByteWriter().oneByte(Frame.WELCOME).oneByte(version.getAsInt());

@@ -193,7 +193,7 @@ class PeerChannelsIT {
   @Test
   void aPeerWithoutACommonProtocolVersionIsRefusedWithBothRanges() throws IOException {
     TestPeer b = peer("b");
-    for (ProtocolRange range : List.of(new ProtocolRange(1, 7), new ProtocolRange(100, 101))) {
+    for (ProtocolRange range : List.of(new ProtocolRange(8, 9), new ProtocolRange(100, 101))) {
       try (Socket socket = b.call(range.write(new ByteWriter().oneByte(Frame.HELLO)).toBytes())) {
         assertThat(TestPeer.refusal(socket))
             .endsWith(
@@ -218,22 +218,6 @@ class PeerChannelsIT {
           socket,
           new ByteWriter().oneByte(Frame.ACTOR_MESSAGE).string("probe").string("").toBytes());
       await(() -> b.probes.contains("probe"));
-    }
-  }
-
-  @Test
-  void theHandshakeShowsWhetherAPeerUsesJackson() throws IOException {
-    TestPeer b = peer("b");
-    for (int version : List.of(ProtocolRange.FIRST_WITH_JACKSON, OlderRelease.VERSION)) {
-      ByteWriter hello = new ByteWriter().oneByte(Frame.HELLO);
-      new ProtocolRange(version, version).write(hello);
-      hello.string("fingerprint").string("a").string("b").varint(1).string(b.cluster);
-
-      try (Socket socket = b.call(hello.toBytes())) {
-        assertThat(TestPeer.frame(socket, Frame.WELCOME).oneByte()).isEqualTo(version);
-        assertThat(b.channels.traffic("a").usesJackson())
-            .isEqualTo(version != OlderRelease.VERSION);
-      }
     }
   }
 
