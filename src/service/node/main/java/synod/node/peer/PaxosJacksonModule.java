@@ -1,6 +1,7 @@
 package synod.node.peer;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -8,12 +9,14 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.util.List;
+import synod.node.message.RoleMessage;
+import synod.paxos.Ballot;
 import synod.paxos.Message;
 
 /**
  * Describes {@link Message} to Jackson, so that the Paxos module needs no annotations. A message is
- * written as its record's name and components, such as {@code ["FetchChosen", {"from": 7}]}. These
- * names are therefore part of the wire format. {@code actor-system.conf} registers this module.
+ * written as its record's name and components, such as {@code ["FetchChosen", [7]]}. The name and
+ * the order are therefore part of the wire format. {@code actor-system.conf} registers this module.
  */
 public final class PaxosJacksonModule extends SimpleModule {
   private static final long serialVersionUID = 1;
@@ -35,6 +38,16 @@ public final class PaxosJacksonModule extends SimpleModule {
     context.setMixInAnnotations(Message.class, MessageMixIn.class);
     context.setMixInAnnotations(Message.Progress.class, ProgressMixIn.class);
     context.registerSubtypes(Message.class.getPermittedSubclasses());
+    // Arrays save writing and matching the field names of the frequent messages.
+    JsonFormat.Value array = JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY);
+    for (Class<?> type : Message.class.getPermittedSubclasses()) {
+      // Progress stays an object, because one of its components is not sent.
+      if (type != Message.Progress.class) {
+        context.configOverride(type).setFormat(array);
+      }
+    }
+    context.configOverride(Ballot.class).setFormat(array);
+    context.configOverride(RoleMessage.FromAkka.class).setFormat(array);
     context.configOverride(List.class).setSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL));
   }
 }

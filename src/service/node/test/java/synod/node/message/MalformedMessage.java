@@ -17,11 +17,11 @@ public record MalformedMessage(String fault, byte[] bytes) {
       """
           .formatted(Forger.class.getName(), MalformedMessage.class.getName());
 
-  // In CBOR, \277 opens an object, \377 closes it, \201 and \202 begin arrays of one and two
-  // elements, and \366 is null. A letter before a name is its length: "a" is 1, and "f" is 6.
-  private static final String START = "\277fticket\1gmessage";
-  private static final String FETCH = START + "\202kFetchChosen\277dfrom";
-  private static final String VALUES = START + "\202lChosenValues\277dfrom\1dupTo\1fvalues";
+  // In CBOR, \237 opens an array, \377 closes it, \201 and \202 begin arrays of one and two
+  // elements, and \366 is null. A letter before a name is its length: "a" is 1, and "k" is 11.
+  private static final String START = "\237\1";
+  private static final String FETCH = START + "\202kFetchChosen\237";
+  private static final String VALUES = START + "\202lChosenValues\237\1";
   private static final String END = "\377\377";
   private static final String TWO_GIB = "\177\377\377\377";
 
@@ -31,15 +31,23 @@ public record MalformedMessage(String fault, byte[] bytes) {
         of("null", "\366"),
         of("a truncated message", FETCH),
         of("bytes after the message", FETCH + "\1" + END + "\1"),
-        of("an unknown kind", START + "\202aX\277" + END),
+        of("an unknown kind", START + "\202aX\237" + END),
         of("a string for a number", FETCH + "a1" + END),
         of("a fraction for a number", FETCH + "\371\076\0" + END),
-        of("null in a list", VALUES + "\201\366" + END),
+        of("null in a list", VALUES + "\201\366\1" + END),
         of("a huge list", VALUES + "\232" + TWO_GIB),
         of("a huge value", VALUES + "\201\132" + TWO_GIB),
         of("a huge string", START + "\202\172" + TWO_GIB),
         of("a huge length in an LZ4 header", "\207\331\155\366" + TWO_GIB + "\0"),
-        of("a deeply nested unknown field", FETCH + "\1ax" + "\201".repeat(100) + "\1" + END));
+        of("a deeply nested unknown field", FETCH + "\1" + "\201".repeat(100) + "\1" + END));
+  }
+
+  /** The same messages without a fault, which show that only the fault causes a refusal. */
+  static List<byte[]> originals() {
+    return List.of(
+        (FETCH + "\1" + END).getBytes(ISO_8859_1),
+        (FETCH + "\1\201\1" + END).getBytes(ISO_8859_1),
+        (VALUES + "\201Aa\1" + END).getBytes(ISO_8859_1));
   }
 
   private static MalformedMessage of(String fault, String bytes) {

@@ -10,6 +10,7 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.jackson.JacksonSerializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
@@ -66,6 +67,23 @@ class MessageSerializationTest {
     assertThat(SERIALIZATION.deserialize(message, type).get().toString()).contains("ticket=7");
   }
 
+  @Test
+  void aFieldThatALaterReleaseHasAppendedToAPaxosMessageIsIgnored() throws IOException {
+    for (PinnedMessage pinned : PinnedMessage.all()) {
+      FromAkka sent = new FromAkka(7, pinned.message());
+      ArrayNode whole = (ArrayNode) CBOR.readTree(written(sent));
+      JsonNode fields = whole.at("/1/1");
+      ArrayNode later =
+          fields instanceof ArrayNode array
+              ? array.addArray()
+              : ((ObjectNode) fields).putArray("later");
+      later.add(1);
+      whole.add("later");
+
+      assertThat(read(CBOR.writeValueAsBytes(whole))).usingRecursiveComparison().isEqualTo(sent);
+    }
+  }
+
   static Stream<Message> messages() {
     return Messages.ofEveryKind(1_000);
   }
@@ -80,13 +98,13 @@ class MessageSerializationTest {
   }
 
   @Test
-  void everyPaxosMessageKeepsItsNames() throws IOException {
+  void everyPaxosMessageKeepsItsEncoding() throws IOException {
     for (PinnedMessage pinned : PinnedMessage.all()) {
       assertThat(
               CBOR.readTree(written(new FromAkka(7, pinned.message())))
                   .toString()
                   .replace('"', '\''))
-          .isEqualTo("{'ticket':7,'message':" + pinned.json() + "}");
+          .isEqualTo("[7," + pinned.json() + "]");
     }
   }
 
@@ -128,10 +146,30 @@ class MessageSerializationTest {
         assertRefused(whole.toString(), CBOR.writeValueAsBytes(whole));
         object.set(field.getKey(), value);
       }
+    } else if (part instanceof ArrayNode array) {
+      for (int i = 0; i < array.size(); i++) {
+        JsonNode value = array.remove(i);
+        if (!isListElement(value, array)) {
+          assertRefused(whole.toString(), CBOR.writeValueAsBytes(whole));
+        }
+        array.insertNull(i);
+        assertRefused(whole.toString(), CBOR.writeValueAsBytes(whole));
+        array.set(i, value);
+      }
     }
     for (JsonNode child : part) {
       assertEveryFieldIsRequired(whole, child);
     }
+  }
+
+  /** A list may be empty. Each list in a pinned message holds a single value or entry. */
+  private static boolean isListElement(JsonNode removed, ArrayNode rest) {
+    return rest.isEmpty() && (removed.isBinary() || removed.has("value"));
+  }
+
+  @Test
+  void theMalformedMessagesAreDerivedFromValidOnes() {
+    assertThat(MalformedMessage.originals()).map(bytes -> read(bytes).ticket()).containsOnly(1L);
   }
 
   @Test

@@ -24,121 +24,88 @@ public record PinnedMessage(Message message, String channelHex, String json) {
   /** One message of each kind. Its fields all differ, so that an exchange of two fields shows. */
   public static List<PinnedMessage> all() {
     return List.of(
-        pin(
-            new Message.Prepare(BALLOT, 7),
-            "01 0102026e3103 07",
-            "['Prepare',{'ballot':$ballot,'from':7}]"),
+        pin(new Message.Prepare(BALLOT, 7), "01 0102026e3103 07", "['Prepare',[$ballot,7]]"),
         pin(
             new Message.Promise(BALLOT, 7, ENTRIES, 8, 9),
             "02 0102026e3103 07 010c0405026e320601ff 08 09",
-            "['Promise',{'ballot':$ballot,'from':7,'entries':[{'slot':12,'ballot':$other,'value':'/w=='}],'next':8,'trimmedBelow':9}]"),
+            "['Promise',[$ballot,7,[{'slot':12,'ballot':$other,'value':'/w=='}],8,9]]"),
         pin(
             new Message.Accept(BALLOT, 7, VALUE),
             "03 0102026e3103 07 ff",
-            "['Accept',{'ballot':$ballot,'slot':7,'value':'/w=='}]"),
-        pin(
-            new Message.Accepted(BALLOT, 7),
-            "04 0102026e3103 07",
-            "['Accepted',{'ballot':$ballot,'slot':7}]"),
+            "['Accept',[$ballot,7,'/w==']]"),
+        pin(new Message.Accepted(BALLOT, 7), "04 0102026e3103 07", "['Accepted',[$ballot,7]]"),
         pin(
             new Message.Trimmed(BALLOT, 7, 8),
             "05 0102026e3103 07 08",
-            "['Trimmed',{'ballot':$ballot,'slot':7,'trimmedBelow':8}]"),
+            "['Trimmed',[$ballot,7,8]]"),
         pin(
             new Message.Rejected(BALLOT, OTHER),
             "06 0102026e3103 0405026e3206",
-            "['Rejected',{'ballot':$ballot,'promised':$other}]"),
+            "['Rejected',[$ballot,$other]]"),
         pin(
             new Message.Heartbeat(BALLOT, 7, 300),
             "07 0102026e3103 07 ac02",
-            "['Heartbeat',{'ballot':$ballot,'nonce':7,'timeoutNanos':300}]"),
+            "['Heartbeat',[$ballot,7,300]]"),
         pin(
             new Message.HeartbeatAck(BALLOT, 7, OTHER),
             "08 0102026e3103 07 0405026e3206",
-            "['HeartbeatAck',{'ballot':$ballot,'nonce':7,'promised':$other}]"),
-        pin(new Message.PreCampaign(7), "09 07", "['PreCampaign',{'nonce':7}]"),
+            "['HeartbeatAck',[$ballot,7,$other]]"),
+        pin(new Message.PreCampaign(7), "09 07", "['PreCampaign',[7]]"),
         pin(
             new Message.PreCampaignReply(7, true, BALLOT),
             "0a 07 01 0102026e3103",
-            "['PreCampaignReply',{'nonce':7,'missesLeader':true,'promised':$ballot}]"),
-        pin(
-            new Message.Handover(BALLOT, 7),
-            "0b 0102026e3103 07",
-            "['Handover',{'ballot':$ballot,'epoch':7}]"),
-        pin(
-            new Message.Chosen(BALLOT, 7, 8),
-            "0c 0102026e3103 07 08",
-            "['Chosen',{'ballot':$ballot,'from':7,'upTo':8}]"),
-        pin(new Message.FetchAccepted(7), "0d 07", "['FetchAccepted',{'from':7}]"),
+            "['PreCampaignReply',[7,true,$ballot]]"),
+        pin(new Message.Handover(BALLOT, 7), "0b 0102026e3103 07", "['Handover',[$ballot,7]]"),
+        pin(new Message.Chosen(BALLOT, 7, 8), "0c 0102026e3103 07 08", "['Chosen',[$ballot,7,8]]"),
+        pin(new Message.FetchAccepted(7), "0d 07", "['FetchAccepted',[7]]"),
         pin(
             new Message.AcceptedEntries(ENTRIES),
             "0e 010c0405026e320601ff",
-            "['AcceptedEntries',{'entries':[{'slot':12,'ballot':$other,'value':'/w=='}]}]"),
+            "['AcceptedEntries',[[{'slot':12,'ballot':$other,'value':'/w=='}]]]"),
         pin(
             new Message.ChosenHere(7, BALLOT, VALUE),
             "0f 07 0102026e3103 ff",
-            "['ChosenHere',{'slot':7,'ballot':$ballot,'value':'/w=='}]"),
-        pin(new Message.FetchChosen(7), "10 07", "['FetchChosen',{'from':7}]"),
+            "['ChosenHere',[7,$ballot,'/w==']]"),
+        pin(new Message.FetchChosen(7), "10 07", "['FetchChosen',[7]]"),
         pin(
             new Message.ChosenValues(7, List.of(VALUE), 8),
             "11 07 0101ff 08",
-            "['ChosenValues',{'from':7,'values':['/w=='],'upTo':8}]"),
-        pin(
-            new Message.SnapshotOffer(SNAPSHOT),
-            "12 0a01730b",
-            "['SnapshotOffer',{'snapshot':$snapshot}]"),
+            "['ChosenValues',[7,['/w=='],8]]"),
+        pin(new Message.SnapshotOffer(SNAPSHOT), "12 0a01730b", "['SnapshotOffer',[$snapshot]]"),
         pin(
             new Message.FetchSnapshot(SNAPSHOT, 7, 8),
             "13 0a01730b 07 08",
-            "['FetchSnapshot',{'snapshot':$snapshot,'offset':7,'length':8}]"),
+            "['FetchSnapshot',[$snapshot,7,8]]"),
         pin(
             new Message.SnapshotPart(SNAPSHOT, 7, VALUE),
             "14 0a01730b 07 ff",
-            "['SnapshotPart',{'snapshot':$snapshot,'offset':7,'bytes':'/w=='}]"),
-        pin(
-            new Message.SnapshotGone(SNAPSHOT),
-            "15 0a01730b",
-            "['SnapshotGone',{'snapshot':$snapshot}]"),
-        pin(new Message.Durable(7, 8), "16 07 08", "['Durable',{'slot':7,'epoch':8}]"),
-        pin(new Message.ProgressQuery(), "17", "['ProgressQuery',{}]"),
+            "['SnapshotPart',[$snapshot,7,'/w==']]"),
+        pin(new Message.SnapshotGone(SNAPSHOT), "15 0a01730b", "['SnapshotGone',[$snapshot]]"),
+        pin(new Message.Durable(7, 8), "16 07 08", "['Durable',[7,8]]"),
+        pin(new Message.ProgressQuery(), "17", "['ProgressQuery',[]]"),
         pin(
             new Message.Progress(7, 8),
             "18 07 08",
             "['Progress',{'firstUnchosenSlot':7,'chosenUpTo':8}]"),
-        pin(
-            new Message.LeaderKnown(BALLOT),
-            "19 0102026e3103",
-            "['LeaderKnown',{'leader':$ballot}]"),
-        pin(
-            new Message.Submit(7, 8, VALUE),
-            "1a 07 08 ff",
-            "['Submit',{'incarnation':7,'id':8,'commands':'/w=='}]"),
-        pin(
-            new Message.Unusable(7, 8, "x"),
-            "1b 07 08 0178",
-            "['Unusable',{'incarnation':7,'id':8,'problem':'x'}]"),
-        pin(
-            new Message.ReadIndexRequest(7, 8),
-            "1c 07 08",
-            "['ReadIndexRequest',{'incarnation':7,'id':8}]"),
-        pin(
-            new Message.ReadIndex(7, 8, 9),
-            "1d 07 08 09",
-            "['ReadIndex',{'incarnation':7,'id':8,'slot':9}]"),
+        pin(new Message.LeaderKnown(BALLOT), "19 0102026e3103", "['LeaderKnown',[$ballot]]"),
+        pin(new Message.Submit(7, 8, VALUE), "1a 07 08 ff", "['Submit',[7,8,'/w==']]"),
+        pin(new Message.Unusable(7, 8, "x"), "1b 07 08 0178", "['Unusable',[7,8,'x']]"),
+        pin(new Message.ReadIndexRequest(7, 8), "1c 07 08", "['ReadIndexRequest',[7,8]]"),
+        pin(new Message.ReadIndex(7, 8, 9), "1d 07 08 09", "['ReadIndex',[7,8,9]]"),
         pin(
             new Message.NotLeader(7, 8, BALLOT),
             "1e 07 08 0102026e3103",
-            "['NotLeader',{'incarnation':7,'id':8,'leader':$ballot}]"),
-        pin(new Message.ProposerDown(), "28", "['ProposerDown',{}]"),
-        pin(new Message.DiskStalled(), "29", "['DiskStalled',{}]"));
+            "['NotLeader',[7,8,$ballot]]"),
+        pin(new Message.ProposerDown(), "28", "['ProposerDown',[]]"),
+        pin(new Message.DiskStalled(), "29", "['DiskStalled',[]]"));
   }
 
   private static PinnedMessage pin(Message message, String hex, String json) {
     return new PinnedMessage(
         message,
         hex.replace(" ", ""),
-        json.replace("$ballot", "{'epoch':1,'round':2,'proposer':'n1','incarnation':3}")
-            .replace("$other", "{'epoch':4,'round':5,'proposer':'n2','incarnation':6}")
+        json.replace("$ballot", "[1,2,'n1',3]")
+            .replace("$other", "[4,5,'n2',6]")
             .replace("$snapshot", "{'slot':10,'name':'s','bytes':11}"));
   }
 }
