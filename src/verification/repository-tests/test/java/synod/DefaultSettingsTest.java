@@ -35,7 +35,7 @@ class DefaultSettingsTest {
                 timing.getDuration("election-timeout-min"),
                 timing.getDuration("election-timeout-max"),
                 timing.getDuration("retransmit-interval"),
-                limits.getInt("pipeline-depth"),
+                2,
                 limits.getBytes("max-batch-bytes").intValue(),
                 limits.getBytes("part-bytes").intValue()));
   }

@@ -175,7 +175,7 @@ public final class ServerFixture implements AutoCloseable {
             REQUEST_TIMEOUT,
             maxTimeout,
             Duration.ofMillis(1)),
-        new NodeConfig.Limits(2, 512 << 10, 1000, 128 << 10, 0, 300L << 20, 64 << 20, 64 << 20),
+        new NodeConfig.Limits(512 << 10, 1000, 128 << 10, 0, 300L << 20, 64 << 20, 64 << 20),
         NodeConfig.Admission.DEFAULT,
         new NodeConfig.Chaos(
             EnumSet.of(Role.ACCEPTOR),

@@ -34,7 +34,7 @@ class ConfigOptions {
   @Option(
       names = "-D",
       paramLabel = "KEY=VALUE",
-      description = "Override one setting, as in -D synod.limits.pipeline-depth=4.")
+      description = "Override one setting, as in -D synod.limits.max-txn-ops=256.")
   private Map<String, String> settings = new HashMap<>();
 
   /** Sets a setting for which an option is the short form. */

@@ -36,7 +36,7 @@ class EditedFilesTest {
   @Test
   void aNewClusterCopiesTheChangesAndThenKeepsItsOwnFiles() throws IOException {
     LocalCluster cluster =
-        create("127.0.0.1", "synod { limits.pipeline-depth = 7, chaos.http = off }");
+        create("127.0.0.1", "synod { limits.max-txn-ops = 7, chaos.http = off }");
     LocalFiles own = new LocalFiles(cluster.directory());
     assertThat(LocalCluster.names(cluster.nodes())).isEqualTo("a");
     assertThat(own.load().getBoolean("synod.chaos.http")).as("a default is no change").isTrue();
@@ -45,14 +45,14 @@ class EditedFilesTest {
     Files.setLastModifiedTime(own.settings(), FileTime.fromMillis(0));
     new EditedFiles(home).reportUnused(own, said::add);
 
-    assertThat(own.load().getInt("synod.limits.pipeline-depth")).isEqualTo(7);
+    assertThat(own.load().getInt("synod.limits.max-txn-ops")).isEqualTo(7);
     assertThat(said).last().asString().contains("application.conf has changed", "start over");
   }
 
   @Test
   void aFileThatCannotBeUsedCreatesNothing() {
     assertThatThrownBy(() -> create("10.0.0.1", "")).hasMessageContaining("pass --nodes");
-    assertThatThrownBy(() -> create("localhost", "synod.limits.pipeline-depth = x"))
+    assertThatThrownBy(() -> create("localhost", "synod.limits.max-txn-ops = x"))
         .hasMessageContaining("application.conf: 1");
     assertThat(home.resolve("local")).doesNotExist();
   }

@@ -36,11 +36,11 @@ class ConfigCommandTest {
   @Test
   void everySettingIsListedWithItsValueAndOrigin() throws IOException {
     Path file = directory.resolve("my.conf");
-    Files.writeString(file, "\nsynod.limits.pipeline-depth = 4\n");
+    Files.writeString(file, "\nsynod.limits.max-txn-ops = 4\n");
     assertThat(check("n2", "--config", file.toString(), "-D", "synod.timing.drain-time=700ms"))
         .isZero();
     assertThat(out.toString().lines())
-        .anyMatch(line -> line.matches("synod\\.limits\\.pipeline-depth +(/|\\w:).* 4"))
+        .anyMatch(line -> line.matches("synod\\.limits\\.max-txn-ops +(/|\\w:).* 4"))
         .anyMatch(line -> line.matches("synod\\.timing\\.drain-time +command line: 1 +\"700ms\""))
         .anyMatch(line -> line.matches("synod\\.cluster\\.name +built-in +\"synod\""))
         .anyMatch(
@@ -64,11 +64,10 @@ class ConfigCommandTest {
 
   @Test
   void everyProblemIsReported() {
-    assertThat(check("n1", "-D", "synod.limits.pipeline-depth=0", "-D", "synod.typo=1"))
-        .isEqualTo(2);
+    assertThat(check("n1", "-D", "synod.limits.max-txn-ops=0", "-D", "synod.typo=1")).isEqualTo(2);
     assertThat(err.toString())
-        .contains("synod.limits.pipeline-depth: 0 must lie between", "synod.typo: unknown setting");
-    assertThat(out.toString()).contains("synod.limits.pipeline-depth").doesNotContain("can be");
+        .contains("synod.limits.max-txn-ops: 0 must lie between", "synod.typo: unknown setting");
+    assertThat(out.toString()).contains("synod.limits.max-txn-ops").doesNotContain("can be");
   }
 
   @Test

@@ -38,14 +38,14 @@ class NodeCommandIT {
 
   @Test
   void everyProblemOfTheConfigurationIsOneLine() {
-    assertThat(run("n1", "-D", "synod.limits.pipeline-depth=0", "-D", "synod.typo=1")).isEqualTo(2);
+    assertThat(run("n1", "-D", "synod.limits.max-txn-ops=0", "-D", "synod.typo=1")).isEqualTo(2);
 
     assertThat(err.toString().lines())
         .satisfiesExactlyInAnyOrder(
             line ->
                 assertThat(line)
                     .isEqualTo(
-                        "synod: synod.limits.pipeline-depth: 0 must lie between 1 and 1000 (command line: 1)"),
+                        "synod: synod.limits.max-txn-ops: 0 must lie between 1 and 2147483647 (command line: 1)"),
             line ->
                 assertThat(line).isEqualTo("synod: synod.typo: unknown setting (command line: 1)"));
   }

@@ -18,11 +18,11 @@ class ConfigFilesTest {
 
   @Test
   void aConfigurationFileNeedsToHoldOnlyWhatDiffers() throws IOException {
-    Path file = write("mine.conf", "synod.limits.pipeline-depth = 7");
+    Path file = write("mine.conf", "synod.limits.max-txn-ops = 7");
 
     Config config = new ConfigFiles(file, null, Map.of()).load();
 
-    assertThat(config.getInt("synod.limits.pipeline-depth")).isEqualTo(7);
+    assertThat(config.getInt("synod.limits.max-txn-ops")).isEqualTo(7);
     assertThat(config.getInt("synod.limits.max-requests-in-flight")).isEqualTo(10_000);
     assertThat(config.getConfigList("synod.cluster.nodes")).hasSize(5);
   }
@@ -45,23 +45,23 @@ class ConfigFilesTest {
 
     assertThat(config.getString("synod.cluster.name")).isEqualTo("two");
     assertThat(config.hasPath("synod.cluster.nodes")).isFalse();
-    assertThat(config.getInt("synod.limits.pipeline-depth")).isEqualTo(2);
+    assertThat(config.getInt("synod.limits.max-txn-ops")).isEqualTo(128);
   }
 
   @Test
   void theCommandLineWinsOverFiles() throws IOException {
-    Path config = write("mine.conf", "synod { limits.pipeline-depth = 7, cluster.name = mine }");
+    Path config = write("mine.conf", "synod { limits.max-txn-ops = 7, cluster.name = mine }");
     Path cluster = write("two.conf", "synod.cluster { name = two }");
     Map<String, String> given =
         Map.of(
-            "synod.limits.pipeline-depth", "9",
+            "synod.limits.max-txn-ops", "9",
             "synod.cluster.name", "given",
             "synod.chaos.roles", "[acceptor, learner]",
             "synod.data-directory", "/tmp/x:y");
 
     Config loaded = new ConfigFiles(config, cluster, given).load();
 
-    assertThat(loaded.getInt("synod.limits.pipeline-depth")).isEqualTo(9);
+    assertThat(loaded.getInt("synod.limits.max-txn-ops")).isEqualTo(9);
     assertThat(loaded.getString("synod.cluster.name")).isEqualTo("given");
     assertThat(loaded.getStringList("synod.chaos.roles")).containsExactly("acceptor", "learner");
     assertThat(loaded.getString("synod.data-directory")).isEqualTo("/tmp/x:y");
@@ -69,7 +69,7 @@ class ConfigFilesTest {
 
   @Test
   void aFileThatCannotBeParsedIsNamedWithItsLine() throws IOException {
-    Path file = write("broken.conf", "synod {\n  limits {\n    pipeline-depth = [1, \n");
+    Path file = write("broken.conf", "synod {\n  limits {\n    max-txn-ops = [1, \n");
 
     assertThatThrownBy(() -> new ConfigFiles(file, null, Map.of()).load())
         .isInstanceOf(ConfigurationException.class)
@@ -115,7 +115,7 @@ class ConfigFilesTest {
             """
             akka { actor.provider = remote, cluster.downing-provider-class = other, loglevel = DEBUG }
             other = 1
-            synod { limits.pipeline-depth = 7, cluster.name = mine }
+            synod { limits.max-txn-ops = 7, cluster.name = mine }
             """);
 
     Config config = ConfigFiles.embedded(application);
@@ -124,7 +124,7 @@ class ConfigFilesTest {
     assertThat(config.getString("akka.cluster.downing-provider-class")).isEmpty();
     assertThat(config.getString("akka.loglevel")).isEqualTo("INFO");
     assertThat(config.hasPath("other")).isFalse();
-    assertThat(config.getInt("synod.limits.pipeline-depth")).isEqualTo(7);
+    assertThat(config.getInt("synod.limits.max-txn-ops")).isEqualTo(7);
     assertThat(config.getString("synod.cluster.name")).isEqualTo("mine");
     assertThat(config.hasPath("synod.cluster.nodes")).isFalse();
     // A standalone node exits when it runs out of memory; an embedding application decides for

@@ -49,7 +49,7 @@ class ConfigReaderTest {
     assertThat(n3.limits())
         .isEqualTo(
             new NodeConfig.Limits(
-                2, 512 << 10, 10_000, 128 << 10, 256L << 20, 0, 64 << 20, 128 << 20));
+                512 << 10, 10_000, 128 << 10, 256L << 20, 0, 64 << 20, 128 << 20));
     assertThat(n3.chaos().roles()).isEmpty();
   }
 
@@ -142,8 +142,10 @@ class ConfigReaderTest {
         "synod.timing.retransmit-interval = null | synod.timing.retransmit-interval: is missing",
         "synod.timing = 5 | synod.timing.heartbeat-interval: this is not a time",
         // The limits
-        "synod.limits.pipeline-depth = 0 | synod.limits.pipeline-depth: 0 must lie between 1 and",
-        "synod.limits.pipeline-depth = 1.5.2 | synod.limits.pipeline-depth: `1.5.2` is not a whole number",
+        "synod.limits.max-txn-ops = 0 | synod.limits.max-txn-ops: 0 must lie between 1 and",
+        "synod.limits.pipeline-depth = 2 | synod.limits.pipeline-depth: was removed in Synod 2.0. Delete the line",
+        "synod.absent-member-wait = auto | synod.absent-member-wait: was removed in Synod 2.0. Delete the line",
+        "synod.limits.max-txn-ops = 1.5.2 | synod.limits.max-txn-ops: `1.5.2` is not a whole number",
         "synod.limits.max-batch-bytes = 0 | synod.limits.max-batch-bytes: 0 must lie between",
         "synod.limits.max-batch-bytes = -1 KiB | synod.limits.max-batch-bytes: `-1 KiB` is not a size",
         "synod.limits.max-requests-in-flight = -1 | synod.limits.max-requests-in-flight: -1 must lie",
@@ -249,13 +251,13 @@ class ConfigReaderTest {
         problems(
             """
             synod.timing.heartbeat-interval = soon
-            synod.limits.pipeline-depth = 0
+            synod.limits.max-txn-ops = 0
             synod.cluster.acceptors = [n1, n9]
             """);
 
     assertThat(problems)
         .anySatisfy(problem -> assertThat(problem).contains("heartbeat").endsWith("(test: 1)"))
-        .anySatisfy(problem -> assertThat(problem).contains("pipeline").endsWith("(test: 2)"))
+        .anySatisfy(problem -> assertThat(problem).contains("max-txn-ops").endsWith("(test: 2)"))
         .anySatisfy(problem -> assertThat(problem).contains("n9").endsWith("(test: 3)"));
   }
 
