@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import synod.testsupport.Repository;
 
 /**
- * Checks that the supported API still has every declaration of every release. The option {@code
- * -Drecord.release=VERSION} adds the baseline of a new release.
+ * Checks that the supported API still has every declaration of every release of this major version.
+ * The option {@code -Drecord.release=VERSION} adds the baseline of a new release.
  */
 class ApiBaselineTest {
   private static final Path BASELINES =
@@ -41,6 +41,16 @@ class ApiBaselineTest {
     String version = System.getProperty("record.release");
     if (version != null) {
       Files.write(Files.createDirectories(BASELINES).resolve(version + ".txt"), declarations);
+    }
+    assertThat(declarations)
+        .contains(
+            "synod.embedded.SynodReplica: boolean awaitReady(Duration) throws InterruptedException");
+    if (!Files.exists(BASELINES)) {
+      assertThat(Repository.path("pom.xml"))
+          .content()
+          .as("only a major version that has had no release may lack a baseline")
+          .containsPattern("(?m)^  <version>\\d+\\.0\\.0-SNAPSHOT<");
+      return;
     }
     try (Stream<Path> files = Files.list(BASELINES)) {
       assertThat(files)
