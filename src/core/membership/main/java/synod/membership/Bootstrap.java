@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import synod.membership.BootstrapResult.Reason;
 import synod.membership.BootstrapResult.Status;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
@@ -36,34 +37,29 @@ final class Bootstrap {
   /** Checks the statement of a node without a cluster. Returns a result if it has ended. */
   Optional<BootstrapResult> step(StepInputs known, boolean hasListened, long now) {
     if (now - deadline >= 0) {
-      return result(
-          Status.ABANDONED,
-          "the nodes did not agree in time, so the command has formed no cluster. Check that they can reach each other, and run it again");
+      return result(Status.ABANDONED, BootstrapResult.Plain.NO_AGREEMENT_IN_TIME);
     } else if (!disks.isEmpty() || !hasListened) {
       return Optional.empty();
     }
     MemberState state = Formation.state(known);
     if (state.kind() != MemberState.Kind.FORMING || Formation.founders(known).isEmpty()) {
-      return result(
-          Status.REFUSED,
-          known.name() + " is joining an existing cluster: " + state.problem().orElseThrow());
+      return result(Status.REFUSED, new BootstrapResult.Joining(state));
     }
     List<Member> present = present(known);
-    Optional<String> obstacle = obstacle(known, present);
+    Optional<Reason> obstacle = obstacle(known, present);
     if (obstacle.isPresent()) {
       return result(Status.REFUSED, obstacle.get());
     }
     String founder = Members.founder(present).name();
     if (!founder.equals(known.name())) {
-      return result(
-          Status.NOT_FOUNDER, "send the command to " + founder + ", the first voter that answers");
+      return result(Status.NOT_FOUNDER, new BootstrapResult.OtherFounder(founder));
     }
     present.forEach(node -> disks.put(node.name(), Formation.diskOf(known, node)));
     return Optional.empty();
   }
 
-  private static Optional<BootstrapResult> result(Status status, String detail) {
-    return Optional.of(new BootstrapResult(status, detail));
+  private static Optional<BootstrapResult> result(Status status, Reason reason) {
+    return Optional.of(new BootstrapResult(status, reason));
   }
 
   /** Describes the cluster that the statement has formed. */
@@ -71,37 +67,21 @@ final class Bootstrap {
     List<String> absent = members.votes().keySet().stream().filter(members::isAbsent).toList();
     int tolerated = disks.size() - members.quorum();
     return new BootstrapResult(
-        Status.FORMED,
-        "The cluster has formed from "
-            + String.join(", ", disks.keySet())
-            + ". It tolerates "
-            + (tolerated == 0
-                ? "no failure"
-                : tolerated == 1 ? "1 failure" : tolerated + " failures")
-            + (absent.isEmpty()
-                ? "."
-                : " until "
-                    + String.join(", ", absent)
-                    + (absent.size() == 1 ? " has" : " have")
-                    + " started and caught up."));
+        Status.FORMED, new BootstrapResult.Formed(List.copyOf(disks.keySet()), absent, tolerated));
   }
 
-  /**
-   * Returns a sentence about the command for a node that waits; empty if the command cannot help.
-   */
-  static String advice(StepInputs known) {
+  /** Returns what the command would need at a node that waits; empty if the command cannot help. */
+  static Optional<Obstacle.BootstrapQuorum> quorum(StepInputs known) {
     List<Member> present = present(known);
     if (known.settings().self().clientPort() == 0
         || !known.stored().origin().isEmpty()
         || needed(known) == Formation.acceptors(known).size()) {
-      return "";
+      return Optional.empty();
     }
-    String command =
-        "if this cluster has never run, \"synod bootstrap\" forms it without the rest. If it has run before, that would start a second, empty cluster";
-    if (present.size() < needed(known)) {
-      return ". Once " + needed(known) + " acceptors are up, and only " + command;
-    }
-    return obstacle(known, present).isEmpty() ? ". Or, " + command : "";
+    boolean isPresent = present.size() >= needed(known);
+    return isPresent && obstacle(known, present).isPresent()
+        ? Optional.empty()
+        : Optional.of(new Obstacle.BootstrapQuorum(needed(known), isPresent));
   }
 
   private static List<Member> present(StepInputs known) {
@@ -120,49 +100,34 @@ final class Bootstrap {
   }
 
   /** Returns why the present acceptors cannot form a cluster; empty if they can. */
-  private static Optional<String> obstacle(StepInputs known, List<Member> present) {
+  private static Optional<Reason> obstacle(StepInputs known, List<Member> present) {
     List<String> names = present.stream().map(Member::name).toList();
     for (Member node : present) {
       String origin = known.stored().origin();
       Members agreed = known.stored().members();
       if (!node.name().equals(known.name())) {
-        Optional<String> objection = Formation.objection(known, node);
+        Optional<Obstacle> objection = Formation.objection(known, node);
         if (objection.isPresent()) {
-          return objection;
+          return objection.map(BootstrapResult.Disagreement::new);
         }
         PeerReport report = known.freshAt(node.address()).orElseThrow().report;
         origin = report.origin();
         agreed = report.members();
       }
       if (!origin.isEmpty()) {
-        return Optional.of(
-            node.name()
-                + " was restored from a backup, so the cluster has run before. Restore and start all members");
+        return Optional.of(new BootstrapResult.Restored(node.name()));
       } else if (agreed != null
           && known.settings().lists(agreed.founder())
           && !names.contains(agreed.founder().name())) {
-        String founder = agreed.founder().name();
-        return Optional.of(
-            node.name()
-                + " has agreed to a cluster that "
-                + founder
-                + " may have formed. Start "
-                + founder);
+        return Optional.of(new BootstrapResult.MayHaveFormed(node.name(), agreed.founder().name()));
       }
     }
     if (present.size() < needed(known)) {
-      return Optional.of(
-          "a new cluster needs "
-              + needed(known)
-              + " acceptors, but "
-              + known.name()
-              + " reaches only "
-              + names
-              + ". Start more of them");
+      return Optional.of(new BootstrapResult.TooFew(names, needed(known)));
     }
 
     return present.stream().anyMatch(node -> node.has(Role.PROPOSER))
         ? Optional.empty()
-        : Optional.of("none of " + names + " has a proposer. Start a voter that has one");
+        : Optional.of(new BootstrapResult.NoProposer(names));
   }
 }

@@ -21,7 +21,6 @@ import synod.bytes.CodecException;
  * @param founders the acceptors and quorums with which the sender would form a cluster; empty if it
  *     must not form one
  * @param state the kind of the sender's {@link MemberState}
- * @param problem see {@link MemberState#problem}
  * @param repairs see {@link MembershipSettings#repairs}
  * @param endorsed the nodes that the sender's configuration would add or move: see {@link
  *     #endorsement}
@@ -39,7 +38,6 @@ public record PeerReport(
     String origin,
     String founders,
     MemberState.Kind state,
-    String problem,
     RoleProgress progress,
     boolean repairs,
     List<String> endorsed,
@@ -94,7 +92,6 @@ public record PeerReport(
         origin,
         founders,
         state,
-        problem,
         progress,
         repairs,
         endorsed,
@@ -130,7 +127,7 @@ public record PeerReport(
     self.write(to);
     to.varint(process).oneByte(stage.ordinal()).string(disk);
     to.optional(members, (out, each) -> each.write(out)).string(origin).string(founders);
-    progress.write(to.oneByte(state.ordinal()).string(problem));
+    progress.write(to.oneByte(state.ordinal()));
     to.bool(repairs).list(endorsed, ByteWriter::string).varint(poll);
     to.list(
         echoes,
@@ -159,7 +156,6 @@ public record PeerReport(
         from.string(),
         from.string(),
         Fields.readEnum(from, MemberState.Kind.values()),
-        from.string(),
         RoleProgress.read(from),
         from.bool(),
         from.list(ByteReader::string),

@@ -12,6 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import synod.membership.ChangeResult.CannotPromote;
+import synod.membership.ChangeResult.NoHealthyQuorum;
+import synod.membership.ChangeResult.Unfit;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
@@ -38,15 +41,14 @@ class ConditionsTest {
   @Test
   void aNodeThatCannotVoteIsNotPromoted() {
     List<Member> next = List.of(N1, N2, N4);
-    String why = ": it gets a vote only once it runs and has caught up";
     ChangeRequest otherDisk = new ChangeRequest(4, next, 0, 0, Map.of("n4", "x"), Set.of(), SECOND);
 
     assertThat(objection(next, healthy(REPLICA))).isEmpty();
-    assertThat(objection(next, healthy(N2))).isEqualTo("n4 doesn't answer" + why);
+    assertThat(objection(next, healthy(N2))).contains(new CannotPromote(new Unfit.Silent("n4")));
     assertThat(objection(next, report(REPLICA, PRESENT, progress(4, 100, true))))
-        .isEqualTo("n4 is 4900 slots behind" + why);
+        .contains(new CannotPromote(new Unfit.Lags("n4", 4900)));
     assertThat(objection(PRESENT, otherDisk, healthy(REPLICA)))
-        .isEqualTo("n4 has the disk n4" + why);
+        .contains(new CannotPromote(new Unfit.OtherDisk("n4", "n4")));
   }
 
   /** An acceptor that votes in the current epoch may be unable to reach the next epoch. */
@@ -54,10 +56,11 @@ class ConditionsTest {
   void theNewMembersMustHaveAHealthyQuorum() {
     assertThat(
             objection(List.of(N1, N2), report(N2, PRESENT, progress(4, SLOT, false)), healthy(N3)))
-        .startsWith(
-            "2 acceptors must be healthy to continue, but only n1 is (n2 has a role that doesn't run");
+        .contains(new NoHealthyQuorum(2, List.of("n1"), List.of(new Unfit.RoleIsDown("n2"))));
     assertThat(objection(List.of(N2, N3)))
-        .contains("none is (n2 doesn't answer; n3 doesn't answer)");
+        .contains(
+            new NoHealthyQuorum(
+                2, List.of(), List.of(new Unfit.Silent("n2"), new Unfit.Silent("n3"))));
   }
 
   /** Without this check, a mistyped address would leave no quorum to undo the change. */
@@ -68,7 +71,11 @@ class ConditionsTest {
 
     assertThat(objection(next, healthy(N2), healthy(N3))).isEmpty();
     assertThat(objection(next, healthy(N2)))
-        .endsWith("only n2 is (n1 isn't known to be at its new address; n3 doesn't answer)");
+        .contains(
+            new NoHealthyQuorum(
+                2,
+                List.of("n2"),
+                List.of(new Unfit.NotAtNewAddress("n1"), new Unfit.Silent("n3"))));
     assertThat(objection(members(4, N1), new ChangeRequest(4, List.of(moved), SECOND))).isEmpty();
   }
 
@@ -78,9 +85,11 @@ class ConditionsTest {
     start(without, List.of(N1, N2, N3), 3);
 
     receive(report(N2, without, progress(3, SLOT, true)));
-    assertThat(core.view().state()).isEqualTo(new MemberState.Removed(false, false));
+    assertThat(core.view().state())
+        .isEqualTo(new MemberState(MemberState.Kind.REMOVED, Obstacle.Plain.REMOVED_BUT_NEEDED));
     receive(report(N2, without, progress(4, SLOT, true)));
-    assertThat(core.view().state()).isEqualTo(new MemberState.Removed(false, true));
+    assertThat(core.view().state())
+        .isEqualTo(new MemberState(MemberState.Kind.REMOVED, Obstacle.Plain.REMOVED));
   }
 
   @Test
@@ -139,12 +148,13 @@ class ConditionsTest {
     assertThat(core.view().stored().claim().members()).isEqualTo(PRESENT);
   }
 
-  private String objection(List<Member> next, PeerReport... reports) {
+  private Optional<ChangeResult.Reason> objection(List<Member> next, PeerReport... reports) {
     return objection(PRESENT, new ChangeRequest(4, next, SECOND), reports);
   }
 
   /** Returns why a change is refused; empty if it is submitted. */
-  private String objection(Members present, ChangeRequest request, PeerReport... reports) {
+  private Optional<ChangeResult.Reason> objection(
+      Members present, ChangeRequest request, PeerReport... reports) {
     start(present, present.nodes(), 4);
     Stream.of(reports).forEach(this::receive);
     List<MembershipEffect> effects = new ArrayList<>(core.change(1, request, local, now));
@@ -152,11 +162,11 @@ class ConditionsTest {
     effects.addAll(core.tick(local, now));
     for (MembershipEffect effect : effects) {
       if (effect instanceof MembershipEffect.Changed changed) {
-        return changed.result().detail();
+        return changed.result().reason();
       }
     }
     assertThat(effects).hasAtLeastOneElementOfType(MembershipEffect.Submit.class);
-    return "";
+    return Optional.empty();
   }
 
   private void start(Members members, List<Member> listed, long leaderEpoch) {
@@ -197,7 +207,7 @@ class ConditionsTest {
         paxos);
   }
 
-  /** Each disk has the name of its node, and each process has the node's number. */
+  /** Each disk has the name of its node. */
   private static Members members(long epoch, Member... nodes) {
     SortedMap<String, String> votes = new TreeMap<>();
     Stream.of(nodes)
@@ -249,7 +259,6 @@ class ConditionsTest {
         "",
         "",
         MemberState.Kind.VOTING,
-        "",
         progress,
         true,
         List.of(),

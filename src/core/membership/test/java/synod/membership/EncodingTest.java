@@ -66,7 +66,6 @@ class EncodingTest {
           "backup",
           "founders",
           MemberState.Kind.CATCHING_UP,
-          "problem",
           new RoleProgress(
               4, 18, 19, 20, new Ballot(4, 6, "n2", 7), true, false, true, false, leaderHistory()),
           true,
@@ -94,7 +93,6 @@ class EncodingTest {
             "",
             "",
             MemberState.Kind.FORMING,
-            "",
             RoleProgress.NONE,
             false,
             List.of(),

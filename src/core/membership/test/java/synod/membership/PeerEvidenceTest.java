@@ -115,7 +115,6 @@ class PeerEvidenceTest {
             "",
             "",
             state,
-            "",
             progress,
             true,
             List.of(),

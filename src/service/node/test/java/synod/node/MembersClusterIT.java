@@ -29,6 +29,7 @@ import synod.membership.Members;
 import synod.membership.PollResult;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
+import synod.node.health.MemberAdvice;
 import synod.node.health.NodeEvent;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
@@ -118,7 +119,9 @@ class MembersClusterIT {
           () -> cluster.state("n3") == MemberState.Kind.CATCHING_UP, "n3 has no vote");
       TestCluster.await(
           () ->
-              cluster.status("n3").membership().problem().orElse("").contains("member replace n3"),
+              MemberAdvice.problem(cluster.status("n3").membership())
+                  .orElse("")
+                  .contains("member replace n3"),
           "n3 names the command");
       TestCluster.await(() -> cluster.status("n3").isUp(Role.GATEWAY), "n3 serves clients");
       assertThat(cluster.get("n3", "a")).isEqualTo("before");
@@ -224,7 +227,7 @@ class MembersClusterIT {
   }
 
   private static void assertDone(ChangeResult changed) {
-    assertThat(changed.detail()).isEmpty();
+    assertThat(changed.reason()).isEmpty();
     assertThat(changed.status()).isEqualTo(ChangeResult.Status.DONE);
   }
 

@@ -15,6 +15,7 @@ import synod.membership.MemberState;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.health.MemberAdvice;
 import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 import synod.storage.Directories;
@@ -106,10 +107,7 @@ class SelfRepairClusterIT {
       cluster.start("n5");
       TestCluster.await(
           () ->
-              cluster
-                  .status("n5")
-                  .membership()
-                  .problem()
+              MemberAdvice.problem(cluster.status("n5").membership())
                   .orElse("")
                   .contains("an operator has removed"),
           "n5 learns that it was removed");
@@ -153,10 +151,7 @@ class SelfRepairClusterIT {
 
       TestCluster.await(
           () ->
-              cluster
-                  .status("n1")
-                  .membership()
-                  .problem()
+              MemberAdvice.problem(cluster.status("n1").membership())
                   .orElse("")
                   .contains("Recover from the loss of a majority"),
           "n1 names the recovery");
@@ -252,10 +247,7 @@ class SelfRepairClusterIT {
       assertThat(cluster.members(leader).node("n4")).isEmpty();
       TestCluster.await(
           () ->
-              cluster
-                  .status("n4")
-                  .membership()
-                  .problem()
+              MemberAdvice.problem(cluster.status("n4").membership())
                   .orElse("")
                   .contains("majority of the members"),
           "n4 says what it needs");

@@ -340,7 +340,7 @@ public final class TestCluster implements AutoCloseable {
             .toCompletableFuture()
             .join();
     if (!answer.accepted()) {
-      throw new AssertionError(answer.detail());
+      throw new AssertionError(answer);
     }
   }
 

@@ -2,7 +2,6 @@ package synod.node;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import synod.membership.MemberState;
 import synod.membership.Members;
@@ -45,7 +44,7 @@ public final class TestMembers {
 
   /** Makes a node a voting member of its configured cluster. */
   public static void vote(TestFacts node) {
-    publish(node, new MemberState.Voting(Optional.empty()), DISK);
+    publish(node, MemberState.VOTING, DISK);
   }
 
   /**

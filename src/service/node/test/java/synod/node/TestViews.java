@@ -2,7 +2,6 @@ package synod.node;
 
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Optional;
 import synod.membership.MemberState;
 import synod.node.state.NodeSummary;
 import synod.node.state.RoleState;
@@ -22,7 +21,7 @@ public final class TestViews {
         .forEach(role -> roles.put(role, new RoleStatus(RoleState.UP, 0, 0, 0, "")));
     return new NodeSummary(
         view.node(),
-        new MemberState.Voting(Optional.empty()),
+        MemberState.VOTING,
         "c1d2",
         roles,
         new NodeSummary.Leadership(

@@ -115,7 +115,7 @@ public final class ServerFixture implements AutoCloseable {
         facts.api(
             new ActorAdmin(system, system.deadLetters(), leadership, learner, chaos, relay),
             NodeLoops.of("http-test"));
-    NodeControls.membership(facts, new MemberState.Voting(Optional.empty()), "disk");
+    NodeControls.membership(facts, MemberState.VOTING, "disk");
     facts.update(view -> TestViews.serving(view, new Ballot(3, "n2", -1)));
     NodeControls.access(facts, AccessControl.NONE);
     Metrics metrics = new Metrics();

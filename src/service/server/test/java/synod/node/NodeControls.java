@@ -3,11 +3,13 @@ package synod.node;
 import akka.actor.typed.Behavior;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
+import synod.membership.Obstacle;
 import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
@@ -41,12 +43,16 @@ public final class NodeControls {
 
   /** Returns the view of a node whose cluster is waiting for n3. */
   public static NodeSummary forming(NodeSummary view) {
-    return in(view, new MemberState.Forming("waiting for n3"));
+    return in(
+        view,
+        new MemberState(
+            MemberState.Kind.FORMING,
+            new Obstacle.SilentFounders(List.of("n3"), Optional.empty())));
   }
 
   /** Returns the view of a node that was removed from the cluster. */
   public static NodeSummary removed(NodeSummary view) {
-    return in(view, new MemberState.Removed(false, true));
+    return in(view, new MemberState(MemberState.Kind.REMOVED, Obstacle.Plain.REMOVED));
   }
 
   /** Returns the view of a node in another state of membership. */

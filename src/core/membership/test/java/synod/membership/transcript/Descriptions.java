@@ -40,7 +40,7 @@ final class Descriptions {
     if (state.mayVote() && state.kind() != MemberState.Kind.VOTING) {
       text.append(", still votes");
     }
-    if (state instanceof MemberState.Removed removed && removed.isReleased()) {
+    if (state.isReleased()) {
       text.append(", may stop");
     }
     return text.toString();
@@ -48,11 +48,18 @@ final class Descriptions {
 
   static String status(MembershipView view) {
     MemberState state = view.state();
-    return state.problem().map(why -> "is not ready: " + why).orElse("is ready");
+    return state.obstacle().map(why -> "is not ready: " + reason(why)).orElse("is ready");
   }
 
-  static String answer(Enum<?> status, String detail) {
-    return "answers " + status + (detail.isEmpty() ? "" : ": " + detail);
+  static String answer(Enum<?> status, Optional<?> reason) {
+    return "answers " + status + reason.map(why -> ": " + reason(why)).orElse("");
+  }
+
+  /** Shortens the members in a reason to their names and hosts. */
+  private static String reason(Object reason) {
+    return reason
+        .toString()
+        .replaceAll("\\bMember\\[name=(\\w+), host=(\\w+),.*?roles=.*?]]", "$1@$2");
   }
 
   /** Describes what a new record adds. An epoch that the node has applied anyway is left out. */

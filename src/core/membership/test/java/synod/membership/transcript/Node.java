@@ -338,9 +338,9 @@ final class Node {
       replaceDisk(Disk.of(discard.next()));
       start();
     } else if (effect instanceof MembershipEffect.Changed changed) {
-      say(Descriptions.answer(changed.result().status(), changed.result().detail()));
+      say(Descriptions.answer(changed.result().status(), changed.result().reason()));
     } else if (effect instanceof MembershipEffect.Bootstrapped ended) {
-      say(Descriptions.answer(ended.result().status(), ended.result().detail()));
+      say(Descriptions.answer(ended.result().status(), Optional.of(ended.result().reason())));
     } else if (effect instanceof MembershipEffect.Polled polled) {
       say("has polled " + polled.result().reports().keySet());
     }

@@ -39,7 +39,7 @@ import synod.membership.NodeRecord;
  * change NODE [to=MEMBER,...] [quorums=PHASE1/PHASE2] [from=EPOCH] [disk=NAME:DISK]
  *             [unnamed=NAME] [timeout=DURATION]
  *
- * status NODE...                  print the state, with the advice for operators
+ * status NODE...                  print whether the node is ready, or its obstacle
  * view NODE...                    print what the core allows the node's roles
  * report NODE...                  print the latest report
  * messages NODE NODE              print the messages that may pass from the first node to the second

@@ -39,6 +39,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
+import synod.node.health.MemberAdvice;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.Identity;
 import synod.store.Renumbering.Revisions;
@@ -85,7 +86,7 @@ class EtcdClusterIT {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (true) {
       MemberState state = node.api().monitor().summary().membership();
-      if (state.kind() == kind && state.problem().orElse("").contains(problem)) {
+      if (state.kind() == kind && MemberAdvice.problem(state).orElse("").contains(problem)) {
         return;
       }
       assertThat(System.nanoTime() - deadline).as("%s", state).isNegative();

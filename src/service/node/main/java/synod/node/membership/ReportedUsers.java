@@ -55,8 +55,8 @@ final class ReportedUsers {
             : view.verifiedReports();
     boolean canRead =
         hasGateway
-            && !(view.state() instanceof MemberState.Removed)
-            && !(view.state() instanceof MemberState.Diverged);
+            && view.state().kind() != MemberState.Kind.REMOVED
+            && view.state().kind() != MemberState.Kind.DIVERGED;
     apply(
         reports.stream()
             .filter(report -> !report.name().equals(view.name()))

@@ -25,6 +25,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.config.NodeConfig;
+import synod.node.health.MemberAdvice;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
 import synod.node.health.NotReady;
@@ -150,8 +151,8 @@ public final class Requests {
     }
     // The replica of such a node is no longer updated, and neither are its users and roles.
     MemberState membership = inputs.membership().get().state();
-    return membership.kind().isIsolated() || membership instanceof MemberState.Removed
-        ? membership.problem()
+    return membership.kind().isIsolated() || membership.kind() == MemberState.Kind.REMOVED
+        ? MemberAdvice.problem(membership)
         : Optional.empty();
   }
 
@@ -408,7 +409,7 @@ public final class Requests {
       NodeSummary view = inputs.summary().get();
       String why =
           !view.membership().kind().hasCluster() && view.live()
-              ? view.membership().problem().orElseThrow()
+              ? MemberAdvice.problem(view.membership()).orElseThrow()
               : "the gateway of this node is down; nothing was sent";
       ended.accept(new Outcome.Refused(Reason.UNAVAILABLE, why));
     }

@@ -42,10 +42,9 @@ class ClusterHealthTest {
     long applied = SLOT;
     boolean leads;
     boolean accepts = true;
-    String problem = "";
     String failure = "";
     String trouble = "";
-    Space space = new Space(false, false, 1L << 40, 0, 0, 0);
+    Space space = new Space(false, false, 1L << 40, 0, 0);
     NodeCondition.Memory memory = new NodeCondition.Memory(0, 0, 0);
     String release = "1.0.0";
     int format = 1;
@@ -83,7 +82,6 @@ class ClusterHealthTest {
           "",
           "",
           state,
-          problem,
           progress,
           true,
           List.of(),
@@ -225,7 +223,7 @@ class ClusterHealthTest {
     members = Members.founding("", "", FIVE.nodes(), FIVE.quorums(), FIVE.votes());
     answering.keySet().retainAll(List.of("n1"));
     node("n1").state = Kind.FORMING;
-    node("n1").problem = "waiting for n4, n5";
+    node("n1").trouble = "waiting for n4, n5";
 
     assertThat(findings()).containsExactly("forming n1");
     assertThat(health().findings().get(0).action()).contains("waiting for n4, n5");
@@ -280,7 +278,7 @@ class ClusterHealthTest {
   @EnumSource(names = {"FENCED", "DIVERGED"})
   void anIsolatedMemberNeitherVotesNorLeadsNorMakesTheOthersLag(Kind state) {
     node("n1").state = state;
-    node("n1").problem = "the reason";
+    node("n1").failure = "the reason";
     node("n1").applied = 10 * SLOT;
     node("n2").leads = true;
 
@@ -292,7 +290,7 @@ class ClusterHealthTest {
 
   @Test
   void warningsDegradeTheClusterButAllowARestart() {
-    node("n2").space = new Space(true, false, 0, 90, 100, 0);
+    node("n2").space = new Space(true, false, 0, 90, 100);
     node("n2").release = "1.1.0";
     node("n2").differing = List.of("n3");
     node("n2").certificateSeconds = 29 * 24 * HOUR;
@@ -318,7 +316,7 @@ class ClusterHealthTest {
 
   @Test
   void valuesJustWithinTheLimitsAreHealthy() {
-    node("n2").space = new Space(false, false, 1, 89, 100, 0);
+    node("n2").space = new Space(false, false, 1, 89, 100);
     node("n2").certificateSeconds = 30 * 24 * HOUR;
     node("n2").backup = new Backup(HOUR, 2 * HOUR, "");
     node("n2").applied = SLOT - 1000;

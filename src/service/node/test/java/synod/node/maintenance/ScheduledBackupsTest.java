@@ -78,9 +78,7 @@ class ScheduledBackupsTest {
     monitor = facts.monitor;
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, facts.views);
     TestMembers.publish(
-        facts,
-        new MemberState.Voting(Optional.empty()),
-        TestMembers.formed(NodeRecord.empty(TestMembers.DISK), members));
+        facts, MemberState.VOTING, TestMembers.formed(NodeRecord.empty(TestMembers.DISK), members));
     facts.role(Role.LEARNER, role -> role.in(RoleState.UP));
     facts.confirmByRead(true);
     hear(true, 0);

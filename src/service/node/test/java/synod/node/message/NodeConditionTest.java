@@ -75,7 +75,6 @@ class NodeConditionTest {
             "",
             "",
             MemberState.Kind.FORMING,
-            "",
             RoleProgress.NONE,
             true,
             List.of(),

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.membership.MemberState;
+import synod.membership.Obstacle;
 import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -248,7 +249,10 @@ class GatewayAvailabilityTest {
 
   @Test
   void aNodeThatMustNotServeRefusesEvenAStaleRead() {
-    TestMembers.publish(facts, new MemberState.Removed(false, false), TestMembers.DISK);
+    TestMembers.publish(
+        facts,
+        new MemberState(MemberState.Kind.REMOVED, Obstacle.Plain.REMOVED_BUT_NEEDED),
+        TestMembers.DISK);
 
     assertThat(read())
         .isCompletedWithValue(

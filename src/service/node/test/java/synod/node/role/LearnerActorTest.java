@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.membership.MemberState;
+import synod.membership.Obstacle;
 import synod.model.internal.Command;
 import synod.model.internal.SessionId;
 import synod.node.TestMembers;
@@ -99,7 +100,10 @@ class LearnerActorTest {
   @Test
   void aSnapshotOnAnotherDiskThanTheOneThatVotesLetsNoAcceptorTrimItsLog() {
     TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
-    TestMembers.publish(node.facts, new MemberState.CatchingUp(""), "another disk");
+    TestMembers.publish(
+        node.facts,
+        new MemberState(MemberState.Kind.CATCHING_UP, Obstacle.Plain.NEW_ACCEPTOR_LAGS),
+        "another disk");
     threadThatApplies(1, entryThatPuts(KEY, VALUE));
     learner.tell(new LearnerMessage.SnapshotTaken(new Snapshot(1, "first", 1)));
     threadThatApplies(2, put(2, VALUE));

@@ -38,6 +38,7 @@ import synod.model.request.Operation;
 import synod.node.NodeApi;
 import synod.node.admin.LeaderTransfer;
 import synod.node.config.NodeConfig;
+import synod.node.health.MemberAdvice;
 import synod.node.health.NotReady;
 import synod.node.state.NodeSummary;
 import synod.server.SharedResources;
@@ -109,7 +110,7 @@ public final class MaintenanceService {
     if (!view.live()) {
       NotReady.failure(view).ifPresent(errors::add);
     } else if (!view.membership().kind().isSettled()) {
-      view.membership().problem().ifPresent(errors::add);
+      MemberAdvice.problem(view.membership()).ifPresent(errors::add);
     }
     return errors;
   }

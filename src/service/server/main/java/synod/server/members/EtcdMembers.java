@@ -46,7 +46,7 @@ public final class EtcdMembers {
    */
   public static boolean isLearner(NodeApi nodeApi) {
     MemberState state = nodeApi.monitor().summary().membership();
-    return state instanceof MemberState.Replicating
+    return state.kind() == MemberState.Kind.REPLICATING
         || hasLostDisk(nodeApi)
         || nodeApi.monitor().members().isAbsent(nodeApi.config().self().name());
   }

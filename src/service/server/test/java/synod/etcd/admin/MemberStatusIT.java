@@ -15,6 +15,7 @@ import synod.etcd.messages.StatusRequest;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.membership.MemberState;
+import synod.membership.Obstacle;
 import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.node.NodeControls;
@@ -64,7 +65,9 @@ class MemberStatusIT {
   void aMemberWithoutAVoteReportsItselfAsALearner() throws Exception {
     assertThat(status()).contains("version").doesNotContain("isLearner", "errors");
 
-    MemberState dataLost = new MemberState.CatchingUp("this acceptor has lost its data");
+    MemberState dataLost =
+        new MemberState(
+            MemberState.Kind.CATCHING_UP, new Obstacle.DiskIsNotNamed("n1", false, true));
     NodeControls.membership(node.facts, dataLost, "new disk");
 
     assertThat(status()).contains("\"isLearner\":true", "has lost its data");

@@ -3,17 +3,15 @@ package synod.membership;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
- * Decides what happens to a disk that must not serve: it is damaged, foreign, or on the wrong side
- * of a fork.
+ * Decides when a node moves damaged or foreign data aside, and starts again with an empty disk.
  *
  * <p>Invariant: data is moved aside only while a quorum of other acceptors can replace it. The data
  * of a diverged node is left to an operator, because it may hold the only copy of a write.
  */
-final class Recovery {
-  private Recovery() {}
+final class SelfRepair {
+  private SelfRepair() {}
 
   /** Returns the effect that repairs this node, if it may be repaired now. */
   static Optional<MembershipEffect.Discard> discard(StepInputs known, Supplier<String> newDisk) {
@@ -53,48 +51,5 @@ final class Recovery {
         && progress.learns()
         && progress.lastWrite() == 0
         && progress.accepted() <= progress.applied();
-  }
-
-  static MemberState fenced(StepInputs known, NodeRecord.Claim claim) {
-    Members other = claim.members();
-    return new MemberState.Fenced(
-        "this node does not serve, because the cluster "
-            + other.cluster()
-            + " of "
-            + other.nodes().stream().map(Member::name).collect(Collectors.joining(", "))
-            + " has it as an acceptor, but its data belongs to the cluster "
-            + known.stored().clusterId()
-            + ". The data is kept. To join the other cluster, stop the node, move its data directory aside and start it."
-            + " To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory");
-  }
-
-  static MemberState diverged() {
-    return new MemberState.Diverged(
-        "this node does not serve, because its log differs from the cluster's log. A member has run on an older copy of its disk,"
-            + " so the cluster may lack acknowledged writes that this node holds. Save them with \"synod backup --stale\"."
-            + " Then stop the node, move its data directory aside and start it");
-  }
-
-  static MemberState damaged(StepInputs known, boolean mayVote) {
-    return new MemberState.Damaged(
-        mayVote,
-        "this node's data is damaged: "
-            + known.local().damage().orElseThrow()
-            + ". "
-            + repair(known));
-  }
-
-  /** Says what a repair is waiting for. */
-  private static String repair(StepInputs known) {
-    Members members = known.latest();
-    if (members.nodes().size() == 1) {
-      return "No other node has a copy. Restore a backup (docs/recovery.md)";
-    } else if (!known.settings().repairs()) {
-      return OperatorAdvice.repairByHand(known.name());
-    } else if (known.local().cannotDiscard().isPresent()) {
-      return known.local().cannotDiscard().get();
-    }
-    return "The node repairs itself as soon as the other acceptors have a quorum. "
-        + OperatorAdvice.LOST_MAJORITY;
   }
 }

@@ -1,0 +1,100 @@
+package synod.membership;
+
+import java.util.List;
+import java.util.Optional;
+import synod.membership.MemberState.Kind;
+import synod.paxos.Role;
+
+/** Derives the {@link MemberState} of a node from its record and its roles. */
+final class StateRules {
+  private StateRules() {}
+
+  /**
+   * Returns the current state.
+   *
+   * @param durable the node's record as far as it is durable, which alone can grant a right
+   * @param hasChecked see {@link StartupCheck#isDone}
+   */
+  static MemberState state(StepInputs known, NodeRecord durable, boolean hasChecked) {
+    return withoutPeers(known, durable)
+        .orElseGet(
+            () -> ofMember(known, hasChecked && known.stored().disk().equals(durable.disk())));
+  }
+
+  /** Returns the state of a process that has not taken a step, and so does not know its epoch. */
+  static MemberState initial(StepInputs known) {
+    return withoutPeers(known, known.stored())
+        .orElse(new MemberState(Kind.CHECKING, Obstacle.Plain.PEERS_HAVE_NOT_ANSWERED));
+  }
+
+  /** Returns the state of a node that has no cluster or is isolated from it; otherwise empty. */
+  private static Optional<MemberState> withoutPeers(StepInputs known, NodeRecord durable) {
+    NodeRecord stored = known.stored();
+    NodeRecord.Claim claim = stored.claim() != null ? stored.claim() : durable.claim();
+    if (!stored.isFormed()) {
+      return Optional.of(Formation.state(known));
+    } else if (claim != null) {
+      List<String> names = claim.members().nodes().stream().map(Member::name).toList();
+      Obstacle claimed = new Obstacle.Claimed(claim.members().cluster(), names, stored.clusterId());
+      return Optional.of(new MemberState(Kind.FENCED, claimed));
+    }
+    return stored.fork() == null
+        ? Optional.empty()
+        : Optional.of(new MemberState(Kind.DIVERGED, Obstacle.Plain.LOG_HAS_FORKED));
+  }
+
+  private static MemberState ofMember(StepInputs known, boolean trustsDisk) {
+    boolean mayVote = trustsDisk && known.holdsVotes();
+    Member self = known.latest().node(known.name()).orElse(null);
+    if (self == null) {
+      Obstacle removed =
+          isReleased(known) ? Obstacle.Plain.REMOVED : Obstacle.Plain.REMOVED_BUT_NEEDED;
+      return new MemberState(Kind.REMOVED, mayVote, Optional.of(removed));
+    } else if (known.local().damage().isPresent()) {
+      return new MemberState(Kind.DAMAGED, mayVote, Optional.of(damage(known)));
+    } else if (!known.holdsVotes()) {
+      return self.has(Role.ACCEPTOR)
+          ? new MemberState(Kind.CATCHING_UP, whyNoVote(known))
+          : new MemberState(Kind.REPLICATING, false, Optional.empty());
+    } else if (!mayVote) {
+      return new MemberState(Kind.CHECKING, StartupCheck.obstacle(known));
+    } else if (!self.address().equals(known.address())) {
+      Obstacle misplaced = new Obstacle.Misplaced(known.settings().self(), self.address());
+      return new MemberState(Kind.VOTING, true, Optional.of(misplaced));
+    }
+    return MemberState.VOTING;
+  }
+
+  /**
+   * The new members need the removed acceptors until they have a leader. A peer with a later epoch
+   * may be about to show that the node has been added again.
+   */
+  private static boolean isReleased(StepInputs known) {
+    long epoch = known.latest().epoch();
+    List<Peer> peers = known.ownPeers();
+    return peers.stream().anyMatch(peer -> peer.progress().leader().epoch() >= epoch)
+        && peers.stream().allMatch(peer -> peer.report.cluster().orElseThrow().epoch() <= epoch);
+  }
+
+  private static Obstacle damage(StepInputs known) {
+    String damage = known.local().damage().orElseThrow();
+    if (known.latest().nodes().size() == 1) {
+      return new Obstacle.DamageWithoutCopy(damage);
+    }
+    return known.settings().repairs()
+        ? new Obstacle.DamageAwaitsRepair(damage, known.local().cannotDiscard())
+        : new Obstacle.DamageNeedsOperator(damage, known.name());
+  }
+
+  private static Obstacle whyNoVote(StepInputs known) {
+    Members latest = known.latest();
+    if (!latest.hasVote(known.name()) || latest.admits(known.name(), known.stored().disk())) {
+      return Obstacle.Plain.NEW_ACCEPTOR_LAGS;
+    }
+    boolean repairs =
+        known.settings().repairs()
+            && known.ownPeers().stream()
+                .allMatch(peer -> peer.report.repairs() || !peer.progress().leads());
+    return new Obstacle.DiskIsNotNamed(known.name(), latest.isAbsent(known.name()), repairs);
+  }
+}

@@ -1,0 +1,117 @@
+package synod.node.health;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.List;
+import synod.membership.BootstrapResult;
+import synod.membership.ChangeResult;
+import synod.membership.ChangeResult.Unfit;
+
+/** Words the answers to an operator's change of the members, and to a bootstrap. */
+public final class ChangeAdvice {
+  private static final String KEEP_RUNNING =
+      ". Leave all machines running until the members are known again";
+
+  private ChangeAdvice() {}
+
+  /** Returns why a change has not succeeded. Its status must not be {@code DONE}. */
+  public static String of(ChangeResult failed) {
+    ChangeResult.Reason reason = failed.reason().orElseThrow();
+    if (reason instanceof ChangeResult.Invalid invalid) {
+      return invalid.problems();
+    } else if (reason instanceof ChangeResult.WrongState wrong) {
+      return MemberAdvice.problem(wrong.state()).orElseThrow();
+    } else if (reason instanceof ChangeResult.UnknownEpoch unknown) {
+      return unknown.name() + " hasn't heard of epoch " + unknown.epoch() + " yet";
+    } else if (reason instanceof ChangeResult.CannotPromote promotion) {
+      return unfit(promotion.member()) + ": it gets a vote only once it runs and has caught up";
+    } else if (reason instanceof ChangeResult.NoHealthyQuorum next) {
+      String healthy =
+          next.fit().isEmpty() ? "none is" : "only " + subject(next.fit(), "is", "are");
+      String unfit = next.unfit().stream().map(ChangeAdvice::unfit).collect(joining("; "));
+      return "%s acceptors must be healthy to continue, but %s (%s)"
+          .formatted(next.quorum(), healthy, unfit);
+    }
+    return switch ((ChangeResult.Plain) reason) {
+      case LIST_HAS_CHANGED -> "the members have changed meanwhile";
+      case NO_PROPOSER_ANSWERS -> "none of the members that could become the leader answers";
+      case NOT_POLLED_IN_TIME -> "the members have not answered in time";
+      case NOT_CHOSEN_IN_TIME ->
+          "no answer in time: the change may still take effect" + KEEP_RUNNING;
+      case NO_NEW_LEADER_IN_TIME ->
+          "the new epoch has begun, but no leader of it is heard" + KEEP_RUNNING;
+      case OVERTAKEN -> "the members have changed again, so the outcome is not known";
+    };
+  }
+
+  /** Returns what has happened to a bootstrap at the named node, and what to do next. */
+  public static String of(BootstrapResult result, String node) {
+    BootstrapResult.Reason reason = result.reason();
+    if (reason instanceof BootstrapResult.Formed formed) {
+      return formed(formed);
+    } else if (reason instanceof BootstrapResult.OtherFounder founder) {
+      return "send the command to " + founder.name() + ", the first voter that answers";
+    } else if (reason instanceof BootstrapResult.Joining joining) {
+      return node
+          + " is joining an existing cluster: "
+          + MemberAdvice.problem(joining.state()).orElseThrow();
+    } else if (reason instanceof BootstrapResult.Disagreement disagreement) {
+      return MemberAdvice.of(disagreement.obstacle());
+    } else if (reason instanceof BootstrapResult.Restored restored) {
+      return restored.name()
+          + " was restored from a backup, so the cluster has run before. Restore and start all members";
+    } else if (reason instanceof BootstrapResult.MayHaveFormed agreed) {
+      return "%1$s has agreed to a cluster that %2$s may have formed. Start %2$s"
+          .formatted(agreed.name(), agreed.founder());
+    } else if (reason instanceof BootstrapResult.TooFew few) {
+      return "a new cluster needs %s acceptors, but %s reaches only %s. Start more of them"
+          .formatted(few.needed(), node, few.present());
+    } else if (reason instanceof BootstrapResult.NoProposer none) {
+      return "none of " + none.present() + " has a proposer. Start a voter that has one";
+    }
+    return switch ((BootstrapResult.Plain) reason) {
+      case HAS_A_CLUSTER ->
+          node + " already belongs to a cluster; \"synod health\" shows its state";
+      case IS_IN_PROGRESS -> node + " is already carrying out this command";
+      case HAS_JOINED_MEANWHILE -> node + " has joined a cluster meanwhile";
+      case CONFIGURATION_HAS_CHANGED ->
+          "the configuration has changed meanwhile. Run the command again";
+      case NO_AGREEMENT_IN_TIME ->
+          "the nodes did not agree in time, so the command has formed no cluster. Check that they can reach each other, and run it again";
+    };
+  }
+
+  private static String unfit(Unfit member) {
+    if (member instanceof Unfit.Silent) {
+      return member.name() + " doesn't answer";
+    } else if (member instanceof Unfit.NotJoined) {
+      return member.name() + " has not joined the cluster";
+    } else if (member instanceof Unfit.RoleIsDown) {
+      return member.name() + " has a role that doesn't run or a full disk; its log says why";
+    } else if (member instanceof Unfit.NotAtNewAddress) {
+      return member.name() + " isn't known to be at its new address";
+    } else if (member instanceof Unfit.Lags lags) {
+      return member.name() + " is " + lags.slots() + " slots behind";
+    }
+    return member.name() + " has the disk " + ((Unfit.OtherDisk) member).disk();
+  }
+
+  private static String formed(BootstrapResult.Formed cluster) {
+    String failures =
+        switch (cluster.tolerated()) {
+          case 0 -> "no failure";
+          case 1 -> "1 failure";
+          default -> cluster.tolerated() + " failures";
+        };
+    String until =
+        cluster.absent().isEmpty()
+            ? ""
+            : " until " + subject(cluster.absent(), "has", "have") + " started and caught up";
+    return "The cluster has formed from %s. It tolerates %s%s."
+        .formatted(String.join(", ", cluster.present()), failures, until);
+  }
+
+  private static String subject(List<String> names, String singularVerb, String pluralVerb) {
+    return String.join(", ", names) + " " + (names.size() == 1 ? singularVerb : pluralVerb);
+  }
+}

@@ -1,0 +1,181 @@
+package synod.node.health;
+
+import java.util.Optional;
+import synod.membership.Member;
+import synod.membership.MemberState;
+import synod.membership.Obstacle;
+
+/** Words each {@link Obstacle} for operators. The advice must hold for every launcher. */
+public final class MemberAdvice {
+  private static final String LOST_MAJORITY =
+      "Start the other members. If their disks are lost too, see \"Recover from the loss of a majority\" in docs/recovery.md";
+  private static final String MOVE_ASIDE =
+      "stop the node, move its data directory aside and start it";
+
+  private MemberAdvice() {}
+
+  /** Returns what a node lacks, and what an operator can do about it; empty if it lacks nothing. */
+  public static Optional<String> problem(MemberState state) {
+    String context =
+        switch (state.kind()) {
+          case FORMING -> "the cluster has not formed yet, or has not been found: ";
+          case DAMAGED -> "this node's data is damaged: ";
+          default -> "";
+        };
+    return state.obstacle().map(obstacle -> context + of(obstacle));
+  }
+
+  static String of(Obstacle obstacle) {
+    if (obstacle instanceof Obstacle.Forming forming) {
+      return forming(forming);
+    } else if (obstacle instanceof Obstacle.Joining joining) {
+      return joining(joining);
+    } else if (obstacle instanceof Obstacle.Disk disk) {
+      return disk(disk);
+    }
+    return plain((Obstacle.Plain) obstacle);
+  }
+
+  private static String plain(Obstacle.Plain obstacle) {
+    return switch (obstacle) {
+      case STARTING -> "this node is starting";
+      case FOUNDERS_HAVE_NOT_AGREED -> "waiting for all initial members to agree";
+      case FORMATION_IS_NOT_DURABLE -> "this node is recording that the cluster has formed";
+      case PEERS_ARE_IN_SEVERAL_CLUSTERS ->
+          "the listed peers belong to different clusters, and no majority of them agrees. Check their data directories";
+      case NAME_IS_NOT_RECORDED ->
+          "this node has been added, and waits for the leader to record its name";
+      case PEERS_HAVE_NOT_ANSWERED ->
+          "this node has just started, and asks the other members whether its disk is up to date";
+      case NEW_ACCEPTOR_LAGS -> "this member has no vote yet, and gets it when it has caught up";
+      case LOG_HAS_FORKED ->
+          "this node does not serve, because its log differs from the cluster's log. A member has run on an older copy of its disk,"
+              + " so the cluster may lack acknowledged writes that this node holds."
+              + " Save them with \"synod backup --stale FILE --http ADDRESS\", with this node's client address. Then "
+              + MOVE_ASIDE;
+      case REMOVED_BUT_NEEDED ->
+          "this node is no longer a member, but must keep running until the remaining members have a leader; send requests to another node";
+      case REMOVED ->
+          "this node is no longer a member and can be shut down; send requests to another node";
+    };
+  }
+
+  private static String forming(Obstacle.Forming obstacle) {
+    if (obstacle instanceof Obstacle.NoCluster none) {
+      return "waiting for a running cluster at " + none.peers();
+    } else if (obstacle instanceof Obstacle.SilentFounders silent) {
+      return "waiting for %1$s. A new cluster needs all of its initial members, not only a majority. Start %1$s%2$s (docs/recovery.md)"
+          .formatted(
+              String.join(", ", silent.names()),
+              silent.bootstrap().map(MemberAdvice::bootstrap).orElse(""));
+    } else if (obstacle instanceof Obstacle.FounderHasOtherName other) {
+      return "the node at %s is named %s, not %s"
+          .formatted(other.listed().address(), other.found(), other.listed().name());
+    } else if (obstacle instanceof Obstacle.FounderHasOtherCluster other) {
+      return other.name() + " belongs to another cluster, or waits for one; see its log";
+    } else if (obstacle instanceof Obstacle.FounderHasOtherList other) {
+      return "the acceptors or quorums in the configuration of %s differ from those of this node. All nodes of a new cluster need the same list"
+          .formatted(other.name());
+    }
+    var other = (Obstacle.FounderHasOtherOrigin) obstacle;
+    return "this node %s, but %s %s; restore all nodes from the same backup, with the same options"
+        .formatted(origin(other.ownOrigin()), other.name(), origin(other.origin()));
+  }
+
+  private static String bootstrap(Obstacle.BootstrapQuorum quorum) {
+    return (quorum.isPresent()
+            ? ". Or, "
+            : ". Once " + quorum.size() + " acceptors are up, and only ")
+        + "if this cluster has never run, \"synod bootstrap\" forms it without the rest. If it has run before, that would start a second, empty cluster";
+  }
+
+  private static String origin(String origin) {
+    return origin.isEmpty() ? "started empty" : "was restored from " + origin;
+  }
+
+  private static String joining(Obstacle.Joining obstacle) {
+    if (obstacle instanceof Obstacle.RestoredAlone restored) {
+      return "this node was restored from %s, but its peers belong to a running cluster with other data. A single node needs no backup: start it with an empty data directory"
+          .formatted(restored.origin());
+    } else if (obstacle instanceof Obstacle.Misplaced misplaced) {
+      Member self = misplaced.self();
+      return "the member %1$s is recorded at %2$s, not at %3$s. If it has moved, run \"synod member update %1$s %4$s\"; otherwise two nodes have the same name"
+          .formatted(self.name(), misplaced.recorded(), self.address(), options(self));
+    } else if (obstacle instanceof Obstacle.AddressIsTaken taken) {
+      return "the member at %s is named %s. Start this node with that name"
+          .formatted(taken.member().address(), taken.member().name());
+    } else if (obstacle instanceof Obstacle.WasRemoved removed) {
+      return "an operator has removed a member with this name or address, so this node is not added automatically. "
+          + add(removed.self());
+    } else if (obstacle instanceof Obstacle.NotAMember outsider) {
+      return "this node is not a member of the running cluster. "
+          + add(outsider.self())
+          + (outsider.admitsListed()
+              ? ", or list it in the configuration of a majority of the members"
+              : "");
+    }
+    var unconfirmed = (Obstacle.NoQuorum) obstacle;
+    return (unconfirmed.hasLostDisk()
+            ? "this acceptor has lost its data, and waits"
+            : "this node waits")
+        + " until a quorum of the acceptors of its cluster have confirmed that it is a member. "
+        + LOST_MAJORITY;
+  }
+
+  private static String add(Member node) {
+    return "To add it, run \"synod member add %s --kind %s %s\" or etcdctl member add"
+        .formatted(node.name(), node.kind().label(), options(node));
+  }
+
+  private static String options(Member node) {
+    String peer = "--host " + node.host() + " --peer-port " + node.peerPort();
+    return node.clientPort() == 0
+        ? peer
+        : peer + " --client-port " + node.clientPort() + " --etcd-port " + node.etcdPort().number();
+  }
+
+  private static String disk(Obstacle.Disk obstacle) {
+    if (obstacle instanceof Obstacle.UnknownListed unknown) {
+      return "this node's data belongs to a cluster of one, but --initial-cluster also lists "
+          + String.join(", ", unknown.names())
+          + ". The data may be left over from another cluster, so the node waits for them. To join them, "
+          + MOVE_ASIDE
+          + ". To serve this data, list only this node in --initial-cluster";
+    } else if (obstacle instanceof Obstacle.DiskIsNotNamed disk) {
+      return notNamed(disk);
+    } else if (obstacle instanceof Obstacle.Claimed claim) {
+      return "this node does not serve, because the cluster %s of %s has it as an acceptor, but its data belongs to the cluster %s"
+              .formatted(claim.cluster(), String.join(", ", claim.members()), claim.ownCluster())
+          + ". The data is kept. To join the other cluster, "
+          + MOVE_ASIDE
+          + ". To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory";
+    } else if (obstacle instanceof Obstacle.DamageWithoutCopy found) {
+      return found.damage() + ". No other node has a copy. Restore a backup (docs/recovery.md)";
+    } else if (obstacle instanceof Obstacle.DamageNeedsOperator found) {
+      return found.damage()
+          + ". Automatic repairs are off. Stop the node, empty its data directory, start it, and "
+          + replace(found.name());
+    }
+    var found = (Obstacle.DamageAwaitsRepair) obstacle;
+    String waits = "The node repairs itself as soon as the other acceptors have a quorum. ";
+    return found.damage() + ". " + found.cannotDiscard().orElse(waits + LOST_MAJORITY);
+  }
+
+  private static String notNamed(Obstacle.DiskIsNotNamed disk) {
+    String cause =
+        disk.wasAbsent()
+            ? "the cluster has formed without this acceptor"
+            : "this acceptor has lost its data";
+    if (disk.repairs()) {
+      return cause
+          + ", and it gets its vote when it has caught up with a quorum of the other acceptors";
+    }
+    String condition =
+        disk.wasAbsent() ? "To give it its vote" : "Check its data directory. If the data is lost";
+    return cause + ", and automatic repairs are off. " + condition + ", " + replace(disk.name());
+  }
+
+  private static String replace(String name) {
+    return "run \"synod member replace " + name + "\"";
+  }
+}
