@@ -176,6 +176,7 @@ class CommandsDocTest {
   private static List<ArgSpec> arguments(CommandSpec command) {
     Stream<OptionSpec> options =
         command.options().stream()
+            .filter(option -> !option.hidden())
             .filter(option -> !option.usageHelp() && !option.versionHelp() && !option.inherited());
     return Stream.<ArgSpec>concat(
             command.positionalParameters().stream().filter(each -> each.description().length > 0),

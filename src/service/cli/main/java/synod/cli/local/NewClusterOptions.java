@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
 import synod.concurrent.Causes;
@@ -39,6 +42,8 @@ public final class NewClusterOptions implements AutoCloseable {
       description =
           "Number of nodes in a new cluster (5). Without any option for nodes or ports, a new cluster follows an edited cluster.conf.")
   private @Nullable Integer nodes;
+
+@Spec private CommandSpec spec;
 
   @Option(
       names = "--free-ports",
@@ -80,8 +85,7 @@ public final class NewClusterOptions implements AutoCloseable {
 
   @Option(names = "--witnesses", hidden = true)
   void refuseWitnesses(String names) {
-    throw new UsageException(
-        "leave out --witnesses " + names + ", because " + MemberRules.NO_WITNESSES);
+    throw new ParameterException(spec.commandLine(), "leave out --witnesses " + names + ", because " + MemberRules.NO_WITNESSES);
   }
 
   private int count() {
