@@ -56,10 +56,10 @@ class JsonRecordsTest {
     "sessions, synod.http.kv.SessionHandler$Page",
     "usage, synod.http.kv.UsageHandler$UsageJson"
   })
-  void theRecordedAnswersOfAnEarlierReleaseAreStillRead(String name, Class<? extends Record> type)
+  void theRecordedAnswersAreStillRead(String name, Class<? extends Record> type)
       throws IOException {
     try (InputStream answer =
-        JsonRecordsTest.class.getResourceAsStream("release-1.1.0/" + name + ".json")) {
+        JsonRecordsTest.class.getResourceAsStream("answers/" + name + ".json")) {
       assertThat(JsonRecords.read(requireNonNull(answer).readAllBytes(), type)).isInstanceOf(type);
     }
   }

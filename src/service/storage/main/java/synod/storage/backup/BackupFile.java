@@ -71,7 +71,9 @@ public final class BackupFile {
     return summary;
   }
 
-  /** The ID of the cluster that wrote the backup; empty for etcd's snapshots and older backups. */
+  /**
+   * The ID of the cluster that wrote the backup; empty if it is unknown, as in etcd's snapshots.
+   */
   public Optional<String> cluster() {
     return Optional.of(extras.cluster()).filter(id -> !id.isEmpty());
   }

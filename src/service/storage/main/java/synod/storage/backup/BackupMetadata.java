@@ -34,7 +34,6 @@ record BackupMetadata(
   /** The defaults for a snapshot that was written by etcd. */
   static final BackupMetadata NONE = new BackupMetadata("", 1, 1, 0, List.of(), Map.of());
 
-  private static final int WITHOUT_CLUSTER = 1;
   private static final int VERSION = 2;
   private static final int MAX_ELEMENTS = 200_000;
 
@@ -63,14 +62,14 @@ record BackupMetadata(
   }
 
   /**
-   * @throws synod.bytes.CodecException if the record is malformed or has a newer version
+   * @throws synod.bytes.CodecException if the record is malformed or has another version
    */
   static BackupMetadata decode(byte[] record) {
     ByteReader from = new ByteReader(record, MAX_ELEMENTS);
-    int version = from.version(WITHOUT_CLUSTER, VERSION, "the bucket " + EtcdSchema.EXTRAS);
+    from.version(VERSION, "the bucket " + EtcdSchema.EXTRAS);
     BackupMetadata extras =
         new BackupMetadata(
-            version == WITHOUT_CLUSTER ? "" : from.string(),
+            from.string(),
             number(from),
             number(from),
             number(from),

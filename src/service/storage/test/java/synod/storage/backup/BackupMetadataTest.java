@@ -12,10 +12,4 @@ class BackupMetadataTest {
     BackupMetadata extras = new BackupMetadata("an-id", 5, 4, 3, List.of(), Map.of());
     assertThat(BackupMetadata.decode(extras.encode())).isEqualTo(extras);
   }
-
-  @Test
-  void aRecordOfTheFirstVersionNamesNoCluster() {
-    assertThat(BackupMetadata.decode(new byte[] {1, 5, 4, 3, 0, 0}))
-        .isEqualTo(new BackupMetadata("", 5, 4, 3, List.of(), Map.of()));
-  }
 }
