@@ -36,7 +36,12 @@ import synod.torture.machine.Lab;
  * @param problems receives a message for each missed time limit; the run continues but is reported
  *     as failed
  */
-record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<String> problems) {
+record Injection(
+    Lab lab,
+    DiskIds diskIds,
+    Random random,
+    Consumer<String> narration,
+    Consumer<String> problems) {
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);

@@ -41,6 +41,7 @@ public final class Nemesis {
   private final List<Event> events = new ArrayList<>();
   private final Map<String, Long> lastStops = new HashMap<>();
   private final Elections elections = new Elections();
+  private final DiskIds diskIds = new DiskIds();
   private final List<String> electionsWithoutFault = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
   private int electionsAtStart;
@@ -64,17 +65,19 @@ public final class Nemesis {
    * Injects faults until the deadline has passed and every kind of fault has occurred. Then
    * disables the random role stops.
    *
-   * @throws CommandFailedException if a node doesn't recover
+   * @throws CommandFailedException if a node doesn't recover, or if an intact disk gives up its ID
    */
   public void run(long endNanos) {
     electionsAtStart = elections.readNew(lab.logs()).size();
     if (electionsAtStart == 0) {
       problems.add("elections can't be counted, because no log shows the first one");
     }
+    lab.nodes().forEach(diskIds::requireUnchanged);
     while (System.nanoTime() - endNanos < 0 || events.size() < kinds) {
       Fault fault = schedule.next();
       apply(fault, new Random(random.nextLong()));
       rest(random.nextInt(SHORTEST_REST_MILLIS, LONGEST_REST_MILLIS));
+      lab.nodes().forEach(diskIds::requireUnchanged);
       for (String line : elections.readNew(lab.logs())) {
         narration.accept("  election between faults: " + line);
         electionsWithoutFault.add("after " + fault.label() + ": " + line);
@@ -91,7 +94,7 @@ public final class Nemesis {
           narration.accept("  PROBLEM: " + what);
           problems.add(fault.label() + ": " + what);
         };
-    Effect effect = fault.action().apply(new Injection(lab, draws, announce, problem));
+    Effect effect = fault.action().apply(new Injection(lab, diskIds, draws, announce, problem));
     long healed = System.nanoTime();
     awaitHealthy(fault.label());
     long back = System.nanoTime();
