@@ -1,0 +1,38 @@
+package synod.sim.rule;
+
+import synod.sim.base.SimulationFailure;
+import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.SimDisk;
+import synod.sim.node.Watcher;
+
+/**
+ * Checks that a member's current, intact disk never gives up its ID. That cannot be undone, and
+ * stops the cluster if it happens to a majority. The rule also holds after a fork.
+ */
+public final class IntactDisksKeepTheirIds implements Watcher {
+  private final Epochs epochs;
+
+  public IntactDisksKeepTheirIds(Epochs epochs) {
+    this.epochs = epochs;
+  }
+
+  @Override
+  public void renamed(Computer node, String from) {
+    requireOldCopy(node, from);
+  }
+
+  @Override
+  public void discarding(Computer node) {
+    SimDisk disk = node.disk();
+    if (disk.damage() == SimDisk.Damage.NONE && epochs.latest().admits(node.name(), disk.id())) {
+      requireOldCopy(node, disk.id());
+    }
+  }
+
+  private static void requireOldCopy(Computer node, String id) {
+    if (!node.disk().mayHaveStartedBehind()) {
+      throw new SimulationFailure("intact disks keep their IDs", "%s gives up %s", node, id);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package synod.sim.rule;
+
+import java.util.List;
+import synod.membership.MemberState;
+import synod.paxos.Ballot;
+import synod.paxos.DurableRecord;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.sim.base.SimulationFailure;
+import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.Watcher;
+
+/**
+ * Checks that an acceptor promises, votes and confirms a leader only after it has checked its disk,
+ * and only in an epoch that its node has reached and that names its durable disk ID.
+ */
+public final class OnlyNamedDisksVote implements Watcher {
+  private final Epochs epochs;
+
+  public OnlyNamedDisksVote(Epochs epochs) {
+    this.epochs = epochs;
+  }
+
+  @Override
+  public void writing(Computer node, List<DurableRecord> records) {
+    for (DurableRecord record : records) {
+      if (record instanceof DurableRecord.Promised promised) {
+        check(node, promised.ballot());
+      } else if (record instanceof DurableRecord.Accepted vote) {
+        check(node, vote.entry().ballot());
+      }
+    }
+  }
+
+  @Override
+  public void sent(Computer from, Effect.Send send) {
+    if (send.message() instanceof Message.HeartbeatAck ack) {
+      check(from, ack.ballot());
+    }
+  }
+
+  private void check(Computer node, Ballot ballot) {
+    String disk = node.disk().id();
+    if (node.is(MemberState.Kind.CHECKING)
+        || ballot.epoch() > node.epoch()
+        || !epochs.members(ballot.epoch()).admits(node.name(), disk)) {
+      throw new SimulationFailure(
+          "only named disks vote",
+          "%s answers %s with disk %s in epoch %d, and is %s",
+          node,
+          ballot,
+          disk,
+          node.epoch(),
+          node.view().state());
+    }
+  }
+}

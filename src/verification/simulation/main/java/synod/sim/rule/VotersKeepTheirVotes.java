@@ -1,0 +1,38 @@
+package synod.sim.rule;
+
+import java.util.List;
+import synod.membership.Members;
+import synod.paxos.DurableRecord;
+import synod.sim.base.SimulationFailure;
+import synod.sim.node.Computer;
+import synod.sim.node.Epochs;
+import synod.sim.node.Watcher;
+
+/**
+ * Checks that a learner never deletes the acceptor's entries of its current epoch if that epoch
+ * names its disk. Only trimming may delete them, because a promise reports the trim point.
+ */
+public final class VotersKeepTheirVotes implements Watcher {
+  private final Epochs epochs;
+
+  public VotersKeepTheirVotes(Epochs epochs) {
+    this.epochs = epochs;
+  }
+
+  @Override
+  public void written(Computer node, List<DurableRecord> records) {
+    for (DurableRecord record : records) {
+      if (record instanceof DurableRecord.Released released && released.votesToo()) {
+        Members members = epochs.members(node.epoch());
+        if (released.below() > members.from() && members.admits(node.name(), node.disk().id())) {
+          throw new SimulationFailure(
+              "voters keep their votes",
+              "%s has a vote in epoch %d, and deletes its entries below %d",
+              node,
+              members.epoch(),
+              released.below());
+        }
+      }
+    }
+  }
+}
