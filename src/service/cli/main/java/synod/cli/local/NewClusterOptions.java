@@ -43,7 +43,7 @@ public final class NewClusterOptions implements AutoCloseable {
           "Number of nodes in a new cluster (5). Without any option for nodes or ports, a new cluster follows an edited cluster.conf.")
   private @Nullable Integer nodes;
 
-@Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
   @Option(
       names = "--free-ports",
@@ -85,7 +85,9 @@ public final class NewClusterOptions implements AutoCloseable {
 
   @Option(names = "--witnesses", hidden = true)
   void refuseWitnesses(String names) {
-    throw new ParameterException(spec.commandLine(), "leave out --witnesses " + names + ", because " + MemberRules.NO_WITNESSES);
+    throw new ParameterException(
+        spec.commandLine(),
+        "leave out --witnesses " + names + ", because " + MemberRules.NO_WITNESSES);
   }
 
   private int count() {
