@@ -193,7 +193,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             spawnResuming(
                 LeaderTransferActor.create(node, peers, wiring.monitor()),
                 LeaderTransferActor.NAME),
-            roles.learner().actor(),
+            requireNonNull(roles.learner().actor()),
             chaos,
             spawnResuming(
                 RelayActor.create(
