@@ -19,6 +19,9 @@ final class StartupCheck {
   private boolean hasListened;
   private boolean isDone;
 
+  /** The last time, on the clock of {@link PeerTable#awake}, at which the log was not replayed. */
+  private long replayingAt;
+
   StartupCheck(NodeRecord stored, long listensSince) {
     this.listensSince = listensSince;
     isDone = stored.stage() == NodeRecord.Stage.EMPTY; // Such a disk has never voted.
@@ -42,6 +45,9 @@ final class StartupCheck {
 
   /** Updates {@link #hasListened}. */
   void listen(StepInputs known, long now) {
+    if (known.progress().leaderHistory() == null) {
+      replayingAt = known.table().awake();
+    }
     Quorums quorums =
         known.stored().isFormed() ? known.latest().quorums() : known.settings().founders();
     boolean isAlone = quorums != null && quorums.size() == 1;
@@ -78,9 +84,18 @@ final class StartupCheck {
         isDone
             || (hasListened
                 && known.progress().leaderHistory() != null
+                && !awaitsComparison(known)
                 && !canLearnLaterEpoch(known)
                 && unknownListed(known).isEmpty()
                 && !PeerEvidence.awaitsProofOfClaim(known));
+  }
+
+  /** Logs are compared only after the replay, which may have used up the time for listening. */
+  private boolean awaitsComparison(StepInputs known) {
+    return known.table().awake() - replayingAt < known.settings().silence()
+        && known.ownPeers().stream()
+            .filter(peer -> peer.isConnected && peer.progress().leaderHistory() != null)
+            .anyMatch(peer -> !peer.isVerified(known.stored().clusterId(), known.process()));
   }
 
   /** Whether a peer can show this node that its epoch is over, in which case no vote is needed. */

@@ -168,7 +168,7 @@ public final class MemberAdvice {
             : "this acceptor has lost its data";
     if (disk.repairs()) {
       return cause
-          + ", and it gets its vote when it has caught up with a quorum of the other acceptors";
+          + ", and it gets its vote when it has caught up with a quorum of the other acceptors. If this lasts, run \"synod health\"";
     }
     String condition =
         disk.wasAbsent() ? "To give it its vote" : "Check its data directory. If the data is lost";

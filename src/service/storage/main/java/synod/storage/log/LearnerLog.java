@@ -118,7 +118,7 @@ public final class LearnerLog implements ChosenLog {
    * a whole snapshot.
    *
    * @param below at most one more than the last slot that is durable in the learner's state
-   * @param votes whether this node's acceptor has a vote
+   * @param votes whether this node's acceptor may have a vote. If not, its votes are deleted too
    */
   public synchronized void releaseApplied(long below, boolean votes) {
     if (votes) {
