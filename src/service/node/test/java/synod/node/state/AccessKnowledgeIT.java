@@ -22,23 +22,24 @@ import synod.node.request.Requests;
 import synod.paxos.Role;
 
 /**
- * Tests when a node trusts its replica for user data and for stale reads. Node n2 is only an
- * acceptor.
+ * Tests when a node trusts its replica for user data and for stale reads. Node n3 has no gateway,
+ * so it relies on reports.
  */
 class AccessKnowledgeIT {
   @TempDir Path directory;
 
   private TestCluster cluster() throws Exception {
     String node = "{ name = %s, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }";
-    List<Integer> ports = FreePorts.find(4);
+    List<Integer> ports = FreePorts.find(6);
+    String voter = "acceptor, proposer, learner, gateway";
     return new TestCluster(
         directory,
         2,
-        "synod.cluster.nodes = [%s, %s]"
+        "synod.cluster.nodes = [%s, %s, %s]"
             .formatted(
-                node.formatted(
-                    "n1", ports.get(0), ports.get(1), "acceptor, proposer, learner, gateway"),
-                node.formatted("n2", ports.get(2), ports.get(3), "acceptor")));
+                node.formatted("n1", ports.get(0), ports.get(1), voter),
+                node.formatted("n2", ports.get(2), ports.get(3), voter),
+                node.formatted("n3", ports.get(4), ports.get(5), "learner")));
   }
 
   private static boolean knows(TestCluster cluster, String name) {
@@ -84,10 +85,12 @@ class AccessKnowledgeIT {
       TestCluster.await(() -> cluster.status("n1").isUp(Role.LEARNER), "n1 has its replica");
       assertThat(knows(cluster, "n1")).isFalse();
       cluster.start("n2");
-      TestCluster.await(() -> knows(cluster, "n1") && knows(cluster, "n2"), "both know again");
-
+      cluster.start("n3");
+      TestCluster.await(() -> knows(cluster, "n1") && knows(cluster, "n3"), "n1 and n3 know");
+      cluster.kill("n3", Role.LEARNER, Duration.ofHours(1));
+      TestCluster.await(() -> !cluster.status("n3").isUp(Role.LEARNER), "n3's learner is down");
       enableUsers(cluster);
-      TestCluster.await(() -> !knows(cluster, "n2"), "n2 admits no strangers any more");
+      TestCluster.await(() -> !knows(cluster, "n3"), "n3 admits no strangers any more");
     }
   }
 
