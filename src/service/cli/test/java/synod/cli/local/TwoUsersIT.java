@@ -119,15 +119,20 @@ class TwoUsersIT {
         .isEqualTo("first");
   }
 
+  /** The node would stop if its pid file were moved, so the test uses a second folder. */
   @Test
   void aNodeWithoutAPidFileIsRecognizedByItsData() throws IOException {
-    Path pid = new LocalFiles(first.directory()).pid("n1");
-    Path aside = Files.move(pid, directory.resolve("pid"));
-    try {
-      assertThat(run("get key" + in(first)).said()).isEqualTo("first");
-    } finally {
-      Files.move(aside, pid);
+    Path other = Files.createDirectory(directory.resolve("other"));
+    Files.createDirectory(new LocalFiles(other).run());
+    Files.createDirectory(other.resolve("data"));
+    for (String file : List.of("cluster.conf", "application.conf")) {
+      Files.copy(first.directory().resolve(file), other.resolve(file));
     }
+    String get = "get key --cluster " + other.resolve("cluster.conf");
+    assertThat(run(get).said()).contains("something else listens");
+
+    Files.createSymbolicLink(other.resolve("data/n1"), first.directory().resolve("data/n1"));
+    assertThat(run(get).said()).isEqualTo("first");
   }
 
   private static String in(LocalCluster cluster) {
