@@ -39,7 +39,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
-import synod.node.health.MemberAdvice;
+import synod.node.state.MemberAdvice;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.Identity;
 import synod.store.Renumbering.Revisions;

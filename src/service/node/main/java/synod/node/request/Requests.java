@@ -25,11 +25,10 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.config.NodeConfig;
-import synod.node.health.MemberAdvice;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
-import synod.node.health.NotReady;
 import synod.node.peer.channel.NodeLoops;
+import synod.node.state.MemberAdvice;
 import synod.node.state.NodeSummary;
 import synod.node.state.Publisher;
 import synod.node.state.ReadConfirmation;
@@ -254,10 +253,10 @@ public final class Requests {
     if (client.equals(Principal.NODE)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    NodeSummary summary = inputs.summary().get();
-    if (whyNotServing().isEmpty() && !summary.isUp(Role.LEARNER)) {
+    if (whyNotServing().isEmpty() && !inputs.summary().get().isUp(Role.LEARNER)) {
       // The read would only wait for its timeout.
-      return refused(NotReady.refusal(summary)).thenApply(Optional::of);
+      return refused("this node cannot check the users, because the learner is down")
+          .thenApply(Optional::of);
     }
     Duration half = Duration.ofMillis(Math.max(1, timeout.toMillis() / 2));
     return awaitView(

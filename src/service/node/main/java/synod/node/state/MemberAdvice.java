@@ -1,5 +1,6 @@
-package synod.node.health;
+package synod.node.state;
 
+import java.util.Locale;
 import java.util.Optional;
 import synod.membership.Member;
 import synod.membership.MemberState;
@@ -64,22 +65,33 @@ public final class MemberAdvice {
     if (obstacle instanceof Obstacle.NoCluster none) {
       return "waiting for a running cluster at " + none.peers();
     } else if (obstacle instanceof Obstacle.SilentFounders silent) {
-      return "waiting for %1$s. A new cluster needs all of its initial members, not only a majority. Start %1$s%2$s (docs/recovery.md)"
-          .formatted(
-              String.join(", ", silent.names()),
-              silent.bootstrap().map(MemberAdvice::bootstrap).orElse(""));
+      return String.format(
+          Locale.ROOT,
+          "waiting for %1$s. A new cluster needs all of its initial members, not only a majority. Start %1$s%2$s (docs/recovery.md)",
+          String.join(", ", silent.names()),
+          silent.bootstrap().map(MemberAdvice::bootstrap).orElse(""));
     } else if (obstacle instanceof Obstacle.FounderHasOtherName other) {
-      return "the node at %s is named %s, not %s"
-          .formatted(other.listed().address(), other.found(), other.listed().name());
+      return String.format(
+          Locale.ROOT,
+          "the node at %s is named %s, not %s",
+          other.listed().address(),
+          other.found(),
+          other.listed().name());
     } else if (obstacle instanceof Obstacle.FounderHasOtherCluster other) {
       return other.name() + " belongs to another cluster, or waits for one; see its log";
     } else if (obstacle instanceof Obstacle.FounderHasOtherList other) {
-      return "the acceptors or quorums in the configuration of %s differ from those of this node. All nodes of a new cluster need the same list"
-          .formatted(other.name());
+      return String.format(
+          Locale.ROOT,
+          "the acceptors or quorums in the configuration of %s differ from those of this node. All nodes of a new cluster need the same list",
+          other.name());
     }
     var other = (Obstacle.FounderHasOtherOrigin) obstacle;
-    return "this node %s, but %s %s; restore all nodes from the same backup, with the same options"
-        .formatted(origin(other.ownOrigin()), other.name(), origin(other.origin()));
+    return String.format(
+        Locale.ROOT,
+        "this node %s, but %s %s; restore all nodes from the same backup, with the same options",
+        origin(other.ownOrigin()),
+        other.name(),
+        origin(other.origin()));
   }
 
   private static String bootstrap(Obstacle.BootstrapQuorum quorum) {
@@ -95,15 +107,25 @@ public final class MemberAdvice {
 
   private static String joining(Obstacle.Joining obstacle) {
     if (obstacle instanceof Obstacle.RestoredAlone restored) {
-      return "this node was restored from %s, but its peers belong to a running cluster with other data. A single node needs no backup: start it with an empty data directory"
-          .formatted(restored.origin());
+      return String.format(
+          Locale.ROOT,
+          "this node was restored from %s, but its peers belong to a running cluster with other data. A single node needs no backup: start it with an empty data directory",
+          restored.origin());
     } else if (obstacle instanceof Obstacle.Misplaced misplaced) {
       Member self = misplaced.self();
-      return "the member %1$s is recorded at %2$s, not at %3$s. If it has moved, run \"synod member update %1$s %4$s\"; otherwise two nodes have the same name"
-          .formatted(self.name(), misplaced.recorded(), self.address(), options(self));
+      return String.format(
+          Locale.ROOT,
+          "the member %1$s is recorded at %2$s, not at %3$s. If it has moved, run \"synod member update %1$s %4$s\"; otherwise two nodes have the same name",
+          self.name(),
+          misplaced.recorded(),
+          self.address(),
+          options(self));
     } else if (obstacle instanceof Obstacle.AddressIsTaken taken) {
-      return "the member at %s is named %s. Start this node with that name"
-          .formatted(taken.member().address(), taken.member().name());
+      return String.format(
+          Locale.ROOT,
+          "the member at %s is named %s. Start this node with that name",
+          taken.member().address(),
+          taken.member().name());
     } else if (obstacle instanceof Obstacle.WasRemoved removed) {
       return "an operator has removed a member with this name or address, so this node is not added automatically. "
           + add(removed.self());
@@ -123,8 +145,12 @@ public final class MemberAdvice {
   }
 
   private static String add(Member node) {
-    return "To add it, run \"synod member add %s --kind %s %s\" or etcdctl member add"
-        .formatted(node.name(), node.kind().label(), options(node));
+    return String.format(
+        Locale.ROOT,
+        "To add it, run \"synod member add %s --kind %s %s\" or etcdctl member add",
+        node.name(),
+        node.kind().label(),
+        options(node));
   }
 
   private static String options(Member node) {
@@ -144,8 +170,12 @@ public final class MemberAdvice {
     } else if (obstacle instanceof Obstacle.DiskIsNotNamed disk) {
       return notNamed(disk);
     } else if (obstacle instanceof Obstacle.Claimed claim) {
-      return "this node does not serve, because the cluster %s of %s has it as an acceptor, but its data belongs to the cluster %s"
-              .formatted(claim.cluster(), String.join(", ", claim.members()), claim.ownCluster())
+      return String.format(
+              Locale.ROOT,
+              "this node does not serve, because the cluster %s of %s has it as an acceptor, but its data belongs to the cluster %s",
+              claim.cluster(),
+              String.join(", ", claim.members()),
+              claim.ownCluster())
           + ". The data is kept. To join the other cluster, "
           + MOVE_ASIDE
           + ". To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory";

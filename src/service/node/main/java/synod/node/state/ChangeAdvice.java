@@ -1,8 +1,9 @@
-package synod.node.health;
+package synod.node.state;
 
 import static java.util.stream.Collectors.joining;
 
 import java.util.List;
+import java.util.Locale;
 import synod.membership.BootstrapResult;
 import synod.membership.ChangeResult;
 import synod.membership.ChangeResult.Unfit;
@@ -29,8 +30,12 @@ public final class ChangeAdvice {
       String healthy =
           next.fit().isEmpty() ? "none is" : "only " + subject(next.fit(), "is", "are");
       String unfit = next.unfit().stream().map(ChangeAdvice::unfit).collect(joining("; "));
-      return "%s acceptors must be healthy to continue, but %s (%s)"
-          .formatted(next.quorum(), healthy, unfit);
+      return String.format(
+          Locale.ROOT,
+          "%s acceptors must be healthy to continue, but %s (%s)",
+          next.quorum(),
+          healthy,
+          unfit);
     }
     return switch ((ChangeResult.Plain) reason) {
       case LIST_HAS_CHANGED -> "the members have changed meanwhile";
@@ -61,11 +66,18 @@ public final class ChangeAdvice {
       return restored.name()
           + " was restored from a backup, so the cluster has run before. Restore and start all members";
     } else if (reason instanceof BootstrapResult.MayHaveFormed agreed) {
-      return "%1$s has agreed to a cluster that %2$s may have formed. Start %2$s"
-          .formatted(agreed.name(), agreed.founder());
+      return String.format(
+          Locale.ROOT,
+          "%1$s has agreed to a cluster that %2$s may have formed. Start %2$s",
+          agreed.name(),
+          agreed.founder());
     } else if (reason instanceof BootstrapResult.TooFew few) {
-      return "a new cluster needs %s acceptors, but %s reaches only %s. Start more of them"
-          .formatted(few.needed(), node, few.present());
+      return String.format(
+          Locale.ROOT,
+          "a new cluster needs %s acceptors, but %s reaches only %s. Start more of them",
+          few.needed(),
+          node,
+          few.present());
     } else if (reason instanceof BootstrapResult.NoProposer none) {
       return "none of " + none.present() + " has a proposer. Start a voter that has one";
     }
@@ -107,8 +119,12 @@ public final class ChangeAdvice {
         cluster.absent().isEmpty()
             ? ""
             : " until " + subject(cluster.absent(), "has", "have") + " started and caught up";
-    return "The cluster has formed from %s. It tolerates %s%s."
-        .formatted(String.join(", ", cluster.present()), failures, until);
+    return String.format(
+        Locale.ROOT,
+        "The cluster has formed from %s. It tolerates %s%s.",
+        String.join(", ", cluster.present()),
+        failures,
+        until);
   }
 
   private static String subject(List<String> names, String singularVerb, String pluralVerb) {

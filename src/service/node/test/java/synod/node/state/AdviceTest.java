@@ -1,4 +1,4 @@
-package synod.node.health;
+package synod.node.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
