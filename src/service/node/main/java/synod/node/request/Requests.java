@@ -255,7 +255,7 @@ public final class Requests {
     }
     if (whyNotServing().isEmpty() && !inputs.summary().get().isUp(Role.LEARNER)) {
       // The read would only wait for its timeout.
-      return refused("this node cannot check the users, because the learner is down")
+      return refused("this node cannot serve requests: the learner is down")
           .thenApply(Optional::of);
     }
     Duration half = Duration.ofMillis(Math.max(1, timeout.toMillis() / 2));
