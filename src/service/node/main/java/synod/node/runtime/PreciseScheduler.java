@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
@@ -49,18 +50,22 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
   @Override
   public synchronized Cancellable scheduleOnce(
       FiniteDuration delay, Runnable action, ExecutionContext executor) {
+    AtomicReference<State> state = new AtomicReference<>(State.PENDING);
     Future<?> timer =
-        timers.schedule(() -> fire(action, executor), delay.toNanos(), TimeUnit.NANOSECONDS);
+        timers.schedule(() -> fire(state, action, executor), delay.toNanos(), TimeUnit.NANOSECONDS);
     if (action instanceof TaskRunOnClose) {
       shutdownTasks.keySet().removeIf(Future::isDone);
       shutdownTasks.put(timer, action);
     }
-    return new Timer(timer);
+    return new Timer(timer, state);
   }
 
-  private static void fire(Runnable action, ExecutionContext executor) {
+  private static void fire(
+      AtomicReference<State> state, Runnable action, ExecutionContext executor) {
     try {
-      executor.execute(action);
+      if (state.compareAndSet(State.PENDING, State.FIRED)) {
+        executor.execute(action);
+      }
     } catch (RuntimeException | Error e) {
       executor.reportFailure(e);
     }
@@ -93,15 +98,24 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
     return timers.shutdownNow().stream().map(shutdownTasks::get).filter(Objects::nonNull).toList();
   }
 
-  private record Timer(Future<?> task) implements Cancellable {
+  private enum State {
+    PENDING,
+    FIRED,
+    CANCELLED
+  }
+
+  /** A timer needs its own state, because a future can be cancelled while its task is running. */
+  private record Timer(Future<?> task, AtomicReference<State> state) implements Cancellable {
     @Override
     public boolean cancel() {
-      return task.cancel(false);
+      boolean wasPending = state.compareAndSet(State.PENDING, State.CANCELLED);
+      task.cancel(false);
+      return wasPending;
     }
 
     @Override
     public boolean isCancelled() {
-      return task.isCancelled();
+      return state.get() == State.CANCELLED;
     }
   }
 }

@@ -79,6 +79,24 @@ class PreciseSchedulerIT {
   }
 
   @Test
+  void aTimerThatIsFiringCannotBeCancelled() throws Exception {
+    CompletableFuture<Void> proceed = new CompletableFuture<>();
+    Runnable slow =
+        () -> {
+          fired.add("slow");
+          proceed.join();
+        };
+    Cancellable firing = scheduler.scheduleOnce(Duration.ZERO, slow, here);
+    fired.take();
+
+    boolean wasPending = firing.cancel();
+    proceed.complete(null);
+
+    assertThat(wasPending).isFalse();
+    assertThat(firing.isCancelled()).isFalse();
+  }
+
+  @Test
   void aTimerRepeatsUntilItIsCancelled() throws Exception {
     Cancellable repeated =
         scheduler.scheduleWithFixedDelay(
