@@ -1,6 +1,8 @@
 package synod.membership;
 
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,7 +43,10 @@ public record Member(
   public record EtcdPort(int number, boolean isNamed) {}
 
   public Member {
-    roles = Set.copyOf(roles);
+    // The order of Set.copyOf differs between processes, which would change a seed's trace.
+    Set<Role> ordered = EnumSet.noneOf(Role.class);
+    ordered.addAll(roles);
+    roles = Collections.unmodifiableSet(ordered);
   }
 
   public Address address() {
