@@ -38,6 +38,9 @@ class LogTest {
     assertThat(ofQueue.join()).as("queued lines have been counted before").isEqualTo(10);
     assertThat(written.list)
         .map(ILoggingEvent::toString)
-        .containsExactly("[ERROR] 7 more lines of this logger were suppressed");
+        .singleElement()
+        .asString()
+        .matches(
+            "\\[ERROR] 7 more lines of this logger were suppressed( \\(logged \\d+ s late\\))?");
   }
 }
