@@ -45,7 +45,6 @@ import synod.node.state.AccessKnowledge;
 import synod.node.state.DiskStatus;
 import synod.node.state.FactWaiters;
 import synod.node.state.GatewayLoad;
-import synod.node.state.LearnerStatus;
 import synod.node.state.LogPosition;
 import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
@@ -60,10 +59,7 @@ import synod.paxos.Role;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.NodeStorage;
 import synod.storage.file.StorageFailure;
-import synod.store.Epoch;
 import synod.store.ReadViews;
-import synod.store.StoredPosition;
-import synod.store.backend.OrderedStore;
 
 /**
  * Creates a node's facts, and decides who owns and who reads each of them. An actor that owns a
@@ -245,19 +241,11 @@ public final class NodeWiring {
   void showStorage(NodeStorage storage) {
     // The first response needs the use of the disk.
     disk.publish(new DiskStatus(storage.diskUse(), false, storage.whyNoRepair()));
-    // The acceptor needs its epoch even if the learner cannot start.
-    OrderedStore state = storage.state();
-    Epoch epoch = Epoch.load(state);
-    if (epoch.number() > 0) {
-      state.flush();
-      learner.position().update(position -> position.reaching(epoch));
-    }
+    learner.showStored(storage.state());
     // The acceptor of a fenced node never starts, but its votes decide whether the data may be
     // given up.
     AcceptorLog log = storage.acceptorLog();
     acceptor.publish(new AcceptorStatus(log.promised(), log.trimmedBelow(), log.lastSlot()));
-    // Response headers and watches need the revision even before the learner has started.
-    learner.status().publish(LearnerStatus.stored(StoredPosition.read(state).revision()));
   }
 
   /** Publishes the first view of the members, before any actor starts. */

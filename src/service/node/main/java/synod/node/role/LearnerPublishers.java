@@ -9,6 +9,9 @@ import synod.node.state.LogTime;
 import synod.node.state.Publisher;
 import synod.node.state.ReplicaSize;
 import synod.node.state.ReplicaView;
+import synod.store.Epoch;
+import synod.store.StoredPosition;
+import synod.store.backend.OrderedStore;
 
 /**
  * The facts that the learner owns.
@@ -37,5 +40,17 @@ public record LearnerPublishers(
                 "etcd_disk_backend_commit_duration_seconds",
                 "Time to apply a batch of slots and commit it to RocksDB, including any wait for a flush. A commit needs no fsync")
             .build());
+  }
+
+  /** Publishes what a stored state holds, before the learner of a new process starts. Blocks. */
+  public void showStored(OrderedStore state) {
+    // The acceptor needs its epoch even if the learner cannot start.
+    Epoch epoch = Epoch.load(state);
+    if (epoch.number() > 0) {
+      state.flush();
+      position.update(before -> before.reaching(epoch));
+    }
+    // Response headers and watches need the revision even before the learner has started.
+    status.publish(LearnerStatus.stored(StoredPosition.read(state).revision()));
   }
 }

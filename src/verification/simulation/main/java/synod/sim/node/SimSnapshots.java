@@ -50,6 +50,11 @@ public final class SimSnapshots extends MemorySnapshotStore {
   }
 
   @Override
+  public boolean isTaking() {
+    return taking;
+  }
+
+  @Override
   public void take(Consumer<Snapshot> onTaken, Consumer<String> onFailed) {
     computer.disk().state().flush();
     bytesSince = 0;
