@@ -147,8 +147,9 @@ public record Swarm(
   /**
    * @param everySlots the number of slots between a learner's snapshots
    * @param damagePerMille how many snapshot parts in a thousand are corrupted when they are written
+   * @param failurePerMille how many snapshots in a thousand cannot be taken
    */
-  public record Snapshots(long everySlots, int damagePerMille) {}
+  public record Snapshots(long everySlots, int damagePerMille, int failurePerMille) {}
 
   public static final long MILLI = 1_000_000;
 
@@ -178,7 +179,10 @@ public record Swarm(
         1 + random.nextInt(5),
         4_000 * MILLI * clients / operations,
         pick(random, 0, 1_000, 10_000),
-        new Snapshots(pick(random, 1, 7, 25, 100_000), random.nextInt(8) == 0 ? 20 : 0));
+        new Snapshots(
+            pick(random, 1, 7, 25, 100_000),
+            random.nextInt(8) == 0 ? 20 : 0,
+            pick(random, 0, 0, 0, 300)));
   }
 
   /**

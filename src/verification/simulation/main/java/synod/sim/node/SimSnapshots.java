@@ -37,6 +37,7 @@ public final class SimSnapshots extends MemorySnapshotStore {
 
   private long bytesSince;
   private boolean taking;
+  private boolean isFailing;
 
   SimSnapshots(World sim, Computer computer) {
     this.sim = sim;
@@ -62,11 +63,27 @@ public final class SimSnapshots extends MemorySnapshotStore {
     later(
         () -> {
           taking = false;
+          if (isFailing || strikes(sim.swarm().snapshots().failurePerMille())) {
+            sim.trace().say("%s  a snapshot fails", computer);
+            if (!sim.mutant().hidesFailedSnapshots()) {
+              onFailed.accept("no space is left");
+            }
+            return;
+          }
           MemoryStore copy = computer.disk().freeze();
           held = new KvStateMachine(copy).applied();
           disk.removeOwnIf(this::isToGo);
           onTaken.accept(disk.add(sim.mutant().snapshotTaken(copy)));
         });
+  }
+
+  /** Sets whether every attempt to take a snapshot fails. */
+  public void setFailing(boolean fails) {
+    isFailing = fails;
+  }
+
+  private boolean strikes(int perMille) {
+    return sim.random().nextInt(1000) < perMille && !sim.isHealed();
   }
 
   @Override
@@ -105,7 +122,7 @@ public final class SimSnapshots extends MemorySnapshotStore {
       LongConsumer onKept,
       Consumer<String> onFailed) {
     byte[] written = bytes.clone();
-    if (sim.random().nextInt(1000) < sim.swarm().snapshots().damagePerMille() && !sim.isHealed()) {
+    if (strikes(sim.swarm().snapshots().damagePerMille())) {
       written[0] ^= 1;
     }
     super.keep(snapshot, offset, written, onKept, onFailed);
