@@ -4,7 +4,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +11,11 @@ import synod.node.message.RoleProtocol;
 import synod.paxos.Effect;
 
 /**
- * Offloads a role's core to a storage thread for work that may block on the disk. Meanwhile the
- * actor has a behavior that only queues messages, so it cannot touch the core. The effects return
- * as a message, and the role then handles the queued messages in order. Used only by the role's
- * actor.
- *
- * @param <C> the core
+ * Runs a role's deferred {@link BlockingWork} on a storage thread. Meanwhile the actor has a
+ * behavior that only queues messages, so it cannot touch the core. The effects return as a message,
+ * and the role then handles the queued messages in order. Used only by the role's actor.
  */
-final class BlockingOffloader<C> {
+final class BlockingOffloader {
   /**
    * The core is back. The effects are valid only if there is no failure. Results for earlier lives
    * arrive, and are dropped, before this life is running.
@@ -29,55 +25,40 @@ final class BlockingOffloader<C> {
 
   private final RoleLife life;
   private final AbstractBehavior<RoleProtocol> role;
-  private final C core;
+  private final BlockingWork work;
   private final Function<List<Effect>, Behavior<RoleProtocol>> perform;
 
   /** Akka's stash would not do, because it cannot limit bytes or drop repeated requests. */
   private final WaitingMessages waiting;
 
   /**
-   * The work for the next offload. A busy machine would never catch up with one offload per
-   * message.
-   */
-  private final List<Function<C, List<Effect>>> batch = new ArrayList<>();
-
-  /**
+   * @param work must use nothing of the actor but the core
    * @param perform runs on the actor's thread with the effects of an offload, and again without
-   *     effects after the last queued message
+   *     effects after the last queued message. It must end with {@link #offloadIfDue}
    */
   BlockingOffloader(
       RoleLife life,
       AbstractBehavior<RoleProtocol> role,
-      C core,
+      BlockingWork work,
       Function<List<Effect>, Behavior<RoleProtocol>> perform) {
     this.life = life;
     this.role = role;
-    this.core = core;
+    this.work = work;
     this.perform = perform;
     waiting = new WaitingMessages(life.env().node().paxos().bufferBytes());
   }
 
   /**
-   * Offloads the core now, or together with the work of the queued messages that follow.
+   * Offloads the deferred work, unless the work of queued messages can still join it. A busy
+   * machine would never catch up with one offload per message.
    *
-   * @param work runs on a storage thread, and must use nothing of the actor but the core
    * @return the actor's next behavior
    */
-  Behavior<RoleProtocol> offload(Function<C, List<Effect>> work) {
-    batch.add(work);
-    return waiting.continuesBatch() ? role : offloaded();
-  }
-
-  /** Whether work is waiting for the next offload. Later work must follow it to keep the order. */
-  boolean hasBatch() {
-    return !batch.isEmpty();
-  }
-
-  private Behavior<RoleProtocol> offloaded() {
-    List<Function<C, List<Effect>>> calls = List.copyOf(batch);
-    batch.clear();
-    life.runBlocking(
-        () -> calls.stream().flatMap(call -> call.apply(core).stream()).toList(), Returned::new);
+  Behavior<RoleProtocol> offloadIfDue() {
+    if (!work.isWaiting() || waiting.continuesBatch()) {
+      return role;
+    }
+    life.runBlocking(work::run, Returned::new);
     return life.withInterruptions(ReceiveBuilder.create())
         .onMessage(Returned.class, this::onReturned)
         // Akka delivers a message of any type that another machine sends to this actor.
@@ -103,9 +84,6 @@ final class BlockingOffloader<C> {
     }
     if (!stays(next)) {
       return next; // the core is offloaded again, or the role was excluded
-    }
-    if (hasBatch()) {
-      return offloaded();
     }
     waiting.batchEnded();
     return role;

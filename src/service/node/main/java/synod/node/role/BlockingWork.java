@@ -11,19 +11,14 @@ import synod.paxos.Effect;
  * any work is queued, all later work is queued too, to preserve the order. The whole queue runs as
  * one batch.
  */
-final class BlockingWork {
-  static final BooleanSupplier ALWAYS = () -> true;
-  static final BooleanSupplier NEVER = () -> false;
+public final class BlockingWork {
+  public static final BooleanSupplier ALWAYS = () -> true;
+  public static final BooleanSupplier NEVER = () -> false;
 
   private final List<Supplier<List<Effect>>> deferred = new ArrayList<>();
 
   /** Whether the current thread may block, in which case no work has to be deferred. */
-  private boolean mayBlock = true;
-
-  /** Starts deferring work that may block. Until then, all work runs at once. */
-  void begin() {
-    mayBlock = false;
-  }
+  private boolean mayBlock;
 
   /**
    * Runs the work now, or defers it.
@@ -31,7 +26,7 @@ final class BlockingWork {
    * @param blocks whether the work may block; evaluated only when needed
    * @return the work's effects, or an empty list if the work was deferred
    */
-  List<Effect> doOrDefer(BooleanSupplier blocks, Supplier<List<Effect>> work) {
+  public List<Effect> doOrDefer(BooleanSupplier blocks, Supplier<List<Effect>> work) {
     if (mayBlock || (deferred.isEmpty() && !blocks.getAsBoolean())) {
       return work.get();
     }
@@ -40,7 +35,7 @@ final class BlockingWork {
   }
 
   /** Like {@link #doOrDefer}, for work that has no effects. */
-  void runOrDefer(BooleanSupplier blocks, Runnable work) {
+  public void runOrDefer(BooleanSupplier blocks, Runnable work) {
     doOrDefer(
         blocks,
         () -> {
@@ -49,12 +44,12 @@ final class BlockingWork {
         });
   }
 
-  boolean isWaiting() {
+  public boolean isWaiting() {
     return !deferred.isEmpty();
   }
 
   /** Runs the deferred work on the calling thread, which may block, and returns its effects. */
-  List<Effect> run() {
+  public List<Effect> run() {
     mayBlock = true;
     List<Effect> effects = new ArrayList<>();
     deferred.forEach(work -> effects.addAll(work.get()));
