@@ -105,15 +105,6 @@ final class StepLog {
     }
   }
 
-  /** Logs the consecutive entries that a learner has applied. May be called on any thread. */
-  static void applied(String node, long firstSlot, List<byte[]> entries) {
-    for (int i = 0; LOG.isDebugEnabled() && i < entries.size(); i++) {
-      long applied = firstSlot + i;
-      Descriptions.writes(entries.get(i))
-          .ifPresent(text -> LOG.debug("{} applies {} from slot {}", node, text, applied));
-    }
-  }
-
   private static String vote(Entry entry) {
     return "a vote for "
         + Descriptions.entry(entry.value())
