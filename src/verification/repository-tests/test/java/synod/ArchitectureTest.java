@@ -238,6 +238,7 @@ class ArchitectureTest {
           .that()
           .resideInAnyPackage(
               "synod.node.role..",
+              "synod.node.replica..",
               "synod.node.request..",
               "synod.node.state..",
               "synod.node.runtime..")
@@ -316,7 +317,7 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .haveNameMatching(
-              "(akka|scala|synod\\.node\\.(message|role|membership))\\..*|.*\\.ActorAdmin");
+              "(akka|scala|synod\\.node\\.(message|role|replica|membership))\\..*|.*\\.ActorAdmin");
 
   /** A request that bypassed the entrance would skip its admission checks. */
   @ArchTest

@@ -38,7 +38,7 @@ import synod.node.peer.channel.NodeLoops;
 import synod.node.peer.protection.AkkaSockets;
 import synod.node.request.Requests;
 import synod.node.role.ChaosActor;
-import synod.node.role.RoleEnvironment;
+import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;

@@ -20,7 +20,7 @@ import synod.node.health.NodeEvent;
 import synod.node.health.NodeMonitor;
 import synod.node.message.LearnerMessage;
 import synod.node.request.Requests;
-import synod.node.role.RoleEnvironment;
+import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.state.Fact;

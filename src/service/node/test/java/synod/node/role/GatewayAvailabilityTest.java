@@ -35,6 +35,8 @@ import synod.node.config.HeapBudget;
 import synod.node.message.GatewayMessage;
 import synod.node.peer.Peers;
 import synod.node.request.Requests;
+import synod.node.role.life.RoleEnvironment;
+import synod.node.role.life.RoleLife;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;

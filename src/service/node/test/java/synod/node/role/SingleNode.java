@@ -22,6 +22,7 @@ import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.message.RoleMessage;
 import synod.node.peer.Peers;
+import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;

@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.replica;
 
 import io.prometheus.metrics.core.metrics.Histogram;
 import synod.model.internal.AccessControl;

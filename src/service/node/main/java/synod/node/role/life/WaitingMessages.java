@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import synod.paxos.Message;
  * fetches the dropped values when it catches up, and a leader repeats a request if it needs the
  * vote.
  */
-final class WaitingMessages {
+public final class WaitingMessages {
   /** Estimated heap size of an entry and its message, without its value. */
   private static final int ENTRY_BYTES = 192;
 
@@ -61,7 +61,7 @@ final class WaitingMessages {
   }
 
   /** Sets the part of the limit that is taken by values that the role holds elsewhere. */
-  void reserve(long bytes) {
+  public void reserve(long bytes) {
     reservedBytes = bytes;
   }
 
@@ -128,12 +128,12 @@ final class WaitingMessages {
     return queue.isEmpty();
   }
 
-  int size() {
+  public int size() {
     return queue.size();
   }
 
   /** The highest slot of a dropped value that the role had not asked for; 0 if there is none. */
-  long droppedUpTo() {
+  public long droppedUpTo() {
     return droppedUpTo;
   }
 
@@ -148,7 +148,7 @@ final class WaitingMessages {
    * Whether the current batch should take another message. A batch ends with a fetch request,
    * because all its responses are in memory at once.
    */
-  boolean continuesBatch() {
+  public boolean continuesBatch() {
     return !queue.isEmpty() && (batch.isEmpty() || !isFetch(batch.get(batch.size() - 1).message()));
   }
 

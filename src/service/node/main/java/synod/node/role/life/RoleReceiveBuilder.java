@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
@@ -16,17 +16,17 @@ import synod.paxos.Message;
  * Paxos message inside its envelope. The first matching case applies. The messages that end a role,
  * such as {@link RoleMessage.Stop}, go to its {@link RoleLife} instead.
  */
-final class RoleReceiveBuilder {
+public final class RoleReceiveBuilder {
   private final String node;
   private final ReceiveBuilder<RoleProtocol> cases;
 
-  RoleReceiveBuilder(RoleLife life) {
+  public RoleReceiveBuilder(RoleLife life) {
     node = life.env().node().name();
     cases = life.withInterruptions(ReceiveBuilder.create());
   }
 
   /** Adds a case for a Paxos message. The handler also receives the name of the sending node. */
-  <M extends Message> RoleReceiveBuilder onPaxos(
+  public <M extends Message> RoleReceiveBuilder onPaxos(
       Class<M> type, Function2<String, M, Behavior<RoleProtocol>> handler) {
     cases
         .onMessage(
@@ -40,20 +40,20 @@ final class RoleReceiveBuilder {
     return this;
   }
 
-  <M extends RoleProtocol> RoleReceiveBuilder onMessage(
+  public <M extends RoleProtocol> RoleReceiveBuilder onMessage(
       Class<M> type, Function<M, Behavior<RoleProtocol>> handler) {
     cases.onMessage(type, handler);
     return this;
   }
 
-  <M extends RoleProtocol> RoleReceiveBuilder onMessage(
+  public <M extends RoleProtocol> RoleReceiveBuilder onMessage(
       Class<M> type, Predicate<M> test, Function<M, Behavior<RoleProtocol>> handler) {
     cases.onMessage(type, test::test, handler);
     return this;
   }
 
   /** Completes the cases. Announcements to all roles, and leftovers of a restart, are ignored. */
-  Receive<RoleProtocol> build() {
+  public Receive<RoleProtocol> build() {
     return cases
         .onMessage(RoleMessage.MembershipChanged.class, notNeeded -> Behaviors.same())
         .onMessage(RoleMessage.DowntimeOver.class, notStopped -> Behaviors.same())

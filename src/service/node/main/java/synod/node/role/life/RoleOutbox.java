@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import synod.node.health.NodeEvent;
 import synod.node.peer.Peers;
@@ -7,13 +7,13 @@ import synod.paxos.Effect;
 import synod.paxos.Role;
 
 /** Sends a role's messages to the roles of any node, and its events to the node's observers. */
-final class RoleOutbox {
+public final class RoleOutbox {
   private final NodeContext node;
   private final Peers peers;
   private final Role role;
   private final StepLog steps;
 
-  RoleOutbox(RoleLife life) {
+  public RoleOutbox(RoleLife life) {
     node = life.env().node();
     peers = life.env().peers();
     role = life.role();
@@ -23,7 +23,7 @@ final class RoleOutbox {
   /**
    * @throws IllegalStateException if the effect is neither a message nor an event
    */
-  void send(Effect effect) {
+  public void send(Effect effect) {
     steps.log(effect);
     if (effect instanceof Effect.Send send) {
       peers.send(send.node(), send.role(), send.message());

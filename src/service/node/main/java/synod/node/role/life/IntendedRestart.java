@@ -1,10 +1,10 @@
-package synod.node.role;
+package synod.node.role.life;
 
 /** Thrown by a healthy role to make its supervisor restart it. */
-final class IntendedRestart extends RuntimeException {
+public final class IntendedRestart extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  IntendedRestart(String message) {
+  public IntendedRestart(String message) {
     super(message, null, false, false);
   }
 }

@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.replica;
 
 import java.util.ArrayList;
 import java.util.List;

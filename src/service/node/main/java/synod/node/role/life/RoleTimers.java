@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import java.time.Duration;
 import synod.node.message.RoleProtocol;
@@ -7,37 +7,37 @@ import synod.node.message.RoleProtocol;
  * Schedules the two messages that a role sends to itself on behalf of its core, so that at most one
  * of each is pending. Used only by the role's actor.
  */
-final class RoleTimers {
+public final class RoleTimers {
   /** The messages that were queued before this one are handled, so their batch is complete. */
-  record Flush() implements RoleProtocol.Internal {}
+  public record Flush() implements RoleProtocol.Internal {}
 
   /** A timeout of the core may have expired. */
-  record WakeUp() implements RoleProtocol.Internal {}
+  public record WakeUp() implements RoleProtocol.Internal {}
 
   private final RoleLife life;
   private boolean flushQueued;
   private long timerDue = Long.MAX_VALUE;
 
-  RoleTimers(RoleLife life) {
+  public RoleTimers(RoleLife life) {
     this.life = life;
   }
 
   /** Queues a {@link Flush} after all messages received so far, so that it covers them all. */
-  void flushIf(boolean isWanted) {
+  public void flushIf(boolean isWanted) {
     if (isWanted && !flushQueued) {
       flushQueued = true;
       life.context().getSelf().tell(new Flush());
     }
   }
 
-  void flushArrived() {
+  public void flushArrived() {
     flushQueued = false;
   }
 
   /**
    * Schedules a {@link WakeUp} for a time of the node's clock, unless an earlier one is pending.
    */
-  void wakeUpAt(long due) {
+  public void wakeUpAt(long due) {
     if (due < timerDue) {
       timerDue = due;
       long delay = Math.max(1_000_000, due - life.env().node().now());
@@ -45,7 +45,7 @@ final class RoleTimers {
     }
   }
 
-  void wakeUpArrived() {
+  public void wakeUpArrived() {
     timerDue = Long.MAX_VALUE;
   }
 }

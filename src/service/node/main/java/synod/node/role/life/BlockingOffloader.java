@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleProtocol;
+import synod.node.runtime.BlockingWork;
 import synod.paxos.Effect;
 
 /**
@@ -15,7 +16,7 @@ import synod.paxos.Effect;
  * behavior that only queues messages, so it cannot touch the core. The effects return as a message,
  * and the role then handles the queued messages in order. Used only by the role's actor.
  */
-final class BlockingOffloader {
+public final class BlockingOffloader {
   /**
    * The core is back. The effects are valid only if there is no failure. Results for earlier lives
    * arrive, and are dropped, before this life is running.
@@ -36,7 +37,7 @@ final class BlockingOffloader {
    * @param perform runs on the actor's thread with the effects of an offload, and again without
    *     effects after the last queued message. It must end with {@link #offloadIfDue}
    */
-  BlockingOffloader(
+  public BlockingOffloader(
       RoleLife life,
       AbstractBehavior<RoleProtocol> role,
       BlockingWork work,
@@ -54,7 +55,7 @@ final class BlockingOffloader {
    *
    * @return the actor's next behavior
    */
-  Behavior<RoleProtocol> offloadIfDue() {
+  public Behavior<RoleProtocol> offloadIfDue() {
     if (!work.isWaiting() || waiting.continuesBatch()) {
       return role;
     }
@@ -98,7 +99,7 @@ final class BlockingOffloader {
   /**
    * The messages that arrived while the core was offloaded, and that the role has not yet handled.
    */
-  WaitingMessages waiting() {
+  public WaitingMessages waiting() {
     return waiting;
   }
 }

@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.replica;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +15,7 @@ import synod.node.health.NodeEvent;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
+import synod.node.runtime.BlockingWork;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.state.DiskStatus;
@@ -257,12 +258,12 @@ public final class LearnerReplica {
     return work;
   }
 
-  void setBacklog(int messages) {
+  public void setBacklog(int messages) {
     backlog = messages;
   }
 
   /** See {@link FetchingLearner#dropped}. */
-  void valuesDropped(long upTo) {
+  public void valuesDropped(long upTo) {
     learner.dropped(upTo);
   }
 
@@ -289,23 +290,23 @@ public final class LearnerReplica {
     return others;
   }
 
-  LearnerMessage.ReplicaReport report() {
+  public LearnerMessage.ReplicaReport report() {
     return new LearnerMessage.ReplicaReport(machine.report(), machine.revision());
   }
 
-  void askForDigest(Consumer<ReplicaDigest> replyTo) {
+  public void askForDigest(Consumer<ReplicaDigest> replyTo) {
     digests.ask(replyTo);
   }
 
-  boolean isDigestWanted() {
+  public boolean isDigestWanted() {
     return digests.isWanted();
   }
 
-  void continueDigest() {
+  public void continueDigest() {
     work.runOrDefer(BlockingWork.ALWAYS, () -> digests.step(machine));
   }
 
-  void continueScrub(int steps) {
+  public void continueScrub(int steps) {
     if (machine.wantsWrite()) {
       // An idle store applies no entries that would trigger this write.
       work.runOrDefer(BlockingWork.ALWAYS, this::writeIfDue);
@@ -434,7 +435,7 @@ public final class LearnerReplica {
 
   // Snapshots
 
-  void reclaimSpace(boolean merges) {
+  public void reclaimSpace(boolean merges) {
     work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(merges));
   }
 

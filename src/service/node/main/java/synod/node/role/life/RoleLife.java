@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
@@ -33,26 +33,26 @@ import synod.text.Durations;
  * behavior:
  *
  * <pre>
- * down → standingBy → awaitingEarlierWork → loading → running (such as an {@link AcceptorActor})
+ * down → standingBy → awaitingEarlierWork → loading → running (such as an {@code AcceptorActor})
  * </pre>
  *
  * <p>Until the role is running, it loses the messages of other actors, like a crashed process. The
  * actor is restarted rather than respawned, so that its address stays valid.
  */
-final class RoleLife {
+public final class RoleLife {
   private static final Log LOG = Log.of(RoleLife.class);
 
   /**
    * Delay before the supervisor restarts a role. The restarted actor then waits for the rest of the
    * downtime.
    */
-  static final Duration RESTART_DELAY = Duration.ofMillis(50);
+  public static final Duration RESTART_DELAY = Duration.ofMillis(50);
 
   /** How long a role stays down after its storage has failed to open a file. */
-  static final Duration STORAGE_RETRY = Duration.ofSeconds(1);
+  public static final Duration STORAGE_RETRY = Duration.ofSeconds(1);
 
   /** Restarts a role. Without a stash, messages that arrive meanwhile are lost, as in a crash. */
-  static final SupervisorStrategy RESTART =
+  public static final SupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(RESTART_DELAY, RESTART_DELAY, 0.0)
           .withStashCapacity(0)
           .withLogLevel(Level.DEBUG);
@@ -96,7 +96,7 @@ final class RoleLife {
    * @param load reads the durable state, on a storage thread
    * @param run creates the running behavior from that state, on the actor's thread
    */
-  static <M extends RoleProtocol, S> Behavior<M> create(
+  public static <M extends RoleProtocol, S> Behavior<M> create(
       RoleEnvironment env,
       Role role,
       Supplier<S> load,
@@ -273,7 +273,7 @@ final class RoleLife {
    * offloaded at that time, the storage thread does it after its work, so the action may then use
    * only the core.
    */
-  void atEnd(Runnable action) {
+  public void atEnd(Runnable action) {
     cleanup = action;
   }
 
@@ -292,7 +292,7 @@ final class RoleLife {
    * Runs work on a storage thread and sends the outcome to the actor, which must then call {@link
    * #blockingEnded}. If the actor fails first, its next life waits for the work.
    */
-  <T> void runBlocking(
+  public <T> void runBlocking(
       Supplier<T> work, BiFunction<T, @Nullable Throwable, RoleProtocol.Internal> outcome) {
     ActorRef<RoleProtocol> self = context.getSelf();
     isBlocked = true;
@@ -314,7 +314,7 @@ final class RoleLife {
     }
   }
 
-  ActorContext<RoleProtocol> context() {
+  public ActorContext<RoleProtocol> context() {
     return context;
   }
 
@@ -322,7 +322,7 @@ final class RoleLife {
     return timers;
   }
 
-  RoleEnvironment env() {
+  public RoleEnvironment env() {
     return env;
   }
 
@@ -330,7 +330,7 @@ final class RoleLife {
     return role;
   }
 
-  long number() {
+  public long number() {
     return number;
   }
 }

@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;

@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package synod.node.role;
+package synod.node.role.life;
 
 import synod.node.peer.Peers;
 import synod.node.runtime.LocalRoles;
