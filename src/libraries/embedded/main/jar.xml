@@ -18,7 +18,7 @@
       <outputDirectory>META-INF/synod</outputDirectory>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../../packaging/dist/main/licences</directory>
+      <directory>${project.basedir}/../../product/dist/main/licences</directory>
       <outputDirectory>META-INF/synod/licences</outputDirectory>
     </fileSet>
   </fileSets>

@@ -58,8 +58,8 @@ class PackageContentsTest {
   @Test
   void theProductMentionsOnlyScriptsThatItContains() throws IOException {
     List<Path> files = new ArrayList<>(program());
-    files.addAll(below("src/packaging/dist/main"));
-    files.addAll(below("src/packaging/dist/helm"));
+    files.addAll(below("src/product/dist/main"));
+    files.addAll(below("src/product/dist/helm"));
     scripts().forEach(script -> files.add(Repository.path("scripts", script)));
     included().filter(name -> name.endsWith(".conf")).map(Repository::path).forEach(files::add);
 
@@ -89,7 +89,7 @@ class PackageContentsTest {
 
   private static Stream<String> included() throws IOException {
     return Pattern.compile("<include>(.*)</include>")
-        .matcher(Files.readString(Repository.path("src/packaging/dist/main/package.xml")))
+        .matcher(Files.readString(Repository.path("src/product/dist/main/package.xml")))
         .results()
         .map(include -> include.group(1));
   }

@@ -60,7 +60,7 @@ class FlagTableTest {
     StringBuilder code = new StringBuilder();
     for (String directory : List.of("etcd", "node")) {
       try (Stream<Path> files =
-          Files.list(Repository.path("src/service/cli/main/java/synod/cli", directory))) {
+          Files.list(Repository.path("src/product/cli/main/java/synod/cli", directory))) {
         for (Path file : files.toList()) {
           code.append(Files.readString(file));
         }

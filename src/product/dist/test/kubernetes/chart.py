@@ -13,7 +13,7 @@ import time
 from control_plane import ControlPlane
 from pods import ROOT, SCRATCH, Loop, Network, Pod, check, publish, run, step, wait_for
 
-CHART = ROOT / "src/packaging/dist/helm/synod"
+CHART = ROOT / "src/product/dist/helm/synod"
 CORE = "/api/v1/namespaces/store"
 MEMBERS = ["synod-0", "synod-1", "synod-2"]
 ADDED = ["synod-3", "synod-4"]
