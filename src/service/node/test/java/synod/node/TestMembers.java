@@ -8,12 +8,12 @@ import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
 import synod.node.config.NodeConfig;
-import synod.node.role.RoleActorTest;
+import synod.storage.TestRecords;
 
-/** Creates what the membership core would store, report and publish. */
+/** Creates what the membership core would report and publish. */
 public final class TestMembers {
   /** The disk of every acceptor. */
-  public static final String DISK = "disk";
+  public static final String DISK = TestRecords.DISK;
 
   private TestMembers() {}
 
@@ -22,24 +22,6 @@ public final class TestMembers {
     Map<String, String> votes = new TreeMap<>();
     config.quorums().acceptors().forEach(name -> votes.put(name, DISK));
     return Members.founding(cluster, "", config.nodes(), config.quorums(), votes);
-  }
-
-  /** Returns a record after its node has formed a cluster of one. */
-  public static NodeRecord formed(NodeRecord before, String cluster) {
-    return formed(before, founding(RoleActorTest.config(), cluster));
-  }
-
-  /** Returns a record after its node has formed the given cluster. */
-  public static NodeRecord formed(NodeRecord before, Members members) {
-    return new NodeRecord(
-        NodeRecord.Stage.FORMED,
-        before.disk(),
-        before.origin(),
-        List.of(),
-        members,
-        members,
-        null,
-        null);
   }
 
   /** Makes a node a voting member of its configured cluster. */
@@ -52,7 +34,8 @@ public final class TestMembers {
    * #DISK}.
    */
   public static void publish(TestFacts node, MemberState state, String disk) {
-    publish(node, state, formed(NodeRecord.empty(disk), founding(node.config, "cluster")));
+    publish(
+        node, state, TestRecords.formed(NodeRecord.empty(disk), founding(node.config, "cluster")));
   }
 
   /** Publishes the view of the node n1, which has heard of no peer. */

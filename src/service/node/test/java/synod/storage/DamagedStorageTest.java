@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.node.TestCluster;
+import synod.concurrent.Poll;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
@@ -169,7 +170,9 @@ class DamagedStorageTest {
     }
     // The error of a compaction reaches the node with its next write.
     OrderedStore state = storage.state();
-    TestCluster.await(() -> catchThrowable(state::flush) != null, "the state refuses writes");
+    assertThat(Poll.until(Duration.ofSeconds(20), () -> catchThrowable(state::flush) != null))
+        .as("the state refuses writes")
+        .isTrue();
     assertThat(reported(storage)).contains("checksum mismatch");
     storage.close();
     assertThat(FoundDamage.recordedIn(data())).isPresent();

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.NodeRecord;
-import synod.node.TestMembers;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
@@ -97,7 +96,7 @@ class DataDirectoryIT {
   @Test
   void ofAnotherClusterOrNodeIsRefused() {
     try (DataDirectory directory = open()) {
-      directory.identity().save(TestMembers.formed(directory.identity().membership(), "c1"));
+      directory.identity().save(TestRecords.formed(directory.identity().membership(), "c1"));
     }
     assertRefused(() -> DataDirectory.open(path, "other", NODE))
         .hasMessageContainingAll(

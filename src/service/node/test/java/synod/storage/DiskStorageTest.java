@@ -3,14 +3,13 @@ package synod.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,11 +17,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.node.LongLog;
-import synod.node.TestMembers;
-import synod.node.config.ConfigFiles;
-import synod.node.config.ConfigReader;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
+import synod.paxos.PaxosSettings;
 import synod.paxos.Snapshot;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorStorage;
@@ -212,25 +209,21 @@ class DiskStorageTest {
 
   static DiskStorage opened(Path directory, String data) throws IOException {
     Files.createDirectories(directory.resolve(data));
-    String text =
-        """
-        synod.data-directory = %s
-        synod.cluster {
-          nodes = [
-            { name = n1, host = 127.0.0.1, peer-port = 1, client-port = 2,
-              roles = [acceptor, proposer, learner, gateway] }
-          ]
-          acceptors = [ n1 ]
-          seed-nodes = [ n1 ]
-        }
-        """
-            .formatted(ConfigUtil.quoteString(directory.resolve(data).toString()));
+    long snapshotAfterBytes = 64 << 20;
+    long snapshotFetchRate = 128 << 20;
+    long lowSpaceBytes = 256 << 20;
     DiskStorage storage =
         new DiskStorage(
-            ConfigReader.read(
-                    ConfigFactory.parseString(text).withFallback(ConfigFiles.DEFAULT.load()), "n1")
-                .storage());
-    storage.save(TestMembers.formed(storage.membership(), "cluster"));
+            new StorageSettings(
+                directory.resolve(data).resolve("n1"),
+                "synod",
+                "n1",
+                Optional.empty(),
+                snapshotAfterBytes,
+                snapshotFetchRate,
+                lowSpaceBytes,
+                PaxosSettings.FULL_BUFFER_BYTES));
+    storage.save(TestRecords.formed(storage.membership(), "cluster"));
     return storage;
   }
 }

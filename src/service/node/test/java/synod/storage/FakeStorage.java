@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import synod.membership.NodeRecord;
-import synod.node.TestMembers;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.file.DiskUse;
@@ -26,7 +25,7 @@ public final class FakeStorage extends MemoryStorage {
   private record Queued(List<DurableRecord> records, Runnable onEnd) {}
 
   public FakeStorage() {
-    super(NodeRecord.empty(TestMembers.DISK), Runnable::run);
+    super(NodeRecord.empty(TestRecords.DISK), Runnable::run);
   }
 
   @Override

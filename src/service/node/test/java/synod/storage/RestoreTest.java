@@ -12,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.membership.NodeRecord;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
-import synod.node.TestMembers;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;
 import synod.storage.file.Identity;
@@ -57,7 +56,7 @@ class RestoreTest {
       assertThat(acceptor.trimmedBelow()).isEqualTo(3);
       Renumbering.carryOut(state, 1_000);
       assertThat(StoredPosition.read(state).revision()).isEqualTo(1_000_000);
-      directory.identity().save(TestMembers.formed(directory.identity().membership(), "id-2"));
+      directory.identity().save(TestRecords.formed(directory.identity().membership(), "id-2"));
     }
     try (StateNode node = new StateNode(data, "id-2")) {
       Query.Answer answer = new KvStateMachine(node.state).read(new Query.Get(Replica.bytes("a")));

@@ -29,6 +29,7 @@ import synod.node.health.NodeMonitor;
 import synod.node.state.RoleState;
 import synod.paxos.Role;
 import synod.storage.Restore;
+import synod.storage.TestRecords;
 import synod.storage.backup.BackupDirectory;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.BackupWriter;
@@ -78,7 +79,7 @@ class ScheduledBackupsTest {
     monitor = facts.monitor;
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, facts.views);
     TestMembers.publish(
-        facts, MemberState.VOTING, TestMembers.formed(NodeRecord.empty(TestMembers.DISK), members));
+        facts, MemberState.VOTING, TestRecords.formed(NodeRecord.empty(TestMembers.DISK), members));
     facts.role(Role.LEARNER, role -> role.in(RoleState.UP));
     facts.confirmByRead(true);
     hear(true, 0);

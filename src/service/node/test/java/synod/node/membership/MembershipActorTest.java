@@ -10,9 +10,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.membership.Members;
 import synod.membership.PollResult;
 import synod.membership.RoleProgress;
-import synod.node.TestMembers;
 import synod.node.message.MembersMessage;
 import synod.node.role.SingleNode;
+import synod.storage.TestRecords;
 
 class MembershipActorTest {
   @RegisterExtension final SingleNode node = new SingleNode();
@@ -20,7 +20,7 @@ class MembershipActorTest {
   /** The learner enters an epoch before it publishes its applied slot. */
   @Test
   void aNodeThatHasJustEnteredAnEpochReportsTheSlotsBeforeItAsApplied() {
-    node.disk.save(TestMembers.formed(node.disk.membership(), "cluster"));
+    node.disk.save(TestRecords.formed(node.disk.membership(), "cluster"));
     Members first = node.disk.membership().members();
     Members next =
         new Members(

@@ -2,10 +2,11 @@ package synod.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import synod.node.TestCluster;
+import synod.concurrent.Poll;
 
 class ExternalFilesIT {
   @Test
@@ -19,12 +20,15 @@ class ExternalFilesIT {
               "slow",
               () -> {
                 reader.start();
-                TestCluster.await(
-                    () -> {
-                      ExternalFiles.progress();
-                      return warning.isDone();
-                    },
-                    "the warning");
+                assertThat(
+                        Poll.until(
+                            Duration.ofSeconds(20),
+                            () -> {
+                              ExternalFiles.progress();
+                              return warning.isDone();
+                            }))
+                    .as("the warning")
+                    .isTrue();
                 return ExternalFiles.hanging();
               });
       assertThat(hanging).contains("dead").doesNotContain("slow");

@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.NodeRecord;
-import synod.node.TestMembers;
 import synod.paxos.InvariantViolation;
+import synod.storage.TestRecords;
 
 class IdentityTest {
   @TempDir Path directory;
@@ -20,7 +20,7 @@ class IdentityTest {
     assertThat(read().clusterId()).isEmpty();
 
     // An empty disk gets a new ID when it joins a running cluster.
-    NodeRecord joined = TestMembers.formed(NodeRecord.empty("new"), "c1");
+    NodeRecord joined = TestRecords.formed(NodeRecord.empty("new"), "c1");
     identity.save(joined);
 
     assertThat(read().membership()).isEqualTo(joined);
@@ -31,11 +31,11 @@ class IdentityTest {
   @Test
   void aDiskThatBelongsToAClusterKeepsThatCluster() {
     Identity identity = Identity.create(directory, "synod", "n1");
-    NodeRecord formed = TestMembers.formed(identity.membership(), "c1");
+    NodeRecord formed = TestRecords.formed(identity.membership(), "c1");
     identity.save(formed);
 
     for (NodeRecord other :
-        List.of(TestMembers.formed(formed, "c2"), NodeRecord.empty(formed.disk()))) {
+        List.of(TestRecords.formed(formed, "c2"), NodeRecord.empty(formed.disk()))) {
       assertThatThrownBy(() -> identity.save(other)).isInstanceOf(InvariantViolation.class);
     }
     assertThat(identity.membership()).isEqualTo(formed);

@@ -3,37 +3,28 @@ package synod.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.internal.Command;
-import synod.model.internal.Result;
-import synod.model.request.Outcome;
-import synod.node.TestCluster;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.Snapshot;
+import synod.storage.SmallDisk;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.rocksdb.StateNode;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.StoredPosition;
-import synod.testsupport.Background;
 
 /**
  * Tests snapshots and an acceptor's log on a small RAM disk that fills up. Creating the disk
@@ -43,37 +34,23 @@ class FullDiskIT {
   private static final int MEBIBYTE = 1 << 20;
 
   @TempDir Path temporary;
+  private SmallDisk mounted;
   private Path disk;
-  private boolean mounted;
   private StateNode node;
 
   @BeforeEach
   void mount() throws Exception {
-    disk = Files.createDirectory(temporary.resolve("disk"));
-    String problem = run("mount", "-t", "tmpfs", "-o", "size=96m", "synod-test", disk.toString());
-    if (!problem.isEmpty()) {
-      abort("no small disk can be made here, so full ones are not tested: " + problem);
-    }
-    mounted = true;
+    mounted = SmallDisk.mountIn(temporary);
+    disk = mounted.path();
     node = new StateNode(disk.resolve("n1"), "id-1");
   }
 
   @AfterEach
   void unmount() throws Exception {
-    if (mounted) {
+    if (mounted != null) {
       node.close();
-      assertThat(run("umount", "--lazy", disk.toString())).isEmpty();
+      mounted.close();
     }
-  }
-
-  /**
-   * @return the command's output if the command failed
-   */
-  private static String run(String... command) throws Exception {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said =
-        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    return process.waitFor() == 0 ? "" : said + " (exit code " + process.exitValue() + ")";
   }
 
   /** Fills the disk until only the given number of bytes is free. */
@@ -178,30 +155,6 @@ class FullDiskIT {
     Files.delete(filler);
     node.reopen();
     assertThat(node.applied()).isEqualTo(6);
-  }
-
-  @Test
-  void aNodeThatStartsOnAFullDiskServesOnceThereIsRoom() throws Exception {
-    Path data = Files.createDirectory(disk.resolve("cluster"));
-    Command put = new Command.Put(new byte[] {1}, new byte[0], Command.Condition.NONE, false);
-    try (TestCluster cluster =
-        new TestCluster(data, 1, "synod.limits.low-space-bytes = 0").startAll()) {
-      assertThat(cluster.send("n1", put).join()).isInstanceOf(Outcome.Written.class);
-      cluster.stop("n1");
-      Path filler = disk.resolve("filler");
-      assertThatThrownBy(() -> Files.write(filler, new byte[96 * MEBIBYTE]))
-          .isInstanceOf(IOException.class);
-
-      CompletableFuture<?> started = Background.supply(() -> cluster.start("n1"));
-      assertThatThrownBy(() -> started.get(1500, TimeUnit.MILLISECONDS))
-          .isInstanceOf(TimeoutException.class);
-      Files.delete(filler);
-
-      started.join();
-      TestCluster.await(() -> cluster.status("n1").ready(), "the node is ready");
-      assertThat(((Outcome.Written) cluster.send("n1", put).join()).result())
-          .isEqualTo(new Result.Applied(3, 2, null));
-    }
   }
 
   private void applyMore() {

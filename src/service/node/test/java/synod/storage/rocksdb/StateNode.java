@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import synod.model.internal.FormatVersion;
-import synod.node.TestMembers;
 import synod.paxos.Snapshot;
 import synod.storage.DataDirectory;
+import synod.storage.TestRecords;
 import synod.storage.file.DirectorySize;
 import synod.storage.file.Identity;
 import synod.storage.file.Sha256;
@@ -46,7 +46,7 @@ public final class StateNode implements AutoCloseable {
     this.path = path;
     try (DataDirectory created = DataDirectory.open(path, "synod", "n1")) {
       if (created.identity().clusterId().isEmpty()) {
-        created.identity().save(TestMembers.formed(created.identity().membership(), clusterId));
+        created.identity().save(TestRecords.formed(created.identity().membership(), clusterId));
       }
     }
     open();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.node.TestCluster;
+import synod.concurrent.Poll;
 import synod.storage.DataDirectory;
 import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
@@ -193,7 +193,9 @@ class StateStorageIT {
     commit("v", null);
     storage.flush();
 
-    TestCluster.await(() -> stateBytes() < 1 << 20, "the blob file is deleted");
+    assertThat(Poll.until(Duration.ofSeconds(20), () -> stateBytes() < 1 << 20))
+        .as("the blob file is deleted")
+        .isTrue();
   }
 
   private long stateBytes() {
