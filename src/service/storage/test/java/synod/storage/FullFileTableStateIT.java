@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.bytes.ByteReader;
 import synod.concurrent.Causes;
 import synod.model.internal.Command;
-import synod.node.LongLog;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.KvStateMachine;

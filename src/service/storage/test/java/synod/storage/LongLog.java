@@ -1,4 +1,4 @@
-package synod.node;
+package synod.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.node.LongLog;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.PaxosSettings;
