@@ -19,11 +19,5 @@
     <module.name>synod.paxos</module.name>
   </properties>
 
-  <dependencies>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>synod-test-seeds</artifactId>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
+  <!-- Not even the tests depend on another module, so that "mvn test -pl :synod-paxos" works in a fresh clone. -->
 </project>

@@ -13,7 +13,7 @@
 
   <artifactId>synod-test-seeds</artifactId>
   <name>Synod: seeds of tests</name>
-  <description>Fixes the seeds of all random tests. It is apart from test-support, which the core modules cannot use.</description>
+  <description>Fixes the seeds of random tests. It is apart from test-support, which the core modules cannot use.</description>
 
   <properties>
     <module.name>synod.testseeds</module.name>

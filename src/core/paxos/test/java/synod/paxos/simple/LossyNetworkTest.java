@@ -16,7 +16,7 @@ import synod.paxos.Effects;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
-import synod.testseeds.Seeds;
+import synod.paxos.Seeds;
 
 /**
  * Runs the paper's four classes without any extension. Proposers compete and acceptors restart, on
