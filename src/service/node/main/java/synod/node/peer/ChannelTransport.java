@@ -22,6 +22,7 @@ import synod.node.health.NodeEvent;
 import synod.node.message.ActorMessage;
 import synod.node.message.MembersMessage;
 import synod.node.message.RoleMessage;
+import synod.node.peer.akka.AkkaRoutes;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerPort;

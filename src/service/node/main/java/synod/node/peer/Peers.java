@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleMessage;
+import synod.node.peer.akka.AkkaRoutes;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Message;

@@ -1,6 +1,6 @@
 /**
- * Connects a node's actors to other nodes: the transport over the peer channel, the Akka cluster
- * and its routes, and the relay of the live view.
+ * Connects a node's actors to other nodes: the transport over the peer channel, the choice between
+ * that channel and Akka, and the relay of the live view.
  *
  * <p>Internal API: may change in any release.
  */

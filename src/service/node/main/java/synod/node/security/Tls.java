@@ -92,7 +92,7 @@ public final class Tls implements Encryption {
    * sessions and its own budget for handshakes, so that a connection to one port can neither skip
    * the checks of the other port nor evict its handshakes.
    */
-  Tls forAnotherPort() {
+  public Tls forAnotherPort() {
     return new Tls(settings, contents);
   }
 
@@ -199,7 +199,7 @@ public final class Tls implements Encryption {
    *
    * @param report receives the engine's first failure
    */
-  SSLEngine acceptingEngine(Consumer<SSLException> report) {
+  public SSLEngine acceptingEngine(Consumer<SSLException> report) {
     SSLContext context = currentContexts().server();
     SSLEngine engine = configured(context.createSSLEngine(), false);
     return new AcceptingEngine(context, engine, handshakes, report);

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import akka.actor.ExtendedActorSystem;
 import akka.serialization.jackson.JacksonSerializer;
 import java.util.List;
-import synod.node.peer.BoundedJacksonSerializer;
+import synod.node.peer.akka.workaround.BoundedJacksonSerializer;
 
 /** Bytes that claim to be a {@link RoleMessage.FromAkka} in CBOR, and that a node must drop. */
 public record MalformedMessage(String fault, byte[] bytes) {

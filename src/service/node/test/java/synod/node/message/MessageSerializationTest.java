@@ -60,7 +60,7 @@ class MessageSerializationTest {
 
   @Test
   void aFieldThatALaterReleaseHasAddedIsIgnored() throws Exception {
-    Class<?> type = Class.forName("synod.node.peer.RoleDirectory$Roles");
+    Class<?> type = Class.forName("synod.node.peer.akka.RoleDirectory$Roles");
     byte[] message =
         CBOR.writeValueAsBytes(Map.of("ticket", 7, "askedAt", 1, "roles", Map.of(), "later", 1));
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.remote.artery.tcp.SSLEngineProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.io.HostLookups;
+import synod.node.peer.akka.AkkaPort;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
@@ -305,7 +307,7 @@ class PeerCertificatesIT {
     Certificates files = Certificates.make(own, "n1=127.0.0.1", "n2=127.0.0.1");
     Tls n1 = node(files, "n1", Peers.CA, AllowedNames.ANY);
     Tls n2 = node(files, "n2", Peers.CA, AllowedNames.ANY);
-    TlsEngines engines = new TlsEngines(n1);
+    SSLEngineProvider engines = AkkaPort.engines(n1);
     assertThat(Certificates.certs(own, "--renew", "n1=127.0.0.1").exitCode()).isZero();
     assertThat(n1.renew()).isTrue();
     Files.delete(files.certificate("n1"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.remote.artery.tcp.SSLEngineProvider;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import synod.log.LogQueue;
+import synod.node.peer.akka.AkkaPort;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
@@ -90,10 +92,10 @@ class TlsIT {
   @Test
   void garbageAtAkkasPortIsLoggedAtALimitedRate() throws IOException {
     Tls tls = Tls.read(lab.certificate("n1"), lab.key("n1"), lab.ca());
-    TlsEngines engines = new TlsEngines(tls);
+    SSLEngineProvider engines = AkkaPort.engines(tls);
     ListAppender<ILoggingEvent> written = new ListAppender<>();
     written.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(TlsEngines.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(engines.getClass());
     logger.addAppender(written);
 
     for (int i = 0; i < 3; i++) {

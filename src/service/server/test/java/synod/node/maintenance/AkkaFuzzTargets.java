@@ -57,7 +57,7 @@ public final class AkkaFuzzTargets implements AutoCloseable {
 
   private static Class<?> directoryMessage(String name) {
     try {
-      return Class.forName("synod.node.peer.RoleDirectory$" + name);
+      return Class.forName("synod.node.peer.akka.RoleDirectory$" + name);
     } catch (ClassNotFoundException e) {
       throw new AssertionError(e);
     }

@@ -1,4 +1,4 @@
-package synod.node.peer;
+package synod.node.peer.akka.workaround;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package synod.node.peer;
+package synod.node.peer.akka;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleMessage;
+import synod.node.peer.akka.workaround.PeerTickets;
 import synod.node.peer.channel.MessageCodec;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerTraffic;
-import synod.node.peer.protection.PeerTickets;
 import synod.node.runtime.NodeContext;
 import synod.node.state.AdmissionLimits;
 import synod.node.state.Fact;
@@ -52,14 +52,14 @@ public final class AkkaRoutes implements PeerTickets {
   private final Map<String, Route> routes = new ConcurrentHashMap<>();
   private final Set<String> used = ConcurrentHashMap.newKeySet();
 
-  AkkaRoutes(NodeContext node, PeerChannels channels, Fact<AdmissionLimits> limits) {
+  public AkkaRoutes(NodeContext node, PeerChannels channels, Fact<AdmissionLimits> limits) {
     this.limits = limits;
     this.node = node;
     this.channels = channels;
   }
 
   /** Sends a message, which may be lost. Returns false if it must take the channel instead. */
-  boolean tell(String to, Role role, Message message) {
+  public boolean tell(String to, Role role, Message message) {
     Route route = routeTo(to);
     PeerTraffic traffic = channels.traffic().get(to);
     long size = MessageCodec.sizeOf(message);
@@ -139,7 +139,7 @@ public final class AkkaRoutes implements PeerTickets {
    * Wraps the behavior of a role, so that it receives a message from Akka as a {@link
    * RoleMessage.FromPeer}, and only if the channel would have delivered that message.
    */
-  <M> Behavior<M> checkingSenders(Behavior<M> role) {
+  public <M> Behavior<M> checkingSenders(Behavior<M> role) {
     return Behaviors.intercept(SenderCheck::new, role.<Object>unsafeCast()).narrow();
   }
 

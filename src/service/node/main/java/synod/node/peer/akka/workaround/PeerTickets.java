@@ -1,4 +1,4 @@
-package synod.node.peer.protection;
+package synod.node.peer.akka.workaround;
 
 /**
  * The secrets that nodes issue to each other in the handshake of the peer channel. Implementations

@@ -1,4 +1,4 @@
-package synod.node.peer;
+package synod.node.peer.akka.workaround;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,4 +1,4 @@
-package synod.node.peer.protection;
+package synod.node.peer.akka.workaround;
 
 import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;

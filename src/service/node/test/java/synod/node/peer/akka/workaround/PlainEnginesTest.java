@@ -1,4 +1,4 @@
-package synod.node.peer.protection;
+package synod.node.peer.akka.workaround;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package synod.node.config;
+package synod.node.peer.akka;
 
 import akka.cluster.ConfigValidation;
 import akka.cluster.Invalid;
@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import java.util.List;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
+import synod.node.config.ConfigReader;
 
 /**
  * Prevents a node with a different cluster name or format from joining the Akka cluster. It is

@@ -1,4 +1,4 @@
-package synod.node.peer;
+package synod.node.peer.akka;
 
 import akka.actor.Address;
 import java.util.ArrayList;

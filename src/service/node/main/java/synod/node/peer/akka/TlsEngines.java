@@ -1,4 +1,4 @@
-package synod.node.security;
+package synod.node.peer.akka;
 
 import akka.actor.setup.ActorSystemSetup;
 import akka.remote.artery.tcp.SSLEngineProvider;
@@ -9,6 +9,7 @@ import javax.net.ssl.SSLSession;
 import scala.Option;
 import synod.concurrent.Causes;
 import synod.log.Log;
+import synod.node.security.Tls;
 
 /**
  * Provides Akka's TLS engines for peer connections, and verifies the peer's certificate. Akka may

@@ -1,4 +1,4 @@
-package synod.node.peer;
+package synod.node.peer.akka;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;

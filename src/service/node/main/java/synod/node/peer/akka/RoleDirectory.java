@@ -1,4 +1,4 @@
-package synod.node.peer;
+package synod.node.peer.akka;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;

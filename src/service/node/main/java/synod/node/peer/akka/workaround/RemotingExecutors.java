@@ -1,4 +1,4 @@
-package synod.node.peer;
+package synod.node.peer.akka.workaround;
 
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.setup.Setup;

@@ -1,4 +1,4 @@
-package synod.node.peer;
+package synod.node.peer.akka;
 
 import akka.actor.Address;
 import akka.actor.typed.Behavior;
@@ -27,8 +27,8 @@ import synod.log.Log;
 import synod.membership.Members;
 import synod.membership.PeerReport;
 import synod.node.health.AkkaStatus;
+import synod.node.peer.akka.workaround.AkkaSockets;
 import synod.node.peer.channel.PeerTraffic;
-import synod.node.peer.protection.AkkaSockets;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Supervision;
