@@ -1,0 +1,37 @@
+package synod.paxos.simple;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.paxos.Effects.ballot;
+import static synod.paxos.Effects.value;
+
+import java.util.List;
+import synod.paxos.Ballot;
+import synod.paxos.Entry;
+import synod.paxos.InvariantViolation;
+import synod.paxos.Message;
+import synod.paxos.Quorums;
+
+/** The acceptors, ballots and votes that the tests of the paper's rules share. */
+final class Fixtures {
+  static final Quorums THREE = Quorums.majority(List.of("a", "b", "c"));
+  static final Ballot LOW = ballot(1, "a");
+  static final Ballot MIDDLE = ballot(2, "b");
+  static final Ballot HIGH = ballot(3, "c");
+
+  private Fixtures() {}
+
+  static Entry vote(long slot, Ballot ballot, String text) {
+    return new Entry(slot, ballot, value(text));
+  }
+
+  static Message.Promise promise(Ballot ballot, long from, Entry... votes) {
+    return new Message.Promise(ballot, new Message.VoteReport(from, List.of(votes), 0, 1));
+  }
+
+  /** Asserts that a class stops, because its caller or its disk has broken a rule of the paper. */
+  static void refuses(String reason, Runnable step) {
+    assertThatThrownBy(step::run)
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining(reason);
+  }
+}
