@@ -228,6 +228,41 @@ class ArchitectureTest {
           "synod.log..");
 
   /**
+   * The rest of a node must also work with the transport {@code direct}, which has only local
+   * actors.
+   */
+  @ArchTest
+  static final ArchRule onlyTheAkkaTransportUsesAkkasNetworking =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("synod.node.peer.akka..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("akka.remote..", "akka.cluster..", "akka.io..");
+
+  /** Visibility cannot hide the workarounds, or the classes that Akka creates by name. */
+  @ArchTest
+  static final ArchRule theAkkaTransportHasOneEntrance =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("synod.node.peer.akka..")
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage("synod.node.peer.akka..")
+                  .and(not(nameMatching(".*\\.AkkaTransport"))));
+
+  /** The two exceptions are the classes that Akka creates by name. */
+  @ArchTest
+  static final ArchRule theAkkaTransportHasOnePublicClass =
+      classes()
+          .that()
+          .resideInAPackage("synod.node.peer.akka")
+          .and()
+          .arePublic()
+          .should()
+          .haveNameMatching(".*\\.(AkkaTransport|FingerprintChecker|PaxosJacksonModule)");
+
+  /**
    * Safety and admission must not depend on what is displayed. The roles may publish events, but
    * may not call anything in the monitor's package that returns a value. The exception only asks
    * whether anybody listens to an expensive event.
@@ -274,7 +309,7 @@ class ArchitectureTest {
           entry("UsersElsewhere", "MembershipPublishers|ReportedUsers"),
           entry("Finding", "MembershipPublishers|MembershipLog"),
           entry("MembershipPublishers", "MembershipActor"),
-          entry("AkkaStatus", "AkkaClusterActor|RouteMonitor"),
+          entry("AkkaStatus", "AkkaTransport|AkkaClusterActor|RouteMonitor"),
           entry("BackupStatus", "ScheduledBackups"),
           entry("ReadConfirmation", "Requests"),
           // Whether the quota is exceeded.

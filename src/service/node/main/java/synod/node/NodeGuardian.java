@@ -32,9 +32,7 @@ import synod.node.message.ChaosMessage;
 import synod.node.message.MembersMessage;
 import synod.node.peer.Peers;
 import synod.node.peer.RelayActor;
-import synod.node.peer.akka.AkkaClusterActor;
-import synod.node.peer.akka.AkkaRoutes;
-import synod.node.peer.akka.workaround.AkkaSockets;
+import synod.node.peer.akka.AkkaTransport;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.request.Requests;
 import synod.node.role.ChaosActor;
@@ -181,9 +179,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private NodeApi startServices(StartServices start) {
-    AkkaRoutes routes = peers.akka();
-    if (routes != null) {
-      spawnResuming(wiring.akkaClusterActor(node, roles, routes), AkkaClusterActor.NAME);
+    AkkaTransport remoting = peers.akka();
+    if (remoting != null) {
+      spawnResuming(wiring.akkaClusterActor(remoting, roles), AkkaTransport.CLUSTER_ACTOR_NAME);
     }
     ActorSystem<?> system = getContext().getSystem();
     NodeAdmin admin =
@@ -265,8 +263,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** Called after all child actors have ended. Their blocking work may still be running. */
   private Behavior<Command> onPostStop() {
-    if (peers.akka() != null) {
-      AkkaSockets.abortRemaining(getContext().getSystem());
+    AkkaTransport remoting = peers.akka();
+    if (remoting != null) {
+      remoting.abortConnections(getContext().getSystem());
     }
     CompletableFuture.allOf(
             roleOf.values().stream()

@@ -28,8 +28,7 @@ import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
 import synod.node.message.ProposerMessage;
-import synod.node.peer.akka.AkkaClusterActor;
-import synod.node.peer.akka.AkkaRoutes;
+import synod.node.peer.akka.AkkaTransport;
 import synod.node.replica.LearnerPublishers;
 import synod.node.request.RequestInputs;
 import synod.node.request.Requests;
@@ -290,9 +289,8 @@ public final class NodeWiring {
         env, requests, exceedsQuota, monitor, learner.replica().fact(), report::fire);
   }
 
-  Behavior<AkkaClusterActor.Command> akkaClusterActor(
-      NodeContext node, LocalRoles local, AkkaRoutes routes) {
-    return AkkaClusterActor.create(node, local, routes, akka, this::summary);
+  Behavior<?> akkaClusterActor(AkkaTransport remoting, LocalRoles local) {
+    return remoting.clusterActor(local, akka, this::summary);
   }
 
   /** See the constructor of {@link Requests} for the parameters. */

@@ -22,7 +22,7 @@ import synod.node.health.NodeEvent;
 import synod.node.message.ActorMessage;
 import synod.node.message.MembersMessage;
 import synod.node.message.RoleMessage;
-import synod.node.peer.akka.AkkaRoutes;
+import synod.node.peer.akka.AkkaTransport;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerPort;
@@ -109,9 +109,9 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     return reports.refusals();
   }
 
-  /** Creates the routes through Akka, which rely on the handshakes of these channels. */
-  public AkkaRoutes akkaRoutes(Fact<AdmissionLimits> limits) {
-    return new AkkaRoutes(node, channels, limits);
+  /** Creates the transport through Akka, which relies on the handshakes of these channels. */
+  public AkkaTransport akkaTransport(Fact<AdmissionLimits> limits) {
+    return new AkkaTransport(node, channels, limits);
   }
 
   @Override

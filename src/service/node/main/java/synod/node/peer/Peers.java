@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleMessage;
-import synod.node.peer.akka.AkkaRoutes;
+import synod.node.peer.akka.AkkaTransport;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Message;
@@ -15,7 +15,7 @@ public final class Peers {
   private final NodeContext node;
   private final LocalRoles roles;
   private final PeerTransport transport;
-  private final @Nullable AkkaRoutes akka;
+  private final @Nullable AkkaTransport akka;
 
   /** The injected network faults; null except in tests. */
   private volatile @Nullable NetworkFaults faults;
@@ -27,7 +27,7 @@ public final class Peers {
 
   /** Sends small Paxos messages through Akka, where there is a route. */
   public Peers(
-      NodeContext node, LocalRoles roles, PeerTransport transport, @Nullable AkkaRoutes akka) {
+      NodeContext node, LocalRoles roles, PeerTransport transport, @Nullable AkkaTransport akka) {
     this.akka = akka;
     this.node = node;
     this.roles = roles;
@@ -39,8 +39,8 @@ public final class Peers {
     return transport;
   }
 
-  /** The routes through Akka; null if the node does not use them. */
-  public @Nullable AkkaRoutes akka() {
+  /** The transport through Akka; null if the node does not use it. */
+  public @Nullable AkkaTransport akka() {
     return akka;
   }
 

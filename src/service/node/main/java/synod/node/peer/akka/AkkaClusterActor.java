@@ -41,11 +41,11 @@ import synod.node.state.Publisher;
  * join. Quorums never depend on the Akka cluster: a node that is outside it, or in another one, is
  * reached at its address or through the peer channel.
  */
-public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Command> {
+final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Command> {
   private static final Log LOG = Log.of(AkkaClusterActor.class);
 
   /** The actor's name, which is part of the address at which other nodes find the directory. */
-  public static final String NAME = "akka-cluster";
+  static final String NAME = "akka-cluster";
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
@@ -56,7 +56,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   private static final int CHECKS_BEFORE_JOINING = 3;
 
   /** The messages that this actor sends to itself. */
-  public sealed interface Command {}
+  sealed interface Command {}
 
   private enum Timer implements Command {
     CHECK
@@ -89,7 +89,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   }
 
   /** Returns the actor, which also spawns the node's {@link RoleDirectory}. */
-  public static Behavior<Command> create(
+  static Behavior<Command> create(
       NodeContext node,
       LocalRoles roles,
       AkkaRoutes routes,

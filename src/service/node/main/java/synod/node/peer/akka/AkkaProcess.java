@@ -8,9 +8,9 @@ import java.util.Set;
  *
  * @param id the process's incarnation
  */
-public record AkkaProcess(String node, long id) {
+record AkkaProcess(String node, long id) {
   /** The role that announces this process. */
-  public String role() {
+  String role() {
     return "process:" + id + ":" + node;
   }
 

@@ -31,7 +31,7 @@ import synod.paxos.Role;
  * PeerChannels#holderOf ticket} that the receiver issued in the handshake of the sender's channel,
  * and is treated as if it had arrived on that channel. Thread-safe.
  */
-public final class AkkaRoutes implements PeerTickets {
+final class AkkaRoutes implements PeerTickets {
   /** Larger messages take the channel, because they would delay heartbeats in Akka's queue. */
   private static final int MAX_MESSAGE_BYTES = 64 << 10;
 
@@ -52,14 +52,14 @@ public final class AkkaRoutes implements PeerTickets {
   private final Map<String, Route> routes = new ConcurrentHashMap<>();
   private final Set<String> used = ConcurrentHashMap.newKeySet();
 
-  public AkkaRoutes(NodeContext node, PeerChannels channels, Fact<AdmissionLimits> limits) {
+  AkkaRoutes(NodeContext node, PeerChannels channels, Fact<AdmissionLimits> limits) {
     this.limits = limits;
     this.node = node;
     this.channels = channels;
   }
 
   /** Sends a message, which may be lost. Returns false if it must take the channel instead. */
-  public boolean tell(String to, Role role, Message message) {
+  boolean tell(String to, Role role, Message message) {
     Route route = routeTo(to);
     PeerTraffic traffic = channels.traffic().get(to);
     long size = MessageCodec.sizeOf(message);
@@ -139,7 +139,7 @@ public final class AkkaRoutes implements PeerTickets {
    * Wraps the behavior of a role, so that it receives a message from Akka as a {@link
    * RoleMessage.FromPeer}, and only if the channel would have delivered that message.
    */
-  public <M> Behavior<M> checkingSenders(Behavior<M> role) {
+  <M> Behavior<M> checkingSenders(Behavior<M> role) {
     return Behaviors.intercept(SenderCheck::new, role.<Object>unsafeCast()).narrow();
   }
 

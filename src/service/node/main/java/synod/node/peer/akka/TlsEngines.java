@@ -16,7 +16,7 @@ import synod.node.security.Tls;
  * call this class on the node's loop, so it never reads a file: it uses the contents that the node
  * has loaded last. Thread-safe.
  */
-public final class TlsEngines implements SSLEngineProvider {
+final class TlsEngines implements SSLEngineProvider {
   /** An unauthenticated client can connect many times per second, so the limit is low. */
   private final Log refusals = Log.limited(TlsEngines.class, 1);
 
@@ -27,7 +27,7 @@ public final class TlsEngines implements SSLEngineProvider {
   }
 
   /** Adds these engines to the setup of an actor system. */
-  public static ActorSystemSetup addTo(ActorSystemSetup setup, Tls ofPeerPort) {
+  static ActorSystemSetup addTo(ActorSystemSetup setup, Tls ofPeerPort) {
     return setup.and(SSLEngineProviderSetup.create(system -> new TlsEngines(ofPeerPort)));
   }
 

@@ -1,0 +1,77 @@
+package synod.node.peer.akka;
+
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import com.typesafe.config.Config;
+import java.util.Optional;
+import java.util.function.Supplier;
+import synod.node.config.AkkaSettings;
+import synod.node.health.AkkaStatus;
+import synod.node.peer.akka.workaround.AkkaSockets;
+import synod.node.peer.akka.workaround.PlainEngines;
+import synod.node.peer.akka.workaround.RemotingExecutors;
+import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.channel.PeerChannels;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.security.Tls;
+import synod.node.state.AdmissionLimits;
+import synod.node.state.Fact;
+import synod.node.state.NodeSummary;
+import synod.node.state.Publisher;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/**
+ * A node's only access to Akka's remoting and cluster. A node with the transport {@code direct} has
+ * no instance. Thread-safe.
+ */
+public final class AkkaTransport {
+  /** The name of the {@link #clusterActor}, which is part of a path that other nodes look up. */
+  public static final String CLUSTER_ACTOR_NAME = AkkaClusterActor.NAME;
+
+  private final NodeContext node;
+  private final AkkaRoutes routes;
+
+  /** Creates a transport that identifies its peers by the handshakes of the given channels. */
+  public AkkaTransport(NodeContext node, PeerChannels channels, Fact<AdmissionLimits> limits) {
+    this.node = node;
+    routes = new AkkaRoutes(node, channels, limits);
+  }
+
+  /** Completes the actor system's settings for the start of this process. */
+  public Config settingsForStart(Config settings) {
+    return AkkaSettings.forStart(settings, new AkkaProcess(node.name(), node.incarnation()).role());
+  }
+
+  /** Adds the executors and the TLS engines of the remoting to the setup of the actor system. */
+  public ActorSystemSetup addTo(ActorSystemSetup setup, NodeLoop roles) {
+    ActorSystemSetup withExecutors = RemotingExecutors.addTo(setup, roles);
+    Tls tls = node.config().security().tls().orElse(null);
+    return tls == null
+        ? PlainEngines.addTo(withExecutors, routes)
+        : TlsEngines.addTo(withExecutors, tls);
+  }
+
+  /** Returns the actor that joins the Akka cluster and finds the role actors of other nodes. */
+  public Behavior<?> clusterActor(
+      LocalRoles roles, Publisher<Optional<AkkaStatus>> published, Supplier<NodeSummary> summary) {
+    return AkkaClusterActor.create(node, roles, routes, published, summary);
+  }
+
+  /** Wraps a role's behavior, so that it accepts messages through Akka only from verified peers. */
+  public <M> Behavior<M> checkingSenders(Behavior<M> role) {
+    return routes.checkingSenders(role);
+  }
+
+  /** Sends a message, which may be lost. Returns false if it must take the channel instead. */
+  public boolean tell(String to, Role role, Message message) {
+    return routes.tell(to, role, message);
+  }
+
+  /** Aborts the connections that would keep a terminating actor system from releasing its port. */
+  public void abortConnections(ActorSystem<?> system) {
+    AkkaSockets.abortRemaining(system);
+  }
+}
