@@ -262,6 +262,24 @@ class ArchitectureTest {
           .should()
           .haveNameMatching(".*\\.(AkkaTransport|FingerprintChecker|PaxosJacksonModule)");
 
+  /** A reader who opens this package should find the actors of the design, and nothing else. */
+  @ArchTest
+  static final ArchRule theRolePackageHasOnlyActors =
+      classes()
+          .that()
+          .resideInAPackage("synod.node.role")
+          .and()
+          .areTopLevelClasses()
+          .and()
+          .doNotHaveSimpleName("package-info")
+          .should()
+          .beAssignableTo("akka.actor.typed.Behavior");
+
+  /** The simulator runs the replica without an actor system. */
+  @ArchTest
+  static final ArchRule theReplicaUsesNoActor =
+      doesNotUse("synod.node.replica..", "akka..", "scala..", "synod.node.role..");
+
   /**
    * Safety and admission must not depend on what is displayed. The roles may publish events, but
    * may not call anything in the monitor's package that returns a value. The exception only asks
