@@ -49,9 +49,14 @@ def site_link(document, link):
     return f"]({'../' * (len(document.relative_to(ROOT).parts) - 1)}{page})"
 
 
+def built_files(pattern):
+    """Finds files that the modules have built. It ignores what a module has left behind when it moved."""
+    return sorted(file for pom in ROOT.glob("src/*/*/pom.xml") for file in pom.parent.glob(f"target/{pattern}"))
+
+
 def copy_javadoc():
     index = "# Javadoc\n\nThese artifacts contain the [supported API](../docs/api.md).\n\n"
-    for jar in sorted(ROOT.glob("src/*/*/target/*-javadoc.jar")):
+    for jar in built_files("*-javadoc.jar"):
         artifact = jar.name.rsplit("-", 2)[0]
         zipfile.ZipFile(jar).extractall(OUT / "javadoc" / artifact)
         index += f"- [{artifact}]({artifact}/index.html)\n"
@@ -60,7 +65,7 @@ def copy_javadoc():
 
 def copy_page():
     """Copies the live page and the sandbox, and makes them read files instead of asking a server."""
-    for file in ROOT.glob("src/*/*/target/classes/synod/page/*"):
+    for file in built_files("classes/synod/page/*"):
         write(f"play/{file.name}", file.read_text().replace('"/page/', '"'))
     replace("play/index.html", '"main.js"', '"playback.js"')
     replace("play/playback.js", "'/data'", "'recording.jsonl'")
