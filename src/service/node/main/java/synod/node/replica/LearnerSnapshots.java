@@ -46,8 +46,11 @@ final class LearnerSnapshots {
    * @param entries the entries applied since the last call
    */
   boolean isDue(List<Entry> entries) {
-    return store.isDue(
-        entries.stream().mapToLong(entry -> entry.value().length + ENTRY_OVERHEAD).sum());
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.value().length + ENTRY_OVERHEAD;
+    }
+    return store.isDue(bytes);
   }
 
   /** Takes a snapshot. Blocks until the state is durable. */

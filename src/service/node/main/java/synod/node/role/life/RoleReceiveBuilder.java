@@ -1,6 +1,7 @@
 package synod.node.role.life;
 
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.ReceiveBuilder;
@@ -32,24 +33,29 @@ public final class RoleReceiveBuilder {
         .onMessage(
             RoleMessage.FromPeer.class,
             sent -> type.isInstance(sent.message()),
-            sent -> handler.apply(sent.peer(), type.cast(sent.message())))
+            sent -> orSame(handler.apply(sent.peer(), type.cast(sent.message()))))
         .onMessage(
             RoleMessage.FromHere.class,
             sent -> type.isInstance(sent.message()),
-            sent -> handler.apply(node, type.cast(sent.message())));
+            sent -> orSame(handler.apply(node, type.cast(sent.message()))));
     return this;
   }
 
   public <M extends RoleProtocol> RoleReceiveBuilder onMessage(
       Class<M> type, Function<M, Behavior<RoleProtocol>> handler) {
-    cases.onMessage(type, handler);
+    cases.onMessage(type, message -> orSame(handler.apply(message)));
     return this;
   }
 
   public <M extends RoleProtocol> RoleReceiveBuilder onMessage(
       Class<M> type, Predicate<M> test, Function<M, Behavior<RoleProtocol>> handler) {
-    cases.onMessage(type, test::test, handler);
+    cases.onMessage(type, test::test, message -> orSame(handler.apply(message)));
     return this;
+  }
+
+  /** If a handler returned its own actor, Akka would rebuild all supervisors and interceptors. */
+  private static Behavior<RoleProtocol> orSame(Behavior<RoleProtocol> next) {
+    return next instanceof AbstractBehavior ? Behaviors.same() : next;
   }
 
   /** Completes the cases. Announcements to all roles, and leftovers of a restart, are ignored. */
