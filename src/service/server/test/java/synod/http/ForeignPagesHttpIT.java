@@ -103,4 +103,14 @@ class ForeignPagesHttpIT {
     assertThat(ask("GET /metrics", "Host: " + service, "Origin: http://" + service))
         .startsWith("HTTP/1.1 403 ");
   }
+
+  @Test
+  void anAllowedPageMaySendTheHeadersForSessionsAndTimeouts() {
+    String answer = ask("OPTIONS /v1/kv/a", "Host: 127.0.0.1", "Origin: http://127.0.0.1:8082");
+
+    assertThat(answer.lines().filter(line -> line.startsWith("Access-Control-Allow-Headers")))
+        .singleElement()
+        .asString()
+        .contains("Synod-Session", "Synod-Sequence", "Synod-Acknowledged", "Synod-Timeout");
+  }
 }

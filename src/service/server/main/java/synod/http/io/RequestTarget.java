@@ -13,8 +13,11 @@ import synod.server.QueryString;
  * on demand. Unknown and repeated parameters are refused, so that typos are noticed.
  */
 public final class RequestTarget {
-  /** Printable characters that a URL must not contain. */
-  private static final String FORBIDDEN = "\"<>\\^`{|}#";
+  /**
+   * Printable characters that a URL must not contain. RFC 3986 excludes more, such as the vertical
+   * bar and braces, but curl and browsers send those characters unencoded.
+   */
+  private static final String FORBIDDEN = "\"<>#";
 
   private final String path;
   private final String wildcard;

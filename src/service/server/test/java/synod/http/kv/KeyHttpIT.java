@@ -372,4 +372,13 @@ class KeyHttpIT {
     }
     return encoded.toString();
   }
+
+  @Test
+  void aKeyMayContainTheCharactersThatClientsSendUnencoded() {
+    String rest = " HTTP/1.0\r\nContent-Length: 0\r\n\r\n";
+
+    assertThat(server.raw("PUT /v1/kv/raw|{a}^`\\" + rest)).contains(" 201 ");
+    assertThat(server.get("/v1/kv/raw%7C%7Ba%7D%5E%60%5C").status()).isEqualTo(200);
+    assertThat(server.raw("GET /v1/kv?prefix=raw|{" + rest)).contains(" 200 ", "raw|{a}");
+  }
 }
