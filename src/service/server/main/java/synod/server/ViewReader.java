@@ -185,7 +185,7 @@ public final class ViewReader {
    *
    * @param reads the ranges that the response contains
    */
-  private <T> CompletionStage<Void> send(
+  public <T> CompletionStage<Void> send(
       ReadView view,
       List<Query.Range> reads,
       Function<ReadView, Slices<T>> open,

@@ -175,17 +175,25 @@ public final class Requests {
    */
   public CompletionStage<Outcome> submitAsNode(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
-    return enter(
-        operation instanceof Operation.Write write
-            ? new Operation.Write(
-                inputs.access().control().authorized(Principal.NODE, false, write.command()))
-            : operation,
-        session,
-        timeout);
+    if (!(operation instanceof Operation.Write write)) {
+      return enter(operation, session, timeout);
+    }
+    Operation authorized =
+        new Operation.Write(
+            inputs.access().control().authorized(Principal.NODE, false, write.command()));
+    if (!write.command().wantPrevious()) {
+      return enter(authorized, session, timeout);
+    }
+    ReadViews.Reservation reservation = inputs.views().reserve();
+    return enter(authorized, session, timeout)
+        .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
+        .thenApplyAsync(outcome -> outcome, answers)
+        .whenComplete((outcome, failure) -> reservation.close());
   }
 
   /**
-   * Executes a client's operation.
+   * Executes a client's operation. The outcome of a write lacks the previous value, which the
+   * caller reads from a view once it has memory for that value.
    *
    * @param session null to use the gateway's own session
    * @return the outcome; fails with a {@link NotPermittedException} if the client lacks permission
@@ -222,6 +230,11 @@ public final class Requests {
    */
   public Outcome checked(Principal client, Query query, Outcome outcome) {
     return permissions.checked(client, query, outcome);
+  }
+
+  /** Like {@link #checked(Principal, Query, Outcome)}, for a write with its previous value. */
+  public Outcome checked(Principal client, Outcome outcome) {
+    return permissions.checked(client, outcome);
   }
 
   /**
@@ -312,13 +325,6 @@ public final class Requests {
     }
     if (operation instanceof Operation.Read read && read.query() instanceof Query.OfCluster query) {
       return cluster.answer(query, timeout).thenApplyAsync(outcome -> outcome, answers);
-    }
-    if (operation instanceof Operation.Write write && write.command().wantPrevious()) {
-      ReadViews.Reservation reservation = inputs.views().reserve();
-      return forward(operation, session, timeout)
-          .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
-          .thenApplyAsync(outcome -> outcome, answers)
-          .whenComplete((outcome, failure) -> reservation.close());
     }
     return operation instanceof Operation.StaleRead && !inputs.access().hasBeenCurrent()
         ? afterCatchingUp(operation, session, timeout)

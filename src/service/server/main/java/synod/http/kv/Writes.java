@@ -1,9 +1,12 @@
 package synod.http.kv;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
@@ -12,6 +15,7 @@ import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
+import synod.model.internal.Principal;
 import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 import synod.model.internal.TransactionAnalysis;
@@ -19,19 +23,30 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.request.Requests;
-import synod.server.MemoryBudget;
+import synod.server.LastSliceSink;
+import synod.server.SharedResources;
+import synod.server.ViewReader;
+import synod.server.read.Slices;
+import synod.server.read.ViewLostException;
+import synod.store.ReadView;
+import synod.store.ReadViews;
 
 /** Submits the commands of HTTP clients to the gateway. Confined to the event loop. */
 public final class Writes {
-  private final Requests requests;
-  private final MemoryBudget previous;
+  /** Covers a previous value, its encoding, and a copy of the encoding. */
+  private static final int COPIES_OF_A_VALUE = 3;
 
-  /**
-   * @param previous the memory for the previous values that writes return
-   */
-  public Writes(Requests requests, MemoryBudget previous) {
-    this.requests = requests;
-    this.previous = previous;
+  private static final Outcome PREVIOUS_LOST =
+      new Outcome.Unknown("the write was applied, but this node could not read its previous value");
+
+  private final Requests requests;
+  private final ReadViews views;
+  private final ViewReader reader;
+
+  public Writes(SharedResources shared) {
+    requests = shared.requests();
+    views = shared.nodeApi().views();
+    reader = shared.reader();
   }
 
   /** The result of a command, and the slot in which the command was chosen. */
@@ -76,7 +91,7 @@ public final class Writes {
     return written;
   }
 
-  private static <R extends Result> Written<R> written(Outcome outcome, Class<R> success) {
+  static <R extends Result> Written<R> written(Outcome outcome, Class<R> success) {
     if (!(outcome instanceof Outcome.Written written)) {
       throw Problems.of(outcome);
     }
@@ -87,14 +102,73 @@ public final class Writes {
   }
 
   /**
-   * Builds a response once the given number of bytes is reserved for the values that a write
-   * returns.
+   * Submits a put or delete that returns the previous value. Memory is reserved only after the
+   * write, when the size of that value is known.
+   *
+   * @param respond builds the response, on any thread
    */
-  CompletionStage<HttpResponse> reserving(
+  CompletionStage<HttpResponse> submitWithPrevious(
       HttpRequest request,
-      long bytes,
+      Operation.Write write,
+      Request.@Nullable Stamp session,
       Duration timeout,
-      Supplier<CompletionStage<HttpResponse>> response) {
-    return HttpResponse.within(previous, request, bytes, timeout, response);
+      Function<Outcome, HttpResponse> respond) {
+    Principal client = request.principal();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    LastSliceSink<HttpResponse> sink =
+        new LastSliceSink<>(
+            request.client(), () -> request.isDisconnected() || System.nanoTime() - deadline > 0);
+    Function<Outcome, HttpResponse> checked =
+        outcome -> respond.apply(requests.checked(client, outcome));
+    ReadViews.Reservation reservation = views.reserve();
+    return requests
+        .submit(client, write, session, timeout)
+        .thenApply(outcome -> readPrevious(outcome, reservation, sink, checked))
+        .whenComplete((reading, failure) -> reservation.close())
+        .thenCompose(reading -> reading);
+  }
+
+  private CompletionStage<HttpResponse> readPrevious(
+      Outcome outcome,
+      ReadViews.Reservation reservation,
+      LastSliceSink<HttpResponse> sink,
+      Function<Outcome, HttpResponse> respond) {
+    if (!(outcome instanceof Outcome.Written written
+        && written.result() instanceof Result.Applied applied)) {
+      return respond.apply(outcome).now();
+    }
+    ReadView pinned = reservation.pin(written.slot());
+    if (pinned == null) {
+      return respond.apply(PREVIOUS_LOST).now();
+    }
+    Function<ReadView, Outcome> read =
+        view ->
+            view.withPrevious(applied)
+                .<Outcome>map(whole -> new Outcome.Written(whole, written.slot()))
+                .orElse(PREVIOUS_LOST);
+    return reader
+        .send(
+            pinned,
+            List.of(),
+            view -> Slices.single(memory(view, applied), () -> respond.apply(read.apply(view))),
+            sink)
+        .thenApply(done -> sink.last().holding(sink.memory()))
+        // A lost view must not become a refusal, because the write has been applied.
+        .exceptionallyCompose(
+            failure ->
+                Causes.unwrap(failure) instanceof ViewLostException
+                    ? respond.apply(PREVIOUS_LOST).now()
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** The memory for a response with the entry that a write has replaced. Reads only metadata. */
+  private static long memory(ReadView view, Result.Applied applied) {
+    if (!view.keys().hasChanges(applied.revision())) {
+      return 0;
+    }
+    return view.keys()
+        .replacedBy(applied.revision())
+        .map(old -> COPIES_OF_A_VALUE * ((long) old.key().length + old.valueBytes()))
+        .orElse(0L);
   }
 }

@@ -32,6 +32,9 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.TestViews;
 import synod.paxos.Ballot;
+import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
+import synod.server.SharedResources;
 
 /**
  * Tests keys over HTTP: values are read back byte for byte, and every outcome maps to the right
@@ -380,5 +383,44 @@ class KeyHttpIT {
     assertThat(server.raw("PUT /v1/kv/raw|{a}^`\\" + rest)).contains(" 201 ");
     assertThat(server.get("/v1/kv/raw%7C%7Ba%7D%5E%60%5C").status()).isEqualTo(200);
     assertThat(server.raw("GET /v1/kv?prefix=raw|{" + rest)).contains(" 200 ", "raw|{a}");
+  }
+
+  @Test
+  void onlyALargePreviousValueNeedsTheMemoryForLargeResponses() {
+    String large = "x".repeat(100_000);
+    server.put("/v1/kv/swap", "small");
+    MemoryBudget budget = server.binding.resources().answers();
+    MemoryBudget.Reservation all = budget.reserve("10.0.0.1", budget.size()).join();
+    try {
+      assertThat(server.put("/v1/kv/swap?prev=true", large).json().at("/previous/value64").asText())
+          .isEqualTo("c21hbGw=");
+      assertThat(server.put("/v1/kv/swap?prev=true&timeout=300ms", large).status()).isEqualTo(504);
+    } finally {
+      all.release();
+    }
+    assertThat(server.delete("/v1/kv/swap?prev=true").json().at("/previous/value64").asText())
+        .asBase64Decoded()
+        .hasSize(large.length());
+  }
+
+  @Test
+  void aPutWaitsForMemoryOnlyWithinItsTimeout() {
+    SharedResources shared = server.binding.resources();
+    RequestMemory memory = shared.pools().requests();
+    RequestMemory.Account other = memory.account("10.0.0.1", true);
+    CompletableFuture.runAsync(
+            () -> {
+              other.reserveUpload(memory.size(), () -> {});
+              other.count(memory.size() * 7 / 5); // Leaves nothing to borrow.
+            },
+            shared.loop())
+        .join();
+    try {
+      assertThat(server.put("/v1/kv/late?timeout=100ms", "x".repeat(1 << 20)).status())
+          .isEqualTo(503);
+    } finally {
+      shared.loop().execute(other::close);
+    }
+    assertThat(server.get("/v1/kv/late").status()).isEqualTo(404);
   }
 }
