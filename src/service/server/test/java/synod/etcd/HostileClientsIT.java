@@ -248,11 +248,11 @@ class HostileClientsIT {
     try {
       client.send(patient, smallButExpensive(), true);
       client.send(hurried, smallButExpensive(), true);
-      assertThat(client.endings()).isEmpty();
+      assertThat(client.ending(hurried)).isEqualTo("8 etcdserver: too many requests");
       long sent = System.nanoTime();
       assertThat(read()).isEqualTo(OK);
       EtcdServerIT.await(() -> System.nanoTime() - sent > 1_000_000);
-      assertThat(client.endings()).isEmpty();
+      assertThat(client.endings()).doesNotContainKey(patient);
       int latecomer = hurried(client);
       client.send(latecomer, GrpcFormat.prefix(50_000), false);
       assertThat(client.ending(latecomer)).isEqualTo("8 etcdserver: too many requests");
@@ -261,7 +261,6 @@ class HostileClientsIT {
     }
 
     assertThat(client.ending(patient)).isEqualTo(OK);
-    assertThat(client.ending(hurried)).isEqualTo("8 etcdserver: too many requests");
   }
 
   @Test

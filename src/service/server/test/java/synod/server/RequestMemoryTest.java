@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.server.RequestMemory.Account;
@@ -128,8 +129,9 @@ class RequestMemoryTest {
     assertThat(memory.used()).isGreaterThanOrEqualTo(50L * bytes);
     assertThat(memory.waiting()).isEqualTo(all.size() - continued.size());
     Account other = memory.account("b", true);
-    other.reserveUpload(bytes, () -> {});
-    assertThat(other.isWaiting()).as("another address").isFalse();
+    AtomicBoolean isGranted = new AtomicBoolean();
+    other.reserveUpload(bytes, () -> isGranted.set(true));
+    assertThat(isGranted).as("another address").isTrue();
     other.close();
 
     for (int i = 0; i < all.size(); i++) {

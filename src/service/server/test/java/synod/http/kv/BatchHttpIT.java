@@ -49,6 +49,7 @@ import synod.model.request.Request;
 import synod.node.NodeControls;
 import synod.server.FullMemory;
 import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
 import synod.server.SharedResources;
 import synod.testsupport.Background;
 
@@ -335,5 +336,28 @@ class BatchHttpIT {
 
   private ServerFixture.Answer post(byte[] body) {
     return server.send("POST", "/v1/batch", BodyPublishers.ofByteArray(body));
+  }
+
+  @Test
+  void aBatchWaitsForMemoryOnlyWithinItsTimeout() {
+    SharedResources shared = server.binding.resources();
+    RequestMemory memory = shared.pools().requests();
+    RequestMemory.Account other = memory.account("10.0.0.1", true);
+    Operation read = new Operation.StaleRead(new Query.Get(new byte[1]), 0);
+    byte[] batch =
+        ClientCodec.encodeRequests(Collections.nCopies(10, new Request(1, read, null, 100)));
+    CompletableFuture.runAsync(
+            () -> {
+              other.beginExecution(memory.size(), () -> {});
+              other.count(memory.size() * 2 / 5); // Leaves nothing to borrow.
+            },
+            shared.loop())
+        .join();
+    try {
+      assertThat(post(batch).status()).isEqualTo(503);
+    } finally {
+      shared.loop().execute(other::close);
+    }
+    assertThat(post(batch).status()).isEqualTo(200);
   }
 }
