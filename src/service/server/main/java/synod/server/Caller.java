@@ -34,9 +34,10 @@ public final class Caller {
   private final Principal owner;
   private final Supplier<String> certificateName;
 
-  // Only these two facts from the time the request arrived are kept. Otherwise, every stream could
+  // Only these facts from the time the request arrived are kept. Otherwise, every stream could
   // retain its own version of all users and roles.
   private final boolean wasEnabled;
+  private final boolean arrivedWithInvalidToken;
   private final byte[] initialTokenKey;
 
   /**
@@ -57,6 +58,8 @@ public final class Caller {
     this.owner = owner;
     this.certificateName = certificateName;
     wasEnabled = initial.isEnabled();
+    arrivedWithInvalidToken =
+        !token.isEmpty() && initial.judge(owner) != AccessControl.Verdict.ALLOWED;
     initialTokenKey = initial.tokenKey();
   }
 
@@ -80,6 +83,11 @@ public final class Caller {
   public boolean isAuthenticated() {
     Decision decision = check(Requirement.READ_KEYS);
     return decision == Decision.ALLOWED || decision == Decision.DENIED;
+  }
+
+  /** Whether users were enabled when the request arrived, and its token was already invalid. */
+  public boolean arrivedWithInvalidToken() {
+    return arrivedWithInvalidToken;
   }
 
   /** Decides whether the caller meets a requirement now. */
@@ -130,12 +138,16 @@ public final class Caller {
   private Decision checkUser(Requirement.Level level, AccessControl access) {
     Principal user = principal();
     boolean isUser = access.judge(user) == AccessControl.Verdict.ALLOWED;
+    boolean isOpen = level == Requirement.Level.UNAUTHENTICATED && !needsToken();
+    // A token that becomes invalid later must still end its stream, which may have watches.
+    if (isOpen && !isUser && (token.isEmpty() || arrivedWithInvalidToken)) {
+      return Decision.ALLOWED;
+    }
     if (!token.isEmpty() && !(isUser && Arrays.equals(initialTokenKey, access.tokenKey()))) {
       return Decision.INVALID_TOKEN;
     }
     if (!isUser) {
-      boolean isOpen = level == Requirement.Level.UNAUTHENTICATED && !needsToken();
-      return isOpen ? Decision.ALLOWED : Decision.NO_USER;
+      return Decision.NO_USER;
     }
     return level != Requirement.Level.ROOT || access.isUnrestricted(user)
         ? Decision.ALLOWED

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.DynamicMessage;
@@ -156,7 +157,7 @@ final class ComparedServer implements AutoCloseable {
   ObjectNode call(Rpc rpc, byte[] request) {
     try (OpenCall call = new OpenCall(rpc)) {
       call.send(request);
-      call.call.halfClose();
+      call.halfClose();
       ObjectNode first = call.next();
       if (!first.has("code") && rpc != Rpc.WATCH) {
         ObjectNode status = call.next();
@@ -170,7 +171,7 @@ final class ComparedServer implements AutoCloseable {
     return call(rpc, request.toByteArray());
   }
 
-  /** Returns the JSON gateway's response, with the HTTP status if that isn't 200. */
+  /** Returns the JSON gateway's first response, with the HTTP status if that isn't 200. */
   ObjectNode post(Rpc rpc, Message request) {
     HttpRequest.Builder post =
         HttpRequest.newBuilder(URI.create(url + "/v3/" + rpc.path))
@@ -180,10 +181,16 @@ final class ComparedServer implements AutoCloseable {
       post.header("Authorization", token);
     }
     try {
-      HttpResponse<byte[]> response =
-          WEB.send(post.build(), HttpResponse.BodyHandlers.ofByteArray());
-      ObjectNode body = (ObjectNode) JSON.readTree(response.body());
-      return response.statusCode() == 200 ? body : body.put("http", response.statusCode());
+      HttpResponse<InputStream> response =
+          WEB.send(post.build(), HttpResponse.BodyHandlers.ofInputStream());
+      try (InputStream stream = response.body()) {
+        JsonNode first =
+            rpc.method.isServerStreaming()
+                ? JSON.readTree(stream)
+                : JSON.readTree(stream.readAllBytes());
+        ObjectNode body = first.isMissingNode() ? Rpc.NODES.objectNode() : (ObjectNode) first;
+        return response.statusCode() == 200 ? body : body.put("http", response.statusCode());
+      }
     } catch (IOException e) {
       return Rpc.NODES.objectNode().put("code", "no response").put("message", e.toString());
     } catch (InterruptedException e) {
@@ -229,6 +236,10 @@ final class ComparedServer implements AutoCloseable {
 
     void send(byte[] request) {
       call.sendMessage(request);
+    }
+
+    void halfClose() {
+      call.halfClose();
     }
 
     ObjectNode next() {

@@ -36,6 +36,8 @@ enum Rpc {
   PROCLAIM("Proclaim", "election/proclaim"),
   LEADER("Leader", "election/leader"),
   RESIGN("Resign", "election/resign"),
+  OBSERVE("Observe", "election/observe"),
+  SNAPSHOT("Snapshot", "maintenance/snapshot"),
   AUTH_ENABLE("AuthEnable", "auth/enable"),
   AUTH_DISABLE("AuthDisable", "auth/disable"),
   AUTH_STATUS("AuthStatus", "auth/status"),

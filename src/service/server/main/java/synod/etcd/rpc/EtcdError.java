@@ -160,6 +160,7 @@ public final class EtcdError extends RuntimeException {
         switch (code) {
           case INVALID_ARGUMENT -> "InvalidArgument";
           case PERMISSION_DENIED -> "PermissionDenied";
+          case UNAUTHENTICATED -> "Unauthenticated";
           default -> "Unknown";
         };
     return "rpc error: code = " + name + " desc = " + getMessage();

@@ -103,8 +103,14 @@ public interface RpcResponder<A extends Message> {
   /** Ends the call with an error. */
   void fail(Throwable failure);
 
-  /** Records that one request of a stream was refused, although the stream continues. */
-  default void refused(EtcdError error) {}
+  /**
+   * Records that one request of a stream was refused, although the stream continues.
+   *
+   * @return the error to report to the client
+   */
+  default EtcdError refused(EtcdError error) {
+    return error;
+  }
 
   /** Whether the call has ended, so that no more responses can be sent. */
   boolean isOver();

@@ -168,9 +168,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return Optional.of("mvcc: duplicate watch ID provided on the WatchStream");
     }
-    Optional<EtcdError> error = whyForbidden(range);
-    error.ifPresent(answers::refused);
-    return error.map(EtcdError::asCancelReason);
+    return whyForbidden(range).map(answers::refused).map(EtcdError::asCancelReason);
   }
 
   /** Returns an error if the client is not currently allowed to read the range. */
