@@ -202,6 +202,26 @@ class UploadsIT {
     assertEvicted(api, 100);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aTricklingUploadOfUnknownLengthLosesItsMemoryToo(Api api) {
+    String head = "POST /" + api + " HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
+    String start = head + Integer.toHexString(LARGE) + "\r\n{" + " ".repeat(40_000);
+    FakeNetwork.Client slow = network.connect(SLOW).send(start);
+    FakeNetwork.Client steady = network.connect(INNOCENT).send(start);
+
+    for (int i = 0; i < 5; i++) {
+      assertThat(network.memory.account(INNOCENT, false).hold(network.memory.size())).isFalse();
+      slow.send(" ");
+      steady.send(" ".repeat(2_000));
+      network.runFor(Duration.ofSeconds(1));
+    }
+
+    assertThat(slow.isOpen()).isFalse();
+    assertThat(steady.isOpen()).isTrue();
+    assertThat(steady.received()).isEmpty();
+  }
+
   private void assertEvicted(Api api, int bytesPerSecond) {
     FakeNetwork.Client slow = begin(api, SLOW, LARGE);
     FakeNetwork.Client steady = begin(api, INNOCENT, LARGE);
