@@ -360,4 +360,42 @@ class BatchHttpIT {
     }
     assertThat(post(batch).status()).isEqualTo(200);
   }
+
+  @Test
+  void aBatchWhoseUploadWaitedTooLongIsRefusedOnceItsTimeoutIsKnown() throws Exception {
+    SharedResources shared = server.binding.resources();
+    RequestMemory memory = shared.pools().requests();
+    RequestMemory.Account other = memory.account("10.0.0.1", true);
+    CompletableFuture.runAsync(
+            () -> {
+              other.reserveUpload(memory.size(), () -> {});
+              other.count(memory.size() * 7 / 5); // Leaves nothing to borrow.
+            },
+            shared.loop())
+        .join();
+    CompletableFuture<ServerFixture.Answer> hurried = postLargePut("hurried", 100);
+    CompletableFuture<ServerFixture.Answer> patient;
+    try {
+      // The count is first published 200 ms after the wait began, which exceeds that timeout.
+      ServerFixture.await(() -> memory.waiting() == 1);
+      patient = postLargePut("patient", 60_000);
+      ServerFixture.await(() -> memory.waiting() == 2);
+    } finally {
+      shared.loop().execute(other::close);
+    }
+
+    assertThat(get(hurried).status()).isEqualTo(503);
+    assertThat(get(patient).status()).isEqualTo(200);
+    assertThat(server.get("/v1/kv/hurried").status()).isEqualTo(404);
+    assertThat(server.get("/v1/kv/patient").status()).isEqualTo(200);
+    ServerFixture.await(() -> memory.used() == 0);
+  }
+
+  private CompletableFuture<ServerFixture.Answer> postLargePut(String key, int timeoutMillis) {
+    Command put =
+        new Command.Put(
+            key.getBytes(UTF_8), new byte[1 << 20], new Command.Condition.None(), false);
+    Request request = new Request(1, new Operation.Write(put), null, timeoutMillis);
+    return Background.supply(() -> post(ClientCodec.encodeRequests(List.of(request))));
+  }
 }
