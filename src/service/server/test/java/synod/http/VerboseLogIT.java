@@ -26,6 +26,7 @@ class VerboseLogIT {
       assertThat(log.warnings())
           // On a slow machine, a write may be sent twice.
           .filteredOn(line -> !line.getFormattedMessage().contains(" again; "))
+          .filteredOn(line -> !line.getFormattedMessage().contains(" skips "))
           .map(line -> line.getFormattedMessage().replaceAll("(slot|after) [0-9.]+", "$1 N"))
           .containsOnly(
               "n1 receives PUT apple (6 B) from 127.0.0.1 (Java client)",

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import synod.bytes.CodecException;
 import synod.log.Log;
+import synod.model.internal.Command;
 import synod.node.admin.ReplicaDigest;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
@@ -33,6 +34,7 @@ import synod.storage.file.ClusterId;
 import synod.storage.file.StorageFailure;
 import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
+import synod.store.CommandListener;
 import synod.store.DamageMark;
 import synod.store.KvStateMachine;
 import synod.store.Renumbering;
@@ -132,6 +134,9 @@ public final class LearnerReplica {
         "{} learner is up, and has recovered its replica up to slot {}",
         node.name(),
         machine.applied());
+    STEPS.debug(
+        "{} handles every slot in order, but does not log slots with no-ops or internal commands",
+        node.name());
     long before = published.status().get().appliedSlot();
     if (machine.applied() < before) {
       LOG.info(
@@ -149,6 +154,8 @@ public final class LearnerReplica {
   private void begin() {
     machine = openState();
     log.replay(machine.applied(), this::replay);
+    // The replayed commands were logged before the restart.
+    machine.setListener(this::logCommand);
     showState();
     configuration = enterEpoch();
     NodeConfig config = node.config();
@@ -344,7 +351,6 @@ public final class LearnerReplica {
     showState();
     facts.applied(machine.leaderHistory());
     divergence().ifPresent(this::stopServing);
-    logApplied(values.firstSlot(), values.values());
     if (node.events().entriesWanted()) {
       node.events()
           .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
@@ -365,12 +371,20 @@ public final class LearnerReplica {
     return hasNewEpoch() ? continueInNewEpoch() : List.of();
   }
 
-  private void logApplied(long firstSlot, List<byte[]> entries) {
-    for (int i = 0; STEPS.isDebugEnabled() && i < entries.size(); i++) {
-      long applied = firstSlot + i;
-      Descriptions.writes(entries.get(i))
-          .ifPresent(text -> STEPS.debug("{} applies {} from slot {}", node.name(), text, applied));
+  private void logCommand(long slot, Command command, CommandListener.Handling handling) {
+    if (!STEPS.isDebugEnabled() || Descriptions.isInternal(command)) {
+      return;
     }
+    String format =
+        switch (handling) {
+          case APPLIED -> "{} applies {} from slot {}";
+          case REPEATED -> "{} skips {} in slot {}, because it has already applied this request";
+          case ACKNOWLEDGED ->
+              "{} skips {} in slot {}, because it is a late copy of a finished request";
+          case REFUSED ->
+              "{} skips {} in slot {}, because its session has ended or does not admit it";
+        };
+    STEPS.debug(format, node.name(), Descriptions.of(command), slot);
   }
 
   // Epochs

@@ -3,6 +3,7 @@ package synod.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
+import ch.qos.logback.classic.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import synod.log.Log;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.SessionId;
+import synod.node.LogLines;
 import synod.node.TestFacts;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
@@ -37,7 +40,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** Tests how a node's learner handles upgrades and scrubs its replica. */
+/** Tests how a node's learner handles upgrades, logs writes, and scrubs its replica. */
 class LearnerReplicaTest {
   private static final long NOW = 1_000_000_000L;
   private static final int NEXT_VERSION = FormatVersion.LATEST + 1;
@@ -100,6 +103,50 @@ class LearnerReplicaTest {
     learner.deferredWork().run();
 
     assertThat(facts.monitor.summary().revision()).isEqualTo(2);
+  }
+
+  @Test
+  void theVerboseLogShowsOneApplicationOfAWriteThatIsChosenSeveralTimes() {
+    LearnerReplica learner = learner(new FakeStorage());
+    Command put = new Command.Put(new byte[] {'k'}, new byte[1], Command.Condition.NONE, false);
+    SessionId session = new SessionId(1, 0);
+    List<byte[]> entries =
+        List.of(
+            firstEntry(List.of(put)),
+            entry("n1", new SessionCommand(2, session, 1, 0, put)),
+            entry("n1", new SessionCommand(3, session, 2, 1, put)),
+            entry("n1", new SessionCommand(4, session, 1, 0, put)),
+            entry("n2", new SessionCommand(5, new SessionId(9, 0), 1, 0, put)));
+
+    List<String> lines =
+        LogLines.during(
+            Log.VERBOSE,
+            Level.DEBUG,
+            () -> {
+              for (int i = 0; i < entries.size(); i++) {
+                learner.learn(
+                    "n1", new Message.ChosenHere(i + 1, Ballot.NONE, entries.get(i)), NOW);
+                learner.deferredWork().run();
+              }
+            });
+
+    assertThat(lines)
+        .containsExactly(
+            "n1 applies PUT k from slot 1",
+            "n1 skips PUT k in slot 2, because it has already applied this request",
+            "n1 applies PUT k from slot 3",
+            "n1 skips PUT k in slot 4, because it is a late copy of a finished request",
+            "n1 skips PUT k in slot 5, because its session has ended or does not admit it");
+  }
+
+  @Test
+  void theVerboseLogExplainsTheGapsBetweenItsSlots() {
+    assertThat(LogLines.during(Log.VERBOSE, Level.DEBUG, learner(new FakeStorage())::resume))
+        .anyMatch(line -> line.contains("does not log slots with no-ops or internal commands"));
+  }
+
+  private static byte[] entry(String gateway, SessionCommand command) {
+    return EntryCodec.encode(0, List.of(CommandCodec.encode(0, gateway, List.of(command))));
   }
 
   @Test
