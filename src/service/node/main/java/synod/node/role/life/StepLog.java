@@ -25,6 +25,9 @@ final class StepLog {
   private Ballot ballot = Ballot.NONE;
   private long slot;
 
+  /** The ballot of the latest promise. A proposer repeats its request if the answer is late. */
+  private Ballot promised = Ballot.NONE;
+
   /** The ID of the latest batch that the gateway has sent. */
   private long submitted = -1;
 
@@ -54,6 +57,16 @@ final class StepLog {
       Descriptions.writes(accept.value())
           .ifPresent(
               text -> LOG.debug("{} proposes {} in slot {} at {}", node, text, slot, ballot));
+    } else if (message instanceof Message.Promise promise) {
+      LOG.debug(
+          "{} promises {}{} and reports {}",
+          node,
+          promise.ballot(),
+          promise.ballot().equals(promised) ? " again" : "",
+          promise.entries().isEmpty()
+              ? "no vote from slot " + promise.from() + " on"
+              : Descriptions.list(promise.entries(), StepLog::vote));
+      promised = promise.ballot();
     } else if (message instanceof Message.ChosenHere notice) {
       chosen = Descriptions.writes(notice.value());
     } else if (message instanceof Message.Submit batch) {
@@ -88,14 +101,6 @@ final class StepLog {
           choice.ballot(),
           String.join(", ", new TreeSet<>(choice.acceptedBy())));
       chosen = Optional.empty();
-    } else if (event instanceof ProtocolEvent.PromiseSent promise) {
-      LOG.debug(
-          "{} promises {} and reports {}",
-          node,
-          promise.ballot(),
-          promise.reported().isEmpty()
-              ? "no vote in the open slots"
-              : Descriptions.list(promise.reported(), StepLog::vote));
     } else if (event instanceof ProtocolEvent.BallotRejected rejected) {
       LOG.debug(
           "{} rejects {}, because it has promised {}",
