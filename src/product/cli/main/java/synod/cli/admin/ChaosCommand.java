@@ -76,7 +76,9 @@ public final class ChaosCommand {
     }
   }
 
-  @Command(name = "off", description = "Stop chaos. Roles that are down restart automatically.")
+  @Command(
+      name = "off",
+      description = "End the random failures, and bring back all stopped roles now.")
   static final class Off extends Chaos {
 
     @Override

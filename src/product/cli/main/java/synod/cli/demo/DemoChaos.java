@@ -112,7 +112,7 @@ final class DemoChaos {
     schedule(roles());
   }
 
-  /** Disables random role stops. Roles that are down restart automatically. */
+  /** Disables random role stops, and brings back the roles that are down. */
   void stop() throws IOException {
     if (mode != Mode.OFF) {
       schedule(List.of());

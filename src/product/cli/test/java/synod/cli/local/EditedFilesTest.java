@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.node.config.ConfigReader;
 
 class EditedFilesTest {
   private static final String ONE_NODE =
@@ -47,6 +48,14 @@ class EditedFilesTest {
 
     assertThat(own.load().getInt("synod.limits.max-txn-ops")).isEqualTo(7);
     assertThat(said).last().asString().contains("application.conf has changed", "start over");
+  }
+
+  @Test
+  void aNewClusterUsesALoggedChaosSeed() throws IOException {
+    LocalCluster cluster = create("127.0.0.1", "synod.chaos.seed = random\nsynod.chaos.seed.a = 7");
+
+    assertThat(ConfigReader.read(new LocalFiles(cluster.directory()).load(), "a").chaos().seed())
+        .isEqualTo(7);
   }
 
   @Test

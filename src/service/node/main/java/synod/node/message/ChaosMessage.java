@@ -32,7 +32,8 @@ public interface ChaosMessage {
   /**
    * Replaces the current chaos schedule.
    *
-   * @param roles the roles to stop at random; empty to disable chaos
+   * @param roles the roles to stop at random; empty to disable chaos, and to bring back all stopped
+   *     roles
    */
   record Configure(
       Set<Role> roles,

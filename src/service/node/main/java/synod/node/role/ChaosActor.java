@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
 import synod.node.admin.ChaosResult;
@@ -67,6 +68,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     schedule.roles().forEach(this::scheduleNext);
     if (!schedule.roles().isEmpty()) {
       LOG.info("{}", describeSchedule());
+      logSeed();
       if (node.config().security().chaosOverHttp()) {
         LOG.info("{} ends these failures after \"synod chaos off\"", node.name());
       }
@@ -125,8 +127,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   private Behavior<ChaosMessage> onRestart(ChaosMessage.Restart restart) {
     Role role = restart.role();
     String target = "the " + role.label() + " of " + node.name();
-    boolean isStopped =
-        node.config().has(role) && summary.get().role(role).state() == RoleState.DOWN;
+    boolean isStopped = isStopped(role);
     if (isStopped) {
       roles.lifecycle(role).endDowntime();
     }
@@ -134,6 +135,10 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
         .replyTo()
         .tell(new ChaosResult(isStopped, target + (isStopped ? " restarts" : " is not stopped")));
     return this;
+  }
+
+  private boolean isStopped(Role role) {
+    return node.config().has(role) && summary.get().role(role).state() == RoleState.DOWN;
   }
 
   private Behavior<ChaosMessage> onConfigure(ChaosMessage.Configure change) {
@@ -146,9 +151,30 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
             schedule.seed());
     timers.cancelAll();
     schedule.roles().forEach(this::scheduleNext);
-    LOG.info("{}", describeSchedule());
-    change.replyTo().tell(new ChaosResult(true, describeSchedule()));
+    String answer = describeSchedule();
+    List<Role> stopped =
+        schedule.roles().isEmpty()
+            ? Stream.of(Role.values()).filter(this::isStopped).toList()
+            : List.of();
+    if (!stopped.isEmpty()) {
+      answer +=
+          ", and brings back its " + String.join(", ", stopped.stream().map(Role::label).toList());
+    }
+    LOG.info("{}", answer);
+    if (!schedule.roles().isEmpty()) {
+      logSeed();
+    }
+    stopped.forEach(role -> roles.lifecycle(role).endDowntime());
+    change.replyTo().tell(new ChaosResult(true, answer));
     return this;
+  }
+
+  private void logSeed() {
+    LOG.info(
+        "{} draws its failures with {} = {}",
+        node.name(),
+        NodeConfig.Chaos.seedSetting(node.name()),
+        schedule.seed());
   }
 
   private String describeSchedule() {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,25 @@ class ConfigReaderTest {
             new NodeConfig.Limits(
                 512 << 10, 10_000, 128 << 10, 256L << 20, 0, 64 << 20, 128 << 20));
     assertThat(n3.chaos().roles()).isEmpty();
+  }
+
+  @Test
+  void theChaosSeedIsDrawnUnlessItIsSetForAllNodesOrForThisNode() {
+    Config perNode = with("synod.chaos.seed.n1 = 7, synod.chaos.seed.n2 = 8");
+
+    assertThat(seeds(SHIPPED, "n1")).hasSizeGreaterThan(1);
+    assertThat(seeds(with("synod.chaos.seed = 5"), "n1")).containsExactly(5L);
+    assertThat(seeds(perNode, "n1")).containsExactly(7L);
+    assertThat(seeds(perNode, "n2")).containsExactly(8L);
+    assertThat(seeds(perNode, "n3")).hasSizeGreaterThan(1);
+  }
+
+  /** Returns the distinct chaos seeds of three starts of a node. */
+  private static List<Long> seeds(Config config, String node) {
+    return Stream.generate(() -> ConfigReader.read(config, node).chaos().seed())
+        .limit(3)
+        .distinct()
+        .toList();
   }
 
   @Test
@@ -157,6 +177,7 @@ class ConfigReaderTest {
         "synod.chaos.roles = [voter] | synod.chaos.roles: voter is not a role: the roles are acceptor, proposer",
         "synod.chaos.downtime-min = 4 s | synod.chaos.downtime-min: 4000 ms must not exceed",
         "synod.chaos.mean-time-between-failures = -1 s | synod.chaos.mean-time-between-failures: `-1 s` must",
+        "synod.chaos.seed.n2 = x | synod.chaos.seed.n2: `x` is not a whole number",
         "synod.chaos.seed = x | synod.chaos.seed: `x` is not a whole number",
         // Security
         "synod.chaos.http = maybe | synod.chaos.http: `maybe` is not on or off",

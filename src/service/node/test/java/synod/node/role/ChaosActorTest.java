@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import ch.qos.logback.classic.Level;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.FormatVersion;
+import synod.node.LogLines;
 import synod.node.TestFacts;
 import synod.node.admin.ChaosResult;
 import synod.node.config.ConfigFiles;
@@ -104,6 +106,13 @@ class ChaosActorTest {
     assertThat(downtimes()).isEqualTo(downtimes()).doesNotHaveDuplicates();
   }
 
+  @Test
+  void itLogsTheSettingThatRepeatsItsSchedule() {
+    assertThat(LogLines.during(ChaosActor.class.getName(), Level.INFO, this::downtimes))
+        .contains(
+            "n1 draws its failures with synod.chaos.seed.n1 = " + node.config().chaos().seed());
+  }
+
   /** Records the acceptor's first ten stops. */
   private List<Duration> downtimes() {
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
@@ -138,6 +147,22 @@ class ChaosActorTest {
 
     assertThat(configured(chaos).roles()).isEmpty();
     time.expectNoMessageFor(MINUTE, acceptor);
+  }
+
+  @Test
+  void onlySwitchingItOffBringsBackAStoppedRole() {
+    TestProbe<ProposerMessage> proposer = kit.createTestProbe();
+    roles.proposer().bind(proposer.getRef());
+    roles.lifecycle(Role.PROPOSER).stopped(MINUTE);
+    ActorRef<ChaosMessage> chaos =
+        kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary));
+
+    configure(chaos, Set.of(Role.ACCEPTOR));
+    proposer.expectNoMessage(Duration.ZERO);
+    configure(chaos, Set.of());
+
+    proposer.expectMessage(new RoleMessage.DowntimeOver());
+    assertThat(roles.lifecycle(Role.PROPOSER).downtimeLeft()).isZero();
   }
 
   @Test
