@@ -92,7 +92,9 @@ final class StoreCommands {
             CommandLine top = new CommandLine(type).setSubcommandsCaseInsensitive(true);
             top.registerConverter(Path.class, new FileArgument());
             for (CommandLine line : leaves(top)) {
-              line.<StoreCommand>getCommand().bind(access, streams);
+              StoreCommand command = line.getCommand();
+              command.bind(access, streams);
+              line.addMixin("node", command.nodeChoice());
               // Exit codes and the footers, which are about pipes, apply only in a shell.
               line.getHelpSectionMap()
                   .keySet()

@@ -175,6 +175,19 @@ class ConsoleIT {
   }
 
   @Test
+  void aLineCanChooseItsNodeWithoutAffectingTheNextLine() {
+    FakeNode usual = node(request -> APPLIED);
+    FakeNode chosen = node(request -> APPLIED);
+    String lines = "put a 1\nput a 2 --node " + chosen.address() + "\nput a 3 --node n9\nput a 4\n";
+
+    pipe(lines, "--http", usual.address() + "," + chosen.address(), "--node", usual.address());
+
+    assertThat(usual.values()).as(err.toString()).containsExactly("1", "4");
+    assertThat(chosen.values()).containsExactly("2");
+    assertThat(err.toString()).contains("no node is named n9");
+  }
+
+  @Test
   void exitEndsThePipe() {
     FakeNode node = node(request -> APPLIED);
     assertThat(pipe("put a 1\nexit\nput a 2\n", "--http", node.address())).isZero();

@@ -125,7 +125,7 @@ public final class ClusterAccess implements AutoCloseable {
       description = "The private key of the client certificate (or set SYNOD_KEY).")
   private @Nullable Path key;
 
-  private final KnownKeys knownKeys = new KnownKeys();
+  private final KnownKeys knownKeys;
   private @Nullable Selection selection;
   private @Nullable HttpNodes nodes;
   private @Nullable SynodClient client;
@@ -138,6 +138,27 @@ public final class ClusterAccess implements AutoCloseable {
 
   /** The nodes in the cluster file; null until it has been read. */
   private @Nullable List<Member> configured;
+
+  public ClusterAccess() {
+    knownKeys = new KnownKeys();
+  }
+
+  /** Selects one node of a console's cluster, with the same credentials but new connections. */
+  ClusterAccess(ClusterAccess console, String node) {
+    only = node;
+    given = console.given;
+    clusterFile = console.clusterFile;
+    selection = console.selection;
+    configured = console.configured;
+    tokenFile = console.tokenFile;
+    user = console.user;
+    passwordFile = console.passwordFile;
+    password = console.password;
+    ca = console.ca;
+    certificate = console.certificate;
+    key = console.key;
+    knownKeys = console.knownKeys;
+  }
 
   /** The nodes' HTTP API, for status and administration. */
   public HttpNodes nodes() {
@@ -213,14 +234,18 @@ public final class ClusterAccess implements AutoCloseable {
   public SynodClient client(Duration timeout) {
     requireOwnCluster();
     if (client == null) {
-      List<HttpAddress> addresses = addresses();
-      if (addresses.stream().allMatch(HttpAddress::refusesConnections)) {
-        List<String> urls = addresses.stream().map(HttpAddress::describe).toList();
+      if (refusesConnections()) {
+        List<String> urls = addresses().stream().map(HttpAddress::describe).toList();
         throw HttpNodes.unreachable(String.join(", ", urls));
       }
       client = connect(timeout);
     }
     return client;
+  }
+
+  /** Whether connecting fails immediately for every selected node. */
+  public boolean refusesConnections() {
+    return addresses().stream().allMatch(HttpAddress::refusesConnections);
   }
 
   /** Sets the client that {@link #client} returns. */

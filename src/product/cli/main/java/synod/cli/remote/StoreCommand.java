@@ -60,6 +60,7 @@ public abstract class StoreCommand implements Callable<Integer> {
 
   private @Nullable ClusterAccess access;
   private @Nullable Streams streams;
+  private boolean hasChosenNode;
 
   /**
    * Sets the cluster connection and the I/O streams of this command. Called once, before the
@@ -68,6 +69,23 @@ public abstract class StoreCommand implements Callable<Integer> {
   public final void bind(ClusterAccess access, Streams streams) {
     this.access = access;
     this.streams = streams;
+  }
+
+  /** Returns the picocli mixin with which one line of the console chooses its node. */
+  public final Object nodeChoice() {
+    return new NodeChoice();
+  }
+
+  final class NodeChoice {
+    @Option(
+        names = "--node",
+        order = 50,
+        paramLabel = "NAME",
+        description = "Use only this node for this command.")
+    void choose(String node) {
+      access = new ClusterAccess(access(), node);
+      hasChosenNode = true;
+    }
   }
 
   /** Runs the command and returns its exit code. */
@@ -92,7 +110,7 @@ public abstract class StoreCommand implements Callable<Integer> {
     } finally {
       // Close only a connection that this command owns. The console closes the connection that its
       // commands share.
-      if (spec.mixins().containsKey(NODE_OPTIONS)) {
+      if (hasChosenNode || spec.mixins().containsKey(NODE_OPTIONS)) {
         access().close();
       }
     }
