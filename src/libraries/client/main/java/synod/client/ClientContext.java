@@ -129,9 +129,11 @@ final class ClientContext {
       SystemScheduler.awaitThreads();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (TimeoutException | ExecutionException e) {
+    } catch (TimeoutException e) {
       LoggerFactory.getLogger(SynodClient.class)
-          .warn("The client has not stopped yet, and continues to close in the background", e);
+          .warn("The client has not stopped yet, and continues to close in the background");
+    } catch (ExecutionException e) {
+      LoggerFactory.getLogger(SynodClient.class).warn("The client has failed to close", e);
     }
   }
 

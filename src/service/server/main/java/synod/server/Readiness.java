@@ -29,6 +29,10 @@ public final class Readiness {
   /** Timeout of the read. */
   public static final Duration DEADLINE = Duration.ofSeconds(1);
 
+  /** Begins the reason of a node that is ready by its local state, but has not served the read. */
+  public static final String NOT_SERVED =
+      "a linearizable read was not served within " + DEADLINE.toMillis() + " ms";
+
   /** Sends requests to the node's gateway. */
   public interface Submitter {
     CompletionStage<Outcome> submit(Operation operation, Duration timeout);
@@ -86,9 +90,7 @@ public final class Readiness {
     return isServing
         ? Optional.empty()
         : Optional.of(
-            "a linearizable read was not served within "
-                + DEADLINE.toMillis()
-                + " ms"
+            NOT_SERVED
                 + (outcome instanceof Outcome.Refused refused ? ": " + refused.detail() : ""));
   }
 }

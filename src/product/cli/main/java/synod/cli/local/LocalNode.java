@@ -29,6 +29,7 @@ import synod.http.live.StatusJson;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
+import synod.server.Readiness;
 
 /**
  * One node of a local cluster, consisting of its files and its process, which is identified by a
@@ -68,6 +69,12 @@ public final class LocalNode implements HttpNode {
       "its disk has less than synod.limits.low-space-bytes free; free space, or lower that setting";
   private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
   private static final int GONE = 410;
+
+  /**
+   * Precedes the error of a probe. The first requests to a new JVM often time out, so progress
+   * messages end at the semicolon, and only a wait that gives up shows the error.
+   */
+  private static final String NOT_SERVING_YET = "doesn't serve requests yet; ";
 
   /** A session ID that is never assigned to a real session. */
   private static final String NO_SESSION = Long.MAX_VALUE + "-0";
@@ -309,7 +316,11 @@ public final class LocalNode implements HttpNode {
       return whyNot("GET", "/health/ready", 200);
     }
     return whyNot("GET", "/health/ready", 200)
-        .or(() -> whyNot("DELETE", "/v1/sessions/" + NO_SESSION + "?timeout=1s", GONE));
+        .map(why -> why.contains(Readiness.NOT_SERVED) ? NOT_SERVING_YET + why : why)
+        .or(
+            () ->
+                whyNot("DELETE", "/v1/sessions/" + NO_SESSION + "?timeout=1s", GONE)
+                    .map(why -> NOT_SERVING_YET + why));
   }
 
   /** See {@link PutCheck#run}. */

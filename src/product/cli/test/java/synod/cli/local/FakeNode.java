@@ -12,13 +12,15 @@ import java.util.regex.Pattern;
 import synod.cli.io.Samples;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
+import synod.server.Readiness;
 
 /**
  * A fake node process for tests of starting and stopping. It takes a node's arguments, listens on
  * the node's HTTP port and answers health probes. A file beside its data directory makes it
  * misbehave: {@code NODE.dies} (prints a line and exits), {@code NODE.idle} (never becomes ready),
  * {@code NODE.stubborn} (ignores SIGTERM), {@code NODE.full} (has a full disk), {@code NODE.last}
- * (is ready only after n3 has been asked).
+ * (is ready only after n3 has been asked), {@code NODE.cold} (its reads time out while the file
+ * exists).
  */
 public final class FakeNode {
   private FakeNode() {}
@@ -48,6 +50,10 @@ public final class FakeNode {
         "/health/ready",
         exchange -> {
           Files.writeString(data.resolve(name + ".asked"), "");
+          if (Files.exists(data.resolve(name + ".cold"))) {
+            answer(exchange, 503, "{\"detail\": \"" + Readiness.NOT_SERVED + "\"}");
+            return;
+          }
           boolean waits = idle || (last && !Files.exists(data.resolve("n3.asked")));
           answer(exchange, waits ? 503 : 200, "{\"detail\": \"no leader is known\"}");
         });

@@ -158,6 +158,25 @@ class LocalClusterIT {
   }
 
   @Test
+  void aSlowFirstReadIsReportedAsOrdinaryWaiting() throws IOException {
+    misbehave("n1.cold");
+    Path cold = new LocalFiles(cluster.directory()).data().resolve("n1.cold");
+
+    cluster.start(
+        TIMEOUT,
+        line -> {
+          said.add(line);
+          if (line.contains("serve")) {
+            cold.toFile().delete();
+          }
+        });
+
+    assertThat(said)
+        .contains("waiting for n1 (doesn't serve requests yet)")
+        .noneMatch(line -> line.contains("linearizable"));
+  }
+
+  @Test
   void aSlowNodeDoesNotDelayTheFirstRequestToTheNext() throws IOException {
     cluster = LocalCluster.create(directory.resolve("three"), Ports.free(3), "", FAKE);
     misbehave("n2.last");

@@ -7,9 +7,10 @@ import java.util.stream.Stream;
 import synod.log.Log;
 
 /**
- * Logs what an event loop is doing while one turn runs long. A separate thread takes the samples,
- * so a turn that never ends is reported too. The watchdog counts samples instead of time, because a
- * pause of the whole process says nothing about the code that it interrupted.
+ * Logs that a turn of an event loop runs long, and at the debug level what it is doing. A separate
+ * thread takes the samples, so a turn that never ends is reported too. The watchdog counts samples
+ * instead of time, because a pause of the whole process says nothing about the code that it
+ * interrupted.
  */
 final class TurnWatchdog {
   private static final Log LOG = Log.of(TurnWatchdog.class);
@@ -113,14 +114,16 @@ final class TurnWatchdog {
     return Finding.NOTHING;
   }
 
-  private void report(Finding finding, Thread watched) {
-    String format = "{} has been busy for {} ms, which delays its other work; it is in {}";
+  void report(Finding finding, Thread watched) {
+    String format = "{} has been busy for {} ms, which delays its other work";
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastSeen);
-    String place = describe(watched.getStackTrace());
     if (finding == Finding.STALLED) {
-      LOG.warn(format, watched.getName(), millis, place);
+      LOG.warn(format, watched.getName(), millis);
     } else {
-      LOG.info(format, watched.getName(), millis, place);
+      LOG.info(format, watched.getName(), millis);
+    }
+    if (LOG.isDebugEnabled()) {
+      LOG.debug("{} is in {}", watched.getName(), describe(watched.getStackTrace()));
     }
   }
 

@@ -2,9 +2,11 @@ package synod.node.peer.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import synod.node.LogLines;
 import synod.node.peer.channel.TurnWatchdog.Finding;
 
 class TurnWatchdogIT {
@@ -44,6 +46,19 @@ class TurnWatchdogIT {
     assertThat(watchdog.isStuck()).isTrue();
     watchdog.busySince = 2;
     assertThat(watchdog.isStuck()).isFalse();
+  }
+
+  @Test
+  void stackFramesAreLoggedOnlyAtTheDebugLevel() {
+    turn(System.nanoTime(), 1);
+    String logger = TurnWatchdog.class.getName();
+    Runnable report = () -> watchdog.report(Finding.STALLED, Thread.currentThread());
+
+    assertThat(LogLines.during(logger, Level.INFO, report))
+        .isNotEmpty()
+        .allMatch(line -> line.endsWith(" ms, which delays its other work"));
+    assertThat(LogLines.during(logger, Level.DEBUG, report))
+        .anyMatch(line -> line.contains(" < TurnWatchdogIT."));
   }
 
   @Test
