@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -66,9 +67,11 @@ final class ClusterCommand {
   private Path directory;
 
   private final NodeLauncher launcher;
+  private final Supplier<Optional<OwnNodes>> startedByHand;
 
-  ClusterCommand(NodeLauncher launcher) {
+  ClusterCommand(NodeLauncher launcher, Supplier<Optional<OwnNodes>> startedByHand) {
     this.launcher = launcher;
+    this.startedByHand = startedByHand;
   }
 
   @Command(
@@ -97,6 +100,7 @@ final class ClusterCommand {
     long begin = System.nanoTime();
     LocalCluster cluster;
     try (options) {
+      runningByHand().ifPresent(byHand -> requireRoomBeside(byHand, options));
       cluster = existingOrNew(options);
       cluster.exclusively(
           () -> {
@@ -123,6 +127,25 @@ final class ClusterCommand {
     if (verbose) {
       say("the nodes log to %s", directory.resolve("logs"));
     }
+  }
+
+  private Optional<OwnNodes> runningByHand() {
+    return startedByHand.get().filter(OwnNodes::isAnyRunning);
+  }
+
+  /** Refuses a start that needs the ports of the nodes in the user's terminals. */
+  private void requireRoomBeside(OwnNodes byHand, NewClusterOptions options) {
+    if (LocalCluster.exists(directory) ? byHand.blocks(open()) : !options.describesNodes()) {
+      throw new CommandFailedException(
+          "%s. They have this cluster's ports, so stop them first, or use another --dir with --free-ports. %s"
+              .formatted(describe(byHand), howToStop(byHand)));
+    }
+    say(describe(byHand));
+  }
+
+  private static String describe(OwnNodes byHand) {
+    return "nodes that were started by hand are running (%s), as a separate store in %s"
+        .formatted(String.join(", ", byHand.running()), byHand.data());
   }
 
   /**
@@ -220,7 +243,9 @@ final class ClusterCommand {
       description = "Stop all nodes and wait until they have exited. Their data is kept.")
   void stop() {
     LocalFiles files = new LocalFiles(directory);
-    OwnNodes.startedByHand().filter(OwnNodes::isAnyRunning).ifPresent(this::sayHowToStop);
+    runningByHand()
+        .ifPresent(
+            byHand -> say("nodes that were started by hand keep running. " + howToStop(byHand)));
     LocalCluster cluster;
     List<String> running;
     try {
@@ -243,10 +268,9 @@ final class ClusterCommand {
     }
   }
 
-  private void sayHowToStop(OwnNodes byHand) {
-    say(
-        "nodes that were started by hand keep running. Press Ctrl-C in their terminals, or run: kill %s",
-        String.join(" ", byHand.pids().stream().map(String::valueOf).toList()));
+  private static String howToStop(OwnNodes byHand) {
+    return "Press Ctrl-C in their terminals, or run: kill "
+        + String.join(" ", byHand.pids().stream().map(String::valueOf).toList());
   }
 
   private void stop(LocalCluster cluster, List<String> running) {
@@ -268,9 +292,30 @@ final class ClusterCommand {
 
   @Command(name = "status", description = "Show each node's process and status.")
   void status(@Option(names = "--json", description = "Print one JSON object.") boolean json) {
+    Optional<OwnNodes> byHand = runningByHand();
+    // A table of stopped nodes would have the names and addresses of the nodes that serve.
+    if (!json && byHand.filter(this::runInsteadOfCluster).isPresent()) {
+      out().println("no node is running in " + directory);
+      say("%s; \"synod status\" shows them", describe(byHand.get()));
+      return;
+    }
+    byHand.map(ClusterCommand::describe).ifPresent(this::say);
     LocalCluster cluster = open();
     out().println(json ? ClusterStatus.json(cluster) : ClusterStatus.table(cluster));
     cluster.whyElsewhere().ifPresent(this::say);
+    if (!json
+        && cluster.whyElsewhere().isEmpty()
+        && cluster.nodes().stream().noneMatch(LocalNode::isAlive)) {
+      say("no node of this cluster is running; \"synod %s\" starts it", command("start"));
+    }
+  }
+
+  private boolean runInsteadOfCluster(OwnNodes byHand) {
+    if (!LocalCluster.exists(directory)) {
+      return directory.equals(Path.of(LocalCluster.DIRECTORY));
+    }
+    LocalCluster cluster = open();
+    return cluster.nodes().stream().noneMatch(LocalNode::isAlive) && byHand.blocks(cluster);
   }
 
   @Command(name = "kill", description = "Kill nodes (SIGKILL), without a clean shutdown.")

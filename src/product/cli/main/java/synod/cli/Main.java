@@ -23,6 +23,7 @@ import synod.cli.io.StandardOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Version;
 import synod.cli.local.NodeLauncher;
+import synod.cli.local.OwnNodes;
 import synod.cli.node.CheckPutCommand;
 import synod.cli.node.CheckReadyCommand;
 import synod.cli.node.ConfigCommand;
@@ -103,7 +104,7 @@ public final class Main {
             new CdsTrainingCommand(),
             new CheckPutCommand(),
             new CheckReadyCommand(),
-            new ClusterCommand(NodeLauncher.BESIDE_OTHERS),
+            new ClusterCommand(NodeLauncher.BESIDE_OTHERS, OwnNodes::startedByHand),
             new RestoreCommand(),
             new VerifyCommand(),
             new UnfenceCommand(),

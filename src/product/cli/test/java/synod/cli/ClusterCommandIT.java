@@ -7,9 +7,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,8 +22,13 @@ import picocli.CommandLine;
 import synod.cli.io.Failures;
 import synod.cli.local.FakeNode;
 import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
+import synod.cli.local.OwnNodes;
+import synod.node.config.ConfigFiles;
+import synod.node.config.Ports;
+import synod.storage.file.DirectoryLock;
 
 /** Tests the output and exit codes of {@code synod cluster}. */
 class ClusterCommandIT {
@@ -28,6 +37,7 @@ class ClusterCommandIT {
   @TempDir private Path directory;
   private StringWriter out;
   private StringWriter err;
+  private Optional<OwnNodes> byHand = Optional.empty();
 
   @AfterEach
   void end() {
@@ -106,6 +116,42 @@ class ClusterCommandIT {
     assertThat(json.at("/nodes/1/state").asText()).isEqualTo("dead");
     assertThat(json.at("/nodes/1/pid").isNull()).isTrue();
     assertThat(json.at("/nodes/1/status").isNull()).isTrue();
+  }
+
+  @Test
+  void statusSaysHowToStartAStoppedCluster() {
+    LocalCluster.create(cluster(), Ports.free(1), "", FAKE);
+
+    assertThat(run("status")).isZero();
+    assertThat(err.toString()).contains("\"synod cluster start --dir ");
+  }
+
+  @Test
+  void startAndStatusRecognizeNodesThatWereStartedByHand() throws IOException {
+    List<Ports> ports = Ports.free(1);
+    LocalFiles files = new LocalFiles(directory.resolve("terminals"));
+    LocalCluster.create(files.directory(), ports, "", FAKE);
+    Path data = Files.createDirectory(files.data().resolve("n1"));
+    Map<String, String> settings = Map.of("synod.data-directory", files.data().toString());
+    byHand = OwnNodes.startedByHand(new ConfigFiles(null, files.cluster(), settings));
+    String running = "started by hand are running (n1)";
+
+    DirectoryLock lock = DirectoryLock.acquire(data);
+    try (lock;
+        ServerSocket listener = new ServerSocket()) {
+      listener.bind(new InetSocketAddress("127.0.0.1", ports.get(0).http()));
+      assertThat(run("start")).isOne();
+      assertThat(err.toString()).contains(running);
+      assertThat(LocalCluster.exists(cluster())).isFalse();
+
+      LocalCluster.create(cluster(), ports, "", FAKE);
+      assertThat(run("start")).isOne();
+      assertThat(err.toString()).contains(running, "kill " + ProcessHandle.current().pid());
+
+      assertThat(run("status")).isZero();
+      assertThat(out.toString()).doesNotContain("stopped");
+      assertThat(err.toString()).contains(running, "\"synod status\"");
+    }
   }
 
   @Test
@@ -219,7 +265,7 @@ class ClusterCommandIT {
     String[] all =
         Stream.concat(Stream.of("--dir", cluster().toString()), Stream.of(arguments))
             .toArray(String[]::new);
-    return new CommandLine(new ClusterCommand(FAKE))
+    return new CommandLine(new ClusterCommand(FAKE, () -> byHand))
         .setExecutionExceptionHandler(new Failures())
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))

@@ -79,7 +79,7 @@ public final class NewClusterOptions implements AutoCloseable {
   }
 
   /** Whether any option was given. */
-  boolean describesNodes() {
+  public boolean describesNodes() {
     return nodes != null || freePorts || peerPort != null || clientPort != null;
   }
 

@@ -16,6 +16,7 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.Installation;
 import synod.http.live.StatusJson;
 import synod.membership.Member;
+import synod.node.config.Addresses;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
@@ -32,8 +33,12 @@ public final class OwnNodes {
   private final Path data;
   private final Predicate<String> hasRecordedProcess;
 
-  private OwnNodes(Path data, Predicate<String> hasRecordedProcess) {
+  /** The configuration of nodes that were started by hand; empty for a local cluster. */
+  private final List<Member> listed;
+
+  private OwnNodes(Path data, List<Member> listed, Predicate<String> hasRecordedProcess) {
     this.data = data;
+    this.listed = listed;
     this.hasRecordedProcess = hasRecordedProcess;
   }
 
@@ -44,7 +49,9 @@ public final class OwnNodes {
         files.cluster().equals(clusterFile.toAbsolutePath().normalize())
             && Files.isDirectory(files.run())
             && Files.isDirectory(files.data());
-    return isLocal ? Optional.of(new OwnNodes(files.data(), files::isRunning)) : Optional.empty();
+    return isLocal
+        ? Optional.of(new OwnNodes(files.data(), List.of(), files::isRunning))
+        : Optional.empty();
   }
 
   /**
@@ -53,14 +60,19 @@ public final class OwnNodes {
    * data there.
    */
   public static Optional<OwnNodes> startedByHand() {
+    return startedByHand(new ConfigFiles(null, null, Map.of(), Installation.home()));
+  }
+
+  /** Like {@link #startedByHand()}, but for nodes that run with the given files. */
+  public static Optional<OwnNodes> startedByHand(ConfigFiles files) {
     try {
-      Config config = new ConfigFiles(null, null, Map.of(), Installation.home()).load();
+      Config config = files.load();
       Path data = Path.of(config.getString("synod.data-directory")).toAbsolutePath();
       List<Member> nodes = ConfigReader.nodes(config);
       boolean isHere =
           nodes.stream().allMatch(OwnNodes::isOnLoopback)
               && nodes.stream().anyMatch(node -> Files.isDirectory(data.resolve(node.name())));
-      return isHere ? Optional.of(new OwnNodes(data, node -> false)) : Optional.empty();
+      return isHere ? Optional.of(new OwnNodes(data, nodes, node -> false)) : Optional.empty();
     } catch (ConfigurationException | ConfigException noNodeCanStartWithTheseFiles) {
       return Optional.empty();
     }
@@ -85,6 +97,24 @@ public final class OwnNodes {
 
   public boolean isAnyRunning() {
     return names().anyMatch(this::isRunning);
+  }
+
+  /** Returns the names of the running nodes. */
+  public List<String> running() {
+    return names().filter(this::isRunning).toList();
+  }
+
+  /** Whether a running node has the client port of a stopped node of a local cluster. */
+  public boolean blocks(LocalCluster cluster) {
+    List<Integer> ports =
+        listed.stream()
+            .filter(node -> isRunning(node.name()))
+            .map(Member::clientPort)
+            // The node may have been started with another cluster file.
+            .filter(port -> Addresses.whyTaken(LocalCluster.LOOPBACK, port).isPresent())
+            .toList();
+    return cluster.nodes().stream()
+        .anyMatch(node -> !node.isAlive() && ports.contains(node.config().clientPort()));
   }
 
   /** Returns the IDs of the processes that have the data open. */
