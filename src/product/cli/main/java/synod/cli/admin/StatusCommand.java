@@ -49,6 +49,12 @@ public final class StatusCommand extends StoreCommand {
       explanations(answers).stream().map(Launcher.CURRENT::adapt).forEach(streams()::line);
       tolerance(answers).map(Launcher.CURRENT::adapt).ifPresent(streams()::line);
     }
+    if (statuses(answers).isEmpty() && access().refusesConnections()) {
+      sayError(
+          "no node can be reached. Start the nodes (\"synod cluster start\" runs a cluster"
+              + " on this machine), or name other addresses with --cluster or --http");
+      return ExitCode.SOFTWARE;
+    }
     boolean serves = statuses(answers).stream().anyMatch(StatusJson::ready);
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
   }
@@ -183,7 +189,7 @@ public final class StatusCommand extends StoreCommand {
         name,
         kind(status),
         StateNames.of(status),
-        StateNames.leader(status.leader()),
+        StateNames.leader(status),
         Long.toString(status.slots().accepted()),
         Long.toString(status.slots().chosen()),
         Long.toString(status.slots().applied()),

@@ -2,7 +2,6 @@ package synod.cli.io;
 
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
 import synod.node.health.ClusterHealth;
@@ -79,9 +78,13 @@ public final class StateNames {
     return isReady ? "ready" : "not ready";
   }
 
-  /** Returns the leader with its ballot in the notation of the logs, as in {@code n4 at 1.n4}. */
-  public static String leader(StatusJson.@Nullable BallotJson leader) {
-    return leader == null
+  /**
+   * Returns the leader with its ballot in the notation of the logs, as in {@code n4 at 1.n4}. A
+   * node remembers its last leader during an outage, but nobody leads without a quorum.
+   */
+  public static String leader(StatusJson status) {
+    StatusJson.BallotJson leader = status.leader();
+    return leader == null || (status.notReady() != null && NotReady.isOutage(status.notReady()))
         ? "none"
         : leader.proposer()
             + " at "

@@ -70,7 +70,7 @@ public final class ClusterStatus {
   private static List<String> cells(StatusJson status) {
     return List.of(
         StateNames.of(status) + (status.overQuota().isEmpty() ? "" : ", refuses puts"),
-        StateNames.leader(status.leader()),
+        StateNames.leader(status),
         Long.toString(status.slots().chosen()),
         Long.toString(status.slots().applied()),
         Long.toString(status.revision()));

@@ -557,6 +557,22 @@ class OneShotIT {
         .anyMatch(line -> line.contains("can't be reached"));
 
     assertThat(runAsIs("status", "--http", away)).isEqualTo(1);
+    assertThat(complaint())
+        .startsWith("synod: no node can be reached.")
+        .contains("\"synod cluster start\"");
+  }
+
+  @Test
+  void statusNamesNoLeaderWithoutAQuorum() {
+    String status =
+        """
+        {"notReady":"no leader with a quorum is heard","leader":{"round":4,"proposer":"n2"}}
+        """;
+    node(Reply.of(StatusJson.class, status));
+
+    assertThat(run("status")).isOne();
+
+    assertThat(printed()).contains(" none ").doesNotContain("n2");
     assertThat(complaint()).isEqualTo("synod: no node serves\n");
   }
 

@@ -213,7 +213,8 @@ class ClusterHealthTest {
     assertThat(findings())
         .containsExactly(
             "quorum null", "not_ready n2", "not_ready n3", "not_ready n4", "not_ready n5");
-    assertThat(health().findings().get(0).action()).startsWith("All acceptors answer");
+    assertThat(health().findings().get(0).action())
+        .startsWith("The nodes are running, but too few of their acceptors vote");
     assertThat(health().findings().get(1).action()).contains("chaos off");
     assertThat(health().findings().get(2).problem()).contains("its acceptor is not running");
   }
