@@ -97,7 +97,7 @@ class LivePageIT {
     show("Paxos");
     browser.size(1366, 650);
     try {
-      browser.await("chaos-state", "Chaos off", TIMEOUT);
+      browser.await("chaos-state", "Random failures off", TIMEOUT);
       int top = browser.id("follow").getLocation().getY();
       send(
           "PUT",
@@ -105,7 +105,7 @@ class LivePageIT {
           "/v1/chaos",
           "{\"roles\":[\"acceptor\"],\"meanTimeBetweenFailures\":\"1h\"}");
       send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"10m\"}");
-      browser.await("chaos-state", "Chaos on", TIMEOUT);
+      browser.await("chaos-state", "Random failures on", TIMEOUT);
       browser.await("alerts", "the acceptor is down", TIMEOUT);
       assertThat(browser.id("follow").getLocation().getY()).isEqualTo(top);
       browser.await("availability", "^The cluster is available\\.$", TIMEOUT);
@@ -279,6 +279,29 @@ class LivePageIT {
     browser.id("write").click();
     browser.await("document.querySelector('.message.accepted')", TIMEOUT);
     browser.await("!document.querySelector('.message')", TIMEOUT);
+  }
+
+  @Test
+  void aLaptopShowsThePromisesAndTheLastSlotsBesideThePicture() {
+    open("n1");
+    browser.leave();
+    browser.size(1366, 650);
+    try {
+      browser.id("write").click();
+      browser.await("strip", "PUT\\sslow.motion[a-z]*quorum[a-z]*quorum", TIMEOUT);
+      browser.await("picture", "(promised [\\d:]+\\.n\\d.*){3}", TIMEOUT);
+      browser.await(
+          "['#picture', '.summary #strip', '#player'].map((each) => document.querySelector(each).getBoundingClientRect()).every((box) => box.height > 0 && box.bottom + scrollY <= innerHeight)",
+          TIMEOUT);
+      assertThat(top("timeline")).isLessThan(top("rate-plot"));
+
+      browser.driver().findElement(By.cssSelector(".slot:last-child")).click();
+      browser.await("document.querySelector('.paxos:not([hidden]) #strip')", TIMEOUT);
+      browser.await("motion-note", "Slot \\d", TIMEOUT);
+    } finally {
+      browser.leave();
+      browser.size(1280, 900);
+    }
   }
 
   @Test
@@ -517,6 +540,7 @@ class LivePageIT {
       stepUntil(Keys.ARROW_LEFT, "prepares ballot");
       assertThat(browser.text("picture")).contains("Candidate", "prepare → " + old);
       assertThat(browser.text("picture")).doesNotContain("Unreachable");
+      assertThat(browser.text("summary")).contains("for promises").doesNotContain("all 3");
       stepUntil(Keys.ARROW_LEFT, "hears from no leader");
       assertThat(browser.driver().executeScript("return Math.min(..." + TIMERS + ")"))
           .isEqualTo(0L);
@@ -585,6 +609,40 @@ class LivePageIT {
   }
 
   @Test
+  void theHeadlineFollowsAnElectionBeforeTheOldLeaderIsDeclaredSilent() {
+    String shown =
+        withModel(
+            """
+            const { summarize } = await import('/page/summary.js');
+            const shown = [];
+            const show = () => shown.push(`${model.standing('n1').tone}: ${summarize(model)[2]}`);
+            model.configure(status);
+            ['n1', 'n2', 'n3'].forEach((node) => take('status', node, { status: { ...status, node, leading: node === 'n3', health: null } }));
+            atMicros += 600000;
+            take('leader-missed', 'n2');
+            show();
+            take('timer', 'n1', { phase: 'following' });
+            take('leader-missed', 'n1');
+            show();
+            take('prepare', 'n1', { ballot: '2.n1' });
+            take('prepare', 'n2', { ballot: '2.n2' });
+            show();
+            take('elected', 'n2', { ballot: '2.n2' });
+            show();
+            take('stepped-down', 'n1', { ballot: '2.n1' });
+            show();
+            return shown.join('\\n');
+            """);
+    assertThat(shown.lines())
+        .containsExactly(
+            "good: n3 leads, and all 3 acceptors are up. The cluster can tolerate 1 failure.",
+            "good: n1 and n2 hear from no leader. There is no current report from n3.",
+            "candidate: n1 and n2 ask for promises. There is no current report from n3.",
+            "candidate: n2 leads, but n1 asks for promises.",
+            "good: n2 leads, and 2 of 3 acceptors are known to be up. There is no current report from n3.");
+  }
+
+  @Test
   void unsettledMembersAreNamed() {
     String shown =
         withModel(
@@ -627,7 +685,7 @@ class LivePageIT {
             take('accepted', 'n1', { slot: 1003, ballot: '1.n1' });
             const { Strip } = await import('/page/strip.js');
             const { stepsOf } = await import('/page/sequence.js');
-            const strip = new Strip(model);
+            const strip = new Strip(model, () => false);
             strip.draw();
             const marks = strip.cells.map((cell) => `${cell.button.dataset.state} ${cell.marks.map((mark) => mark.className)}`);
             return [...marks, stepsOf(model, model.slot(1002)).map((step) => step.label)].join('; ');

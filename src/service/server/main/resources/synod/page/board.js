@@ -9,7 +9,7 @@ import { Sequence } from './sequence.js';
 import { Strip, latest } from './strip.js';
 import { availability, summarize } from './summary.js';
 import { Timeline } from './timeline.js';
-import { startViews } from './views.js';
+import { showView, startViews } from './views.js';
 
 /** Interval at which changes that may show a failure are drawn. The DOM is touched only where something changed. */
 const DRAW_MILLIS = 250;
@@ -26,7 +26,11 @@ export class Board {
     this.plots = new Plots(model);
     this.sequence = new Sequence(model);
     const stopAcceptor = (node) => controls.stop(node, 'acceptor', '10s');
-    this.strip = new Strip(model, (slot) => this.follow(slot), stopAcceptor);
+    this.strip = new Strip(model, (node, slot) => this.picture.isArriving(node, slot), (slot) => {
+      showView('#/paxos');
+      this.strip.place();
+      this.follow(slot);
+    }, stopAcceptor);
     this.picture = new Picture(this.player, stopAcceptor);
     this.members = new Members(model, (node, role) => controls.aimAt(node, role));
     this.timeline = new Timeline(model);
@@ -70,6 +74,7 @@ export class Board {
 
   draw() {
     this.player.tick();
+    this.strip.place();
     const isLive = this.player.mode === 'live';
     const known = summarize(this.model);
     const [tone, verdict, reason] = (isLive && this.outage) || known;

@@ -54,7 +54,7 @@ export class Controls {
     const answers = await this.schedules(nodes);
     this.refreshAt = Date.now() + REFRESH_MILLIS;
     const isOn = answers.some(({ value }) => value?.roles.length > 0);
-    setText(byId('chaos-state'), isOn ? 'Chaos on' : answers.some(({ value }) => value) ? 'Chaos off' : '');
+    setText(byId('chaos-state'), isOn ? 'Random failures on' : answers.some(({ value }) => value) ? 'Random failures off' : '');
     setAttribute(byId('chaos-state'), 'data-on', String(isOn));
     setAttribute(byId('chaos-state'), 'title', describeSchedules(nodes, answers));
   }

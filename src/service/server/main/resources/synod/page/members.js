@@ -1,7 +1,7 @@
 // The table of members with their roles and progress, and the alerts about them.
 
 import { byId, bytes, el, number, setAttribute, setHidden, setText } from './dom.js';
-import { ROLES } from './model.js';
+import { ROLES, ballotText } from './model.js';
 
 /** Lists the verdict and the findings of synod health; nothing while the cluster is healthy. */
 function alerts(model) {
@@ -21,7 +21,7 @@ function routes({ transport }) {
 
 /** The columns from Promised to Sends through. */
 const FIGURES = [
-  ({ promised }) => (promised ? `${promised.epoch > 0 ? `${promised.epoch}:` : ''}${promised.round}.${promised.proposer}` : '–'),
+  ({ promised }) => (promised ? ballotText(promised) : '–'),
   ({ slots }) => number(slots.applied),
   ({ slots }, chosen) => number(Math.max(0, chosen - slots.applied)),
   ({ disk }) => bytes(Object.values(disk.used).reduce((sum, part) => sum + part, 0)),

@@ -6,6 +6,9 @@ const SECONDS_KEPT = 150;
 const KEYS_KEPT = 500;
 const MOMENTS_KEPT = 8;
 
+/** A leader that has reported within this time is trusted, even if a follower misses it. The default election timeout is longer. */
+const TRUSTED_MICROS = 500000;
+
 export const ROLES = ['acceptor', 'proposer', 'learner', 'gateway'];
 
 /** The states of membership in which a node serves no data, and its peers no longer relay its reports. */
@@ -20,7 +23,7 @@ export class Model {
     this.now = now;
     this.config = null;
     this.servedBy = null;
-    /** Nodes by name: { status, at, statusMicros, isCandidate, isSilent, noted, reportsProgress, heartbeats, connected, timer } */
+    /** Nodes by name: { status, at, statusMicros, reportMicros, phase, isSilent, noted, reportsProgress, heartbeats, connected, timer } */
     this.nodes = new Map();
     /** Progress of the nodes at moments for which not all have reported: Map(node, event) by moment, in order of arrival. */
     this.moments = new Map();
@@ -77,7 +80,7 @@ export class Model {
 
   node(name) {
     if (!this.nodes.has(name)) {
-      this.nodes.set(name, { name, status: null, at: 0, statusMicros: 0, isCandidate: false, isSilent: false, noted: 'heard',
+      this.nodes.set(name, { name, status: null, at: 0, statusMicros: 0, reportMicros: 0, phase: 'following', isSilent: false, noted: 'heard',
         reportsProgress: false, heartbeats: {}, connected: null, timer: null });
     }
     return this.nodes.get(name);
@@ -183,6 +186,12 @@ export class Model {
     return this.role(name, 'proposer').state === 'up' && !status.leading ? timer : null;
   }
 
+  /** The running proposers in a phase of an election: asking (for the pre-vote) or preparing. */
+  proposersIn(phase) {
+    return [...this.nodes.values()].filter((node) => node.phase === phase && this.role(node.name, 'proposer').state === 'up' && !node.status.leading)
+      .map(({ name }) => name).sort();
+  }
+
   /** A member's entry in the cluster's health; undefined if it is not known. */
   memberHealth(name) {
     return this.health()?.members?.find((member) => member.name === name);
@@ -247,7 +256,7 @@ export class Model {
     return (this.leader() ?? this.nodes.get(this.servedBy)?.status)?.health ?? null;
   }
 
-  /** Describes a node in the words of the commands (see StateNames.java), or by its kind if it is well: { text, tone } with tone: leader, good, degraded, away, unknown. */
+  /** Describes a node in the words of the commands (see StateNames.java), or by its kind if it is well: { text, tone } with tone: leader, candidate, good, degraded, away, unknown. */
   standing(name) {
     const membership = this.membership(name);
     if (this.isIsolated(name)) {
@@ -267,7 +276,8 @@ export class Model {
     }
     if (away.length === 0) {
       const kind = this.config.acceptors.includes(name) ? 'Voter' : 'Replica';
-      return { text: leads ? 'Leader' : this.node(name).isCandidate ? 'Candidate' : kind, tone: leads ? 'leader' : 'good' };
+      return leads ? { text: 'Leader', tone: 'leader' }
+        : this.node(name).phase === 'preparing' ? { text: 'Candidate', tone: 'candidate' } : { text: kind, tone: 'good' };
     }
     const { state, backIn } = this.role(name, away[0]);
     const fault = away.length > 1 ? `${away.length} roles down` : `${away[0]} ${state === 'data_lost' ? 'lost its data' : state}`;
@@ -295,6 +305,9 @@ export function ballotOf(text) {
   return { epoch: Number(epoch), round: Number(round), proposer };
 }
 
+/** Writes a ballot as the events do. */
+export const ballotText = ({ epoch, round, proposer }) => `${epoch > 0 ? `${epoch}:` : ''}${round}.${proposer}`;
+
 /** Whether a ballot is higher than another. */
 export function isAbove(ballot, other) {
   const part = ['epoch', 'round', 'proposer'].find((each) => ballot[each] !== other[each]);
@@ -318,7 +331,19 @@ function countVotes(slot) {
 function contactMade(model, event) {
   const node = model.node(event.node);
   node.isSilent = false;
+  node.reportMicros = event.atMicros;
   return node;
+}
+
+/**
+ * Called when a follower's election timer has expired. An election is often over before the serving node declares the old leader silent,
+ * so the page stops trusting the leader's last report at once, until the leader reports again.
+ */
+function suspectLeader(model, event) {
+  const leader = model.nodes.get(model.leader()?.node);
+  if (leader && leader.name !== event.node && event.atMicros - leader.reportMicros > TRUSTED_MICROS) {
+    leader.isSilent = true;
+  }
 }
 
 /**
@@ -380,24 +405,32 @@ const HANDLERS = {
     Object.assign(model.node(event.node), { isSilent: true, connected: null, timer: null });
   },
   timer(model, event) {
-    Object.assign(model.node(event.node), { timer: event, isCandidate: event.phase === 'preparing' });
+    Object.assign(model.node(event.node), { timer: event, phase: event.phase });
   },
   prepare(model, event) {
-    model.node(event.node).isCandidate = true;
+    model.node(event.node).phase = 'preparing';
   },
   'stepped-down'(model, event) {
-    model.node(event.node).isCandidate = false;
+    model.node(event.node).phase = 'following';
     anticipate(model, event, () => ({ leading: false }));
   },
   'role-stopped'(model, event) {
     anticipateRole(model, event, 'down');
+    if (event.role === 'proposer') {
+      Object.assign(model.node(event.node), { timer: null, phase: 'following' });
+    }
   },
   'role-up'(model, event) {
     anticipateRole(model, event, 'up');
   },
   'leader-missed'(model, event) {
-    // The timer has expired since its last report.
     const node = model.node(event.node);
+    // A proposer that has just started has no timer yet, and misses even a healthy leader.
+    if (node.timer?.phase === 'following') {
+      suspectLeader(model, event);
+    }
+    node.phase = 'asking';
+    // The timer has expired since its last report.
     node.timer &&= { ...node.timer, remainingMillis: 0 };
   },
   heard(model, event) {
@@ -453,12 +486,13 @@ const HANDLERS = {
   },
   promised(model, event) {
     election(model, event.ballot).promised.set(event.node, event.atMicros);
+    anticipate(model, event, () => ({ promised: ballotOf(event.ballot) }));
   },
   elected(model, event) {
     // A prepare goes to every acceptor, but the event names only the quorum that answered first.
     const asked = [...new Set([...(model.config?.acceptors ?? []), ...(event.promisedBy ?? [])])];
     Object.assign(election(model, event.ballot), { elected: event, asked });
-    Object.assign(model.node(event.node), { timer: null, isCandidate: false });
+    Object.assign(model.node(event.node), { timer: null, phase: 'following', reportMicros: event.atMicros });
     anticipate(model, event, () => ({ leading: true, leader: ballotOf(event.ballot) }));
     // An acceptor also reports a promise when it recovers, so only this event proves that messages were exchanged.
     asked.forEach((name) => model.answers.set(name, event));

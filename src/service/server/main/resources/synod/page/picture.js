@@ -1,8 +1,8 @@
-// The picture of the cluster: its nodes, the leader, the election timers, the latest quorum, and messages. Every message is one that a node
+// The picture of the cluster: its nodes, their promises, the leader, the election timers, the latest quorum, and messages. Every message is one that a node
 // has reported. Messages are slowed down, and a link shows one request and its reply at a time.
 
 import { byId, el, setAttribute, setHidden, setText, svg } from './dom.js';
-import { ballotOf } from './model.js';
+import { ballotOf, ballotText } from './model.js';
 
 const FLIGHT_MILLIS = 800;
 
@@ -35,14 +35,14 @@ export class Picture {
     const lowest = -Math.cos(angle(Math.floor(count / 2)));
     this.nodes = new Map(this.config.nodes.map(({ name }, at) => {
       const x = 50 + 35 * Math.sin(angle(at));
-      const y = count < 3 ? 46 : 18 + (62 * (1 - Math.cos(angle(at)))) / (1 + lowest);
+      const y = count < 3 ? 46 : 19 + (61 * (1 - Math.cos(angle(at)))) / (1 + lowest);
       const button = el('button', { type: 'button', click: () => this.onStop(name) }, name);
-      const note = el('span');
+      const [note, promise] = [el('span'), el('small')];
       const ring = el('div', { class: 'timer', role: 'img', 'data-node': name });
-      const item = el('div', { class: 'node', 'data-above': y < 45 }, ring, button, note);
+      const item = el('div', { class: 'node', 'data-above': y < 45 }, ring, button, el('p', {}, note, promise));
       Object.assign(item.style, { left: `${x}%`, top: `${y}%` });
       const lane = el('div', { 'aria-hidden': 'true' });
-      return [name, { x, y, item, button, note, ring, lane, link: svg('line', { x1: `${x}%`, y1: `${y}%` }), isBusy: false }];
+      return [name, { x, y, item, button, note, promise, ring, lane, link: svg('line', { x1: `${x}%`, y1: `${y}%` }), isBusy: false, arrivingSlot: null }];
     }));
     const all = [...this.nodes.values()];
     this.still = el('div', { 'aria-hidden': 'true' });
@@ -62,7 +62,9 @@ export class Picture {
     for (const [name, node] of this.nodes) {
       const { text, tone } = model.standing(name);
       const canStop = mode === 'live' && up.includes(name) && model.may('chaos');
+      const promised = model.contact(name) === 'heard' && model.node(name).status.promised;
       setText(node.note, text);
+      setText(node.promise, promised ? `promised ${ballotText(promised)}` : '');
       setAttribute(node.item, 'data-tone', tone);
       setAttribute(node.item, 'data-leader', String(node === leader));
       setAttribute(node.button, 'aria-label', canStop ? `Stop the acceptor of ${name}` : name);
@@ -71,7 +73,7 @@ export class Picture {
       node.button.disabled = !canStop;
       // Slowed-down messages must not outlive the acceptor that sent them.
       setHidden(node.lane, mode === 'paused' || (all.includes(name) && !up.includes(name)));
-      setAttribute(node.link, 'class', `${up.includes(name) ? '' : 'broken'} ${quorum.includes(name) ? 'counted' : ''}`);
+      setAttribute(node.link, 'class', !up.includes(name) ? 'broken' : quorum.includes(name) ? 'counted' : '');
       setAttribute(node.link, 'x2', `${(leader ?? node).x}%`);
       setAttribute(node.link, 'y2', `${(leader ?? node).y}%`);
     }
@@ -120,7 +122,7 @@ export class Picture {
         model.answers.delete(name);
         const proposer = this.nodes.get(ballotOf(event.ballot).proposer);
         if (node && proposer && proposer !== node && model.newestMicros - event.atMicros < FRESH_MICROS) {
-          this.exchange(proposer, node, event.kind === 'elected' ? this.phase1With(name, event) : ['accept', 'accepted']);
+          this.exchange(proposer, node, event.kind === 'elected' ? this.phase1With(name, event) : ['accept', 'accepted'], event.slot);
         }
       }
     }
@@ -138,10 +140,18 @@ export class Picture {
     return promisedBy?.includes(name) || this.model.elections.get(ballot)?.promised.has(name) ? ['prepare', 'promise'] : ['prepare'];
   }
 
-  async exchange(proposer, acceptor, [request, reply]) {
+  /** Whether the user sees the accept for a slot on its way to a node. */
+  isArriving(name, slot) {
+    const node = this.nodes.get(name);
+    return node.arrivingSlot === slot && !node.lane.closest('[hidden]');
+  }
+
+  async exchange(proposer, acceptor, [request, reply], slot) {
     acceptor.isBusy = true;
+    acceptor.arrivingSlot = slot;
     for (const [label, from, to] of [[request, proposer, acceptor], [reply, acceptor, proposer]].filter(([each]) => each)) {
       await fly(acceptor.lane.appendChild(el('span', { class: `message ${label}` }, label)), from, to);
+      acceptor.arrivingSlot = null;
     }
     acceptor.isBusy = false;
   }

@@ -1,4 +1,4 @@
-// The log's last slots as columns, with a row for each node.
+// The log's last slots as columns, with a row for each node. The Cluster view and the Paxos view share the strip.
 
 import { byId, duration, el, list, number, setAttribute, setHidden, setText } from './dom.js';
 import { votersOf } from './model.js';
@@ -41,8 +41,9 @@ function describe(slot, model) {
 }
 
 /** Describes the latest chosen slot that the page knows. */
-export function latest({ lastChosen: last }) {
-  return last ? `${list(last.acceptedBy)} chose slot ${number(last.slot)} in ${duration(last.micros / 1000)}.` : 'Waiting for the next write.';
+export function latest({ lastChosen: last, slots }) {
+  const kind = slots.get(last?.slot)?.writes === null ? 'internal slot' : 'slot';
+  return last ? `${list(last.acceptedBy)} chose ${kind} ${number(last.slot)} in ${duration(last.micros / 1000)}.` : 'Waiting for the next write.';
 }
 
 /** Returns the latest columns: { slot, folded }, where `folded` counts the internal slots before the slot. */
@@ -76,8 +77,10 @@ function markOf(name, slot, model) {
 }
 
 export class Strip {
-  constructor(model, onChoose, onStop) {
+  /** @param isArriving returns whether the picture still shows an accept in flight, given a node and a slot number */
+  constructor(model, isArriving, onChoose, onStop) {
     this.model = model;
+    this.isArriving = isArriving;
     this.onChoose = onChoose;
     this.onStop = onStop;
     this.chosen = null;
@@ -90,6 +93,18 @@ export class Strip {
     byId('strip').addEventListener('pointerleave', () => { this.isPointedAt = false; });
     this.isAtEnd = true;
     byId('strip').addEventListener('scroll', ({ target }) => { this.isAtEnd = target.scrollLeft + target.clientWidth >= target.scrollWidth - 2; });
+  }
+
+  /** Moves the strip into the current view, if that view has a place for it. */
+  place() {
+    const place = [...document.querySelectorAll('.log-place')].find((each) => !each.closest('[hidden]'));
+    if (place && !place.contains(byId('log'))) {
+      place.append(byId('log'));
+      place.previousElementSibling.querySelector('.hint').append(byId('sampling'));
+      this.isPointedAt = false;
+      this.isAtEnd = true;
+      byId('strip').scrollLeft = byId('strip').scrollWidth;
+    }
   }
 
   draw(isLive) {
@@ -115,7 +130,9 @@ export class Strip {
       setAttribute(cell.button, 'data-folded', String(folded > 0));
       setAttribute(cell.button, 'aria-pressed', String(slot.slot === this.chosen));
       this.rows.forEach(({ name }, row) => {
-        const [kind, text] = markOf(name, slot, model);
+        // Only the newest slot waits for the slowed-down message. In an older slot, the missing vote would look like a gap in the log.
+        const waits = at === columns.length - 1 && this.isArriving(name, slot.slot);
+        const [kind, text] = waits ? ['arriving', 'accept…'] : markOf(name, slot, model);
         setAttribute(cell.marks[row], 'class', kind);
         setText(cell.marks[row], text);
       });

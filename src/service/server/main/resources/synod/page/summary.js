@@ -8,7 +8,16 @@ const DEGRADED = 'The cluster is available, but degraded.';
 /** Returns what a screen reader announces for a verdict. It does not change with the failures that the cluster tolerates. */
 export const availability = (verdict) => (verdict === DEGRADED ? AVAILABLE : verdict);
 
-/** Returns [tone, verdict, reason] with tone: good, degraded, stalled, waiting, unknown. */
+/** Returns a sentence about the proposers that try to become the leader; null if there are none. */
+function describeElection(model) {
+  const [candidates, asking] = [model.proposersIn('preparing'), model.proposersIn('asking')];
+  if (candidates.length > 0) {
+    return `${list(candidates)} ${candidates.length === 1 ? 'asks' : 'ask'} for promises.`;
+  }
+  return asking.length > 0 ? `${list(asking)} ${asking.length === 1 ? 'hears' : 'hear'} from no leader.` : null;
+}
+
+/** Returns [tone, verdict, reason] with tone: good, degraded, electing, stalled, waiting, unknown. */
 export function summarize(model) {
   const known = [...model.nodes.values()].map((node) => node.status).filter(Boolean);
   if (!model.config || known.length === 0) {
@@ -34,11 +43,13 @@ export function summarize(model) {
   }
   const unreported = model.config.nodes.map(({ name }) => name).filter((name) => model.standing(name).tone === 'unknown');
   const missing = `There is no current report from ${list(unreported)}.`;
-  if (up.length < needed || (!leader && unreported.length > 0)) {
+  const election = describeElection(model);
+  if (up.length < needed || (!leader && !election && unreported.length > 0)) {
     return ['waiting', 'Waiting for reports.', `${missing} The cluster may well be available.`];
   }
   if (!leader) {
-    return ['stalled', 'Electing a new leader.', `Writes resume after the election: ${state}.`];
+    const outlook = unreported.length > 0 ? missing : `Writes resume after the election: ${state}.`;
+    return ['electing', 'Electing a new leader.', election ? `${election} ${outlook}` : outlook];
   }
   const overQuota = [...new Set(known.flatMap((status) => status.overQuota))];
   if (overQuota.length > 0) {
@@ -52,5 +63,8 @@ export function summarize(model) {
   // The alerts call the cluster degraded, so the headline uses the same word.
   const isDegraded = down.length > 0 || (model.health()?.verdict ?? 'healthy') !== 'healthy';
   const verdict = isDegraded ? DEGRADED : AVAILABLE;
+  if (model.proposersIn('preparing').length > 0) {
+    return ['electing', verdict, `${leader.node} leads, but ${election}`];
+  }
   return [isDegraded || unknown.length > 0 ? 'degraded' : 'good', verdict, `${leader.node} leads, and ${state}. ${tolerance}`];
 }

@@ -9,6 +9,12 @@ function show() {
   document.querySelectorAll('[data-views]').forEach((part) => setHidden(part, !part.dataset.views.includes(current.textContent)));
 }
 
+/** Switches to a view at once, so that the caller can scroll to its parts. */
+export function showView(hash) {
+  location.hash = hash;
+  show();
+}
+
 /** @param onChange called when another view is shown */
 export function startViews(onChange) {
   addEventListener('hashchange', () => { show(); onChange(); });
