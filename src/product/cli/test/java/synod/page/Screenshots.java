@@ -102,8 +102,9 @@ public final class Screenshots {
     CompletableFuture<Void> writer =
         Background.run(
             () -> {
-              while (!done.isDone()) {
-                HTTP.sendAsync(put(leader, "/v1/kv/counter", "1"), BodyHandlers.ofString()).join();
+              for (int i = 0; !done.isDone(); i++) {
+                HTTP.sendAsync(put(leader, "/v1/kv/order/" + i, "1"), BodyHandlers.ofString())
+                    .join();
                 LockSupport.parkNanos(20_000_000);
               }
             });
@@ -113,6 +114,7 @@ public final class Screenshots {
       view("Cluster");
       stop(follower, "acceptor", "60s");
       browser.await("summary", "1 of 5 acceptors is down", TIMEOUT);
+      browser.await("document.querySelectorAll('.slot .down').length >= 5", TIMEOUT);
       take("cluster", "summary", "summary", 1000, "light");
       take("page", "summary", "rate-plot", 1280, "light");
       take("page-narrow", "summary", "player", 390, "dark");
@@ -126,24 +128,16 @@ public final class Screenshots {
 
   private void walk() throws Exception {
     open(follower());
+    browser.await("summary", "all 5 acceptors are up", TIMEOUT);
+    browser.await("chaos-state", "off", TIMEOUT);
     write("capital/france", "Paris");
     write("capital/norway", "Oslo");
     URI france = URI.create(cluster.node("n1").url() + "/v1/kv/capital/france");
     expect(HTTP.send(HttpRequest.newBuilder(france).DELETE().build(), BodyHandlers.ofString()));
-    browser.await("summary", "all 5 acceptors are up", TIMEOUT);
     select("capital/norway");
     take("start", "summary", "diagram", 1280, "light");
     follow();
     take("phase-2", "diagram", "diagram", 1000, "light");
-
-    write("capital/brazil", "Rio de Janeiro");
-    write("capital/brazil", "Brasília");
-    view("Keys");
-    browser.clickKey("capital/", TIMEOUT);
-    browser.clickKey("capital/brazil", TIMEOUT);
-    browser.await("document.body.innerText.includes('Rio de Janeiro')", TIMEOUT);
-    take("keys", 1000, "light");
-    view("Paxos");
 
     String first = leader();
     stop(first, "proposer", "5s");
@@ -156,41 +150,63 @@ public final class Screenshots {
 
     browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", TIMEOUT);
 
-    stop("n1", "acceptor", "60s");
-    stop("n2", "acceptor", "60s");
+    stop("n1", "acceptor", "2m");
+    stop("n2", "acceptor", "2m");
     browser.await("summary", "2 of 5 acceptors are down", TIMEOUT);
-    follow();
     view("Cluster");
+    write("capital/sweden", "Stockholm");
+    awaitSettled("sweden");
     take("two-down", "summary", "summary", 1000, "light");
 
-    stop("n3", "acceptor", "20s");
+    stop("n3", "acceptor", "30s");
     browser.await("summary", "no quorum of 3", TIMEOUT);
     CompletableFuture<HttpResponse<String>> waiting =
-        HTTP.sendAsync(put("n1", "/v1/kv/pending?timeout=60s", "written"), BodyHandlers.ofString());
+        HTTP.sendAsync(
+            put("n1", "/v1/kv/capital/peru?timeout=60s", "Lima"), BodyHandlers.ofString());
+    // A leader without a quorum soon steps down, and that is the state that a reader sees.
+    browser.await("!document.querySelector('.node[data-leader=true], .message')", TIMEOUT);
+    browser.await("alerts", "4 alerts", TIMEOUT);
     take("no-quorum", "summary", "summary", 1000, "light");
     expect(waiting.join());
+    for (String node : List.of("n1", "n2")) {
+      order(node, "restart", "{\"role\":\"acceptor\"}");
+    }
     browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", START_TIMEOUT);
 
     String cutOff = leader();
-    open(follower());
+    String observer = follower();
+    open(observer);
     browser.await("summary", cutOff + " leads", TIMEOUT);
     cluster.node(cutOff).pause();
     browser.await("summary", "n. leads, .* down .n.", TIMEOUT);
-    follow();
     view("Cluster");
+    expect(HTTP.send(put(observer, "/v1/kv/capital/finland", "Helsinki"), BodyHandlers.ofString()));
+    awaitSettled("finland");
     take("cut-off", "summary", "summary", 1000, "light");
+    browser.id("election").click();
     browser.await(
         "a prepare",
         () -> {
-          browser.id("back").click();
+          browser.id("forward").click();
           return browser.text("step").contains("prepares");
         },
         TIMEOUT);
     take("rewind", "summary", "player", 1000, "light");
     browser.id("live").click();
     cluster.node(cutOff).resume();
-    browser.await("news", cutOff + " steps down", TIMEOUT);
+    // The other nodes can miss the first reports of a node that is still reconnecting.
+    open(cutOff);
+    browser.await("news", "^((?!leads at).)*" + cutOff + " steps down", TIMEOUT);
+    browser.await("summary", "all 5 acceptors are up", TIMEOUT);
     take("cut-off-returns", "timeline", "timeline", 1000, "light");
+
+    write("capital/brazil", "Rio de Janeiro");
+    write("capital/brazil", "Brasília");
+    view("Keys");
+    browser.clickKey("capital/", TIMEOUT);
+    browser.clickKey("capital/brazil", TIMEOUT);
+    browser.await("document.body.innerText.includes('Rio de Janeiro')", TIMEOUT);
+    take("keys", 1000, "light");
   }
 
   private void duel() throws Exception {
@@ -202,6 +218,8 @@ public final class Screenshots {
       browser.await("document.querySelectorAll('.role[data-state=down]').length === 1", TIMEOUT);
       browser.await("summary", "n. leads", TIMEOUT);
     }
+    // The list is too short to show a whole duel without scrolling.
+    browser.driver().executeScript("document.getElementById('news').style.maxHeight = '294px'");
     take("duel", "timeline", "timeline", 1000, "light");
   }
 
@@ -221,6 +239,12 @@ public final class Screenshots {
     browser.await("connection", "live, from " + node, TIMEOUT);
   }
 
+  /** Waits until the Cluster view shows the slot of a key, and all of its messages have arrived. */
+  private void awaitSettled(String key) {
+    browser.await("strip", key, TIMEOUT);
+    browser.await("!document.querySelector('.message')", TIMEOUT);
+  }
+
   private void view(String name) {
     browser.driver().findElement(By.linkText(name)).click();
   }
@@ -233,7 +257,7 @@ public final class Screenshots {
   /** Shows the messages of the slot that has written a key. */
   private void select(String key) {
     String click =
-        "[...document.querySelectorAll('.slot')]"
+        "[...document.querySelectorAll('.slot[data-state=applied]')]"
             + ".some(slot => slot.textContent.includes('%s') && (slot.click(), true))";
     replay(() -> browser.await(click.formatted(key), TIMEOUT));
   }
@@ -294,9 +318,12 @@ public final class Screenshots {
   }
 
   private void stop(String node, String role, String downtime) throws Exception {
-    String body = "{\"role\":\"%s\",\"downtime\":\"%s\"}".formatted(role, downtime);
+    order(node, "kill", "{\"role\":\"%s\",\"downtime\":\"%s\"}".formatted(role, downtime));
+  }
+
+  private void order(String node, String action, String body) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(cluster.node(node).url() + "/v1/chaos/kill"))
+        HttpRequest.newBuilder(URI.create(cluster.node(node).url() + "/v1/chaos/" + action))
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(body))
             .build();
