@@ -24,12 +24,9 @@ class PerformancePageIT {
           {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 8000, "p99Micros": 30000, "serverCpuMillisPer1000": 100},
           {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 4000, "p99Micros": 20000},
           {"target": "grpc", "operation": "get", "outstanding": 64, "perSecond": 3000, "p99Micros": 1000, "failed": 7},
-          {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000, "p99Micros": 2000}]},
-       "akka": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
-         {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 4500, "p99Micros": 9000},
-         {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 5000, "p99Micros": 8000},
-         {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 700},
-         {"target": "grpc", "operation": "get", "outstanding": 64, "perSecond": 1000}]},
+          {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000, "p99Micros": 2000},
+          {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 7200, "p99Micros": 40000, "compilerPercent": 20},
+          {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 700}]},
        "tls": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
          {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 6000},
          {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 2000}]},
@@ -67,8 +64,7 @@ class PerformancePageIT {
     assumeTrue(exitCode != 127, "there is no python3 here");
     assertThat(exitCode).isEqualTo(1);
     assertThat(read("log"))
-        .contains(
-            "the arguments: 10kb 100kb 1mb kubernetes akka-start akka-failover start failover");
+        .contains("the arguments: start failover partition 10kb 100kb 1mb kubernetes tls-100kb");
     assertThat(read("performance.md").replaceAll("\n *", " "))
         .contains(
             "| PUT 100 B ×64 | 8,000 (4,000) | 2.00 (2.00–2.00) | **30.0** (20.0) |",
@@ -76,12 +72,17 @@ class PerformancePageIT {
             "| PUT 1 MB ×4 | - (-) | - (-) | - (-) |",
             "Failed operations of Synod in the part `small`: **7**.",
             "**The part `failover` is incomplete:** etcd has no leader",
-            "| PUT 100 B ×64 | 4,500 (5,000) | **0.90** (0.90–0.90) | **9.00** (8.00) |",
+            "| PUT 100 B ×64 | 7,200 (8,000) | **0.90** (0.90–0.90) | **40.0** (30.0) |",
+            "**Synod was not yet warm** for `put` in the part `small` with `akka`",
             "| PUT 100 B ×64, TLS | 6,000 (2,000) | 3.00 (",
             "| 2,000, TLS, 512 MiB | **1,900** (2,000) | **100** (0) | - (6.00) | **9.00** (3.00) | **20.0** (4.00) | 400 (500) |",
             "**The part `fleet` is incomplete:** it was not run",
-            "These figures are of Synod 1 and etcd 3.5.",
+            "The results are of Synod 1 and etcd 3.5, with one build",
             "## Tuning");
+    assertThat(read("README.md"))
+        .contains(
+            "| PUTs of 100 B per second, 64 at a time | 7,200 | **8,000** | 4,000 |",
+            "| GETs of 100 B per second, 64 at a time | 700 | 3,000 | **6,000** |");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
 
