@@ -18,7 +18,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-client</artifactId>
-      <version>2.0.0-SNAPSHOT</version>
+      <version>2.0.0</version>
     </dependency>
   </dependencies>
 
