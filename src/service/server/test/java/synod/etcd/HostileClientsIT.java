@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +45,6 @@ import synod.node.config.HeapBudget;
 import synod.node.health.Limit;
 import synod.server.FullMemory;
 import synod.server.MemoryBudget;
-import synod.server.RequestMemory;
 import synod.server.SharedResources;
 import synod.store.ReadView;
 import synod.testsupport.RawHttp2;
@@ -115,10 +113,6 @@ class HostileClientsIT {
     WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setKey(KEY);
     client.send(stream, WatchRequest.newBuilder().setCreateRequest(create).build(), false);
     return stream;
-  }
-
-  private static <T> T onLoop(Supplier<T> task) throws Exception {
-    return CompletableFuture.supplyAsync(task, resources.loop()).get(20, TimeUnit.SECONDS);
   }
 
   @Test
@@ -206,17 +200,6 @@ class HostileClientsIT {
     assertThat(paused.ending(stream)).isEqualTo(RawHttp2.OUTCOME_UNKNOWN);
   }
 
-  /** Holds all memory for executing requests until the returned task runs. */
-  private static Runnable blockExecutions() throws Exception {
-    RequestMemory memory = resources.pools().requests();
-    RequestMemory.Account account = memory.account("other", true);
-    onLoop(() -> account.beginExecution(memory.size(), () -> {}));
-    resources
-        .loop()
-        .execute(() -> account.count(memory.size() * 2 / 5)); // Leaves nothing to borrow.
-    return () -> resources.loop().execute(account::close);
-  }
-
   private static TxnRequest smallButExpensive() {
     TxnRequest.Builder many = TxnRequest.newBuilder();
     for (int i = 0; i < 128; i++) {
@@ -244,7 +227,7 @@ class HostileClientsIT {
     RawHttp2 client = connect(WINDOW);
     int patient = client.call("KV/Txn", TOKEN);
     int hurried = hurried(client);
-    Runnable undo = blockExecutions();
+    FullMemory full = FullMemory.ofExecutions(resources);
     try {
       client.send(patient, smallButExpensive(), true);
       client.send(hurried, smallButExpensive(), true);
@@ -257,7 +240,7 @@ class HostileClientsIT {
       client.send(latecomer, GrpcFormat.prefix(50_000), false);
       assertThat(client.ending(latecomer)).isEqualTo("8 etcdserver: too many requests");
     } finally {
-      undo.run();
+      full.release();
     }
 
     assertThat(client.ending(patient)).isEqualTo(OK);
@@ -265,7 +248,7 @@ class HostileClientsIT {
 
   @Test
   void anUnfinishedUploadLosesItsMemoryToOneThatWaits() throws Exception {
-    Runnable undo = blockExecutions();
+    FullMemory full = FullMemory.ofExecutions(resources);
     try {
       RawHttp2 stalled = connect(WINDOW);
       int stream = stalled.call("KV/Put", TOKEN);
@@ -277,7 +260,7 @@ class HostileClientsIT {
       assertThat(stalled.endings()).doesNotContainKey(next);
       assertThat(stalled.granted(next)).isPositive();
     } finally {
-      undo.run();
+      full.release();
     }
   }
 
@@ -334,24 +317,24 @@ class HostileClientsIT {
 
   @Test
   void aWatchThatGetsNoMemoryCanResume() throws Exception {
-    Runnable undo = new FullMemory(resources)::close;
+    FullMemory full = FullMemory.ofBuffers(resources);
     try {
       RawHttp2 client = connect(WINDOW);
       assertThat(client.ending(watch(client))).startsWith("14 ");
     } finally {
-      undo.run();
+      full.release();
     }
   }
 
   @Test
   void leasesAreRenewedWhenOtherRequestsHaveTakenAllMemory() throws Exception {
     LeaseKeepAliveRequest renewal = LeaseKeepAliveRequest.newBuilder().setID(7).build();
-    Runnable undo = new FullMemory(resources)::close;
+    FullMemory full = FullMemory.ofBuffers(resources);
     try {
       assertThat(read()).isEqualTo("8 etcdserver: too many requests");
       assertThat(call("Lease/LeaseKeepAlive", TOKEN, renewal)).isEqualTo(OK);
     } finally {
-      undo.run();
+      full.release();
     }
   }
 
@@ -379,12 +362,12 @@ class HostileClientsIT {
             .header("Authorization", TOKEN)
             .POST(BodyPublishers.noBody())
             .build();
-    Runnable undo = new FullMemory(resources)::close;
+    FullMemory full = FullMemory.ofBuffers(resources);
     try {
       assertThat(HttpClient.newHttpClient().send(empty, BodyHandlers.ofString()).body())
           .contains("too many requests");
     } finally {
-      undo.run();
+      full.release();
     }
   }
 

@@ -255,7 +255,7 @@ class BatchHttpIT {
 
   @Test
   void aNodeWithoutRequestMemoryAcceptsOnlyRenewals() {
-    FullMemory full = new FullMemory(server.binding.resources());
+    FullMemory full = FullMemory.ofBuffers(server.binding.resources());
     Request renewal = write(new Command.RenewLeases(Collections.nCopies(1_000, 7L)), null);
     Request compaction = write(new Command.Compact(1), null);
 
@@ -264,7 +264,7 @@ class BatchHttpIT {
       assertThat(outcomes(List.of(renewal))).singleElement().isInstanceOf(Outcome.Written.class);
     }
     assertThat(post(ClientCodec.encodeRequests(List.of(compaction))).status()).isEqualTo(503);
-    full.close();
+    full.release();
     ServerFixture.await(() -> heldBytes() == 0);
   }
 
@@ -340,39 +340,22 @@ class BatchHttpIT {
 
   @Test
   void aBatchWaitsForMemoryOnlyWithinItsTimeout() {
-    SharedResources shared = server.binding.resources();
-    RequestMemory memory = shared.pools().requests();
-    RequestMemory.Account other = memory.account("10.0.0.1", true);
     Operation read = new Operation.StaleRead(new Query.Get(new byte[1]), 0);
     byte[] batch =
         ClientCodec.encodeRequests(Collections.nCopies(10, new Request(1, read, null, 100)));
-    CompletableFuture.runAsync(
-            () -> {
-              other.beginExecution(memory.size(), () -> {});
-              other.count(memory.size() * 2 / 5); // Leaves nothing to borrow.
-            },
-            shared.loop())
-        .join();
+    FullMemory full = FullMemory.ofExecutions(server.binding.resources());
     try {
       assertThat(post(batch).status()).isEqualTo(503);
     } finally {
-      shared.loop().execute(other::close);
+      full.release();
     }
     assertThat(post(batch).status()).isEqualTo(200);
   }
 
   @Test
   void aBatchWhoseUploadWaitedTooLongIsRefusedOnceItsTimeoutIsKnown() throws Exception {
-    SharedResources shared = server.binding.resources();
-    RequestMemory memory = shared.pools().requests();
-    RequestMemory.Account other = memory.account("10.0.0.1", true);
-    CompletableFuture.runAsync(
-            () -> {
-              other.reserveUpload(memory.size(), () -> {});
-              other.count(memory.size() * 7 / 5); // Leaves nothing to borrow.
-            },
-            shared.loop())
-        .join();
+    RequestMemory memory = server.binding.resources().pools().requests();
+    FullMemory full = FullMemory.ofUploads(server.binding.resources());
     CompletableFuture<ServerFixture.Answer> hurried = postLargePut("hurried", 100);
     CompletableFuture<ServerFixture.Answer> patient;
     try {
@@ -381,7 +364,7 @@ class BatchHttpIT {
       patient = postLargePut("patient", 60_000);
       ServerFixture.await(() -> memory.waiting() == 2);
     } finally {
-      shared.loop().execute(other::close);
+      full.release();
     }
 
     assertThat(get(hurried).status()).isEqualTo(503);

@@ -32,9 +32,8 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.TestViews;
 import synod.paxos.Ballot;
+import synod.server.FullMemory;
 import synod.server.MemoryBudget;
-import synod.server.RequestMemory;
-import synod.server.SharedResources;
 
 /**
  * Tests keys over HTTP: values are read back byte for byte, and every outcome maps to the right
@@ -405,21 +404,12 @@ class KeyHttpIT {
 
   @Test
   void aPutWaitsForMemoryOnlyWithinItsTimeout() {
-    SharedResources shared = server.binding.resources();
-    RequestMemory memory = shared.pools().requests();
-    RequestMemory.Account other = memory.account("10.0.0.1", true);
-    CompletableFuture.runAsync(
-            () -> {
-              other.reserveUpload(memory.size(), () -> {});
-              other.count(memory.size() * 7 / 5); // Leaves nothing to borrow.
-            },
-            shared.loop())
-        .join();
+    FullMemory full = FullMemory.ofUploads(server.binding.resources());
     try {
       assertThat(server.put("/v1/kv/late?timeout=100ms", "x".repeat(1 << 20)).status())
           .isEqualTo(503);
     } finally {
-      shared.loop().execute(other::close);
+      full.release();
     }
     assertThat(server.get("/v1/kv/late").status()).isEqualTo(404);
   }
