@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import synod.http.ServerFixture.Answer;
 import synod.model.internal.RequestLimits;
+import synod.node.CapturedLog;
 import synod.server.net.RequestBody;
 
 /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.http.ServerFixture.Answer;
+import synod.node.CapturedLog;
 import synod.node.NodeControls;
 import synod.node.state.RoleState;
 import synod.paxos.Role;

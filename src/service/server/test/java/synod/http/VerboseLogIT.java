@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.SynodClient;
 import synod.log.Log;
+import synod.node.CapturedLog;
 
 class VerboseLogIT {
   @Test

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import synod.http.CapturedLog;
+import synod.node.CapturedLog;
 
 class AuditLogTest {
   private final List<Runnable> timers = new ArrayList<>();

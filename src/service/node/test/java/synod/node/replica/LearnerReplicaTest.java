@@ -18,7 +18,7 @@ import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.SessionId;
-import synod.node.LogLines;
+import synod.node.CapturedLog;
 import synod.node.TestFacts;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
@@ -119,7 +119,7 @@ class LearnerReplicaTest {
             entry("n2", new SessionCommand(5, new SessionId(9, 0), 1, 0, put)));
 
     List<String> lines =
-        LogLines.during(
+        CapturedLog.during(
             Log.VERBOSE,
             Level.DEBUG,
             () -> {
@@ -141,7 +141,7 @@ class LearnerReplicaTest {
 
   @Test
   void theVerboseLogExplainsTheGapsBetweenItsSlots() {
-    assertThat(LogLines.during(Log.VERBOSE, Level.DEBUG, learner(new FakeStorage())::resume))
+    assertThat(CapturedLog.during(Log.VERBOSE, Level.DEBUG, learner(new FakeStorage())::resume))
         .anyMatch(line -> line.contains("does not log slots with no-ops or internal commands"));
   }
 

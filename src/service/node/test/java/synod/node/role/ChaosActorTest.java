@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.FormatVersion;
-import synod.node.LogLines;
+import synod.node.CapturedLog;
 import synod.node.TestFacts;
 import synod.node.admin.ChaosResult;
 import synod.node.config.ConfigFiles;
@@ -108,7 +108,7 @@ class ChaosActorTest {
 
   @Test
   void itLogsTheSettingThatRepeatsItsSchedule() {
-    assertThat(LogLines.during(ChaosActor.class.getName(), Level.INFO, this::downtimes))
+    assertThat(CapturedLog.during(ChaosActor.class.getName(), Level.INFO, this::downtimes))
         .contains(
             "n1 draws its failures with synod.chaos.seed.n1 = " + node.config().chaos().seed());
   }

@@ -13,8 +13,8 @@ import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
-import synod.http.CapturedLog;
 import synod.model.internal.Principal;
+import synod.node.CapturedLog;
 import synod.server.SlowRequests;
 
 class SlowRequestLogTest {

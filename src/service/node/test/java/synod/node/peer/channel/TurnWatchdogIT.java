@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import synod.node.LogLines;
+import synod.node.CapturedLog;
 import synod.node.peer.channel.TurnWatchdog.Finding;
 
 class TurnWatchdogIT {
@@ -54,10 +54,10 @@ class TurnWatchdogIT {
     String logger = TurnWatchdog.class.getName();
     Runnable report = () -> watchdog.report(Finding.STALLED, Thread.currentThread());
 
-    assertThat(LogLines.during(logger, Level.INFO, report))
+    assertThat(CapturedLog.during(logger, Level.INFO, report))
         .isNotEmpty()
         .allMatch(line -> line.endsWith(" ms, which delays its other work"));
-    assertThat(LogLines.during(logger, Level.DEBUG, report))
+    assertThat(CapturedLog.during(logger, Level.DEBUG, report))
         .anyMatch(line -> line.contains(" < TurnWatchdogIT."));
   }
 

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.log.Log;
-import synod.node.LogLines;
+import synod.node.CapturedLog;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -21,7 +21,7 @@ class StepLogTest {
             "n3", Role.PROPOSER, new Message.Promise(new Ballot(3, "n3", 0), 87, List.of(), 0, 1));
 
     assertThat(
-            LogLines.during(
+            CapturedLog.during(
                 Log.VERBOSE, Level.DEBUG, () -> List.of(promise, promise).forEach(steps::log)))
         .containsExactly(
             "n1 promises 3.n3 and reports no vote from slot 87 on",

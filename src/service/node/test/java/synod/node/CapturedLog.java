@@ -1,4 +1,4 @@
-package synod.http;
+package synod.node;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -36,6 +36,14 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
     start();
     logger.setAdditive(false);
     logger.addAppender(this);
+  }
+
+  /** Returns the messages that are logged at the given level or above while an action runs. */
+  public static List<String> during(String name, Level least, Runnable action) {
+    try (CapturedLog log = new CapturedLog(name, least)) {
+      action.run();
+      return log.warnings().stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
   }
 
   public List<ILoggingEvent> warnings() {
