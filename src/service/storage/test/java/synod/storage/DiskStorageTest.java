@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +101,33 @@ class DiskStorageTest {
       learn(storage, 3);
       storage.state().flush();
       assertThat(durablyChosen(storage)).as("after the state was reopened").isEqualTo(3);
+    } finally {
+      storage.close();
+    }
+  }
+
+  @Test
+  void whileTheLogHangsASmallFlushIsPostponedAndARequiredOneWaits() throws Exception {
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    DiskStorage storage = opened("a");
+    try {
+      CompletableFuture<Void> flushed;
+      try {
+        storage.barrier(resumed::join);
+        learn(storage, 1);
+        storage.state().write();
+        flushed = CompletableFuture.runAsync(storage.state()::flush);
+
+        assertThat(flushed)
+            .failsWithin(Duration.ofMillis(500))
+            .withThrowableOfType(TimeoutException.class);
+        try (Stream<Path> files = Files.walk(directory)) {
+          assertThat(files).noneMatch(file -> file.toString().endsWith(".sst"));
+        }
+      } finally {
+        resumed.complete(null);
+      }
+      flushed.get(10, TimeUnit.SECONDS);
     } finally {
       storage.close();
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -75,6 +76,9 @@ public final class AcceptorLogWriter implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile @Nullable Throwable failure;
 
+  /** Complete while no write can succeed, because the disk refuses it or the thread has ended. */
+  private volatile CompletableFuture<Boolean> refused = new CompletableFuture<>();
+
   /**
    * Starts the writing thread.
    *
@@ -119,6 +123,16 @@ public final class AcceptorLogWriter implements AutoCloseable {
    */
   public void barrier(Runnable onEnded) {
     write(List.of(), onEnded);
+  }
+
+  /**
+   * Returns a future that completes when all writes queued so far are durable, or when the disk
+   * refuses one of them, as a full disk does. It stays incomplete while the disk hangs.
+   */
+  public CompletableFuture<?> whenSettled() {
+    CompletableFuture<Boolean> durable = new CompletableFuture<>();
+    barrier(() -> durable.complete(true));
+    return CompletableFuture.anyOf(durable, refused);
   }
 
   /** The number of queued writes, excluding those being written. */
@@ -174,6 +188,8 @@ public final class AcceptorLogWriter implements AutoCloseable {
       failure = e;
       queue.clear();
       onFailure.accept(e);
+    } finally {
+      refused.complete(true);
     }
   }
 
@@ -195,11 +211,13 @@ public final class AcceptorLogWriter implements AutoCloseable {
       try {
         log.write(records);
         if (delayed) {
+          refused = new CompletableFuture<>();
           listener.delayed("");
         }
         return;
       } catch (TransientStorageFailure e) {
         if (!delayed) {
+          refused.complete(true);
           listener.delayed(Causes.message(e));
         }
         if (closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {

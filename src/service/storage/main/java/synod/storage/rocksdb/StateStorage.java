@@ -3,6 +3,10 @@ package synod.storage.rocksdb;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,6 +40,9 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   /** The age of the oldest unflushed change that triggers a flush. */
   static final Duration WRITE_AGE = Duration.ofSeconds(5);
 
+  /** How long a flush that is due only to its age waits for {@link #beforeFlush}. */
+  private static final long POSTPONE_AFTER_MILLIS = 100;
+
   /**
    * Bytes added to the size of each change, since small changes take longer per byte to replay than
    * large ones.
@@ -56,7 +63,8 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   private final LongSupplier nanoTime;
 
-  private Runnable beforeFlush = () -> {};
+  private Supplier<CompletableFuture<?>> beforeFlush =
+      () -> CompletableFuture.completedFuture(true);
 
   private long unflushedBytes;
 
@@ -112,8 +120,8 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
     return new StateStorage(Database.openReadOnly(directory), lock, System::nanoTime);
   }
 
-  /** Sets an action that runs before each flush starts. The action must not block. */
-  public synchronized void beforeFlush(Runnable action) {
+  /** Sets an action that runs before each flush. The flush starts when its future has completed. */
+  public synchronized void beforeFlush(Supplier<CompletableFuture<?>> action) {
     beforeFlush = action;
   }
 
@@ -201,9 +209,31 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
         || (unflushedBytes > 0 && nanoTime.getAsLong() - unflushedSince >= WRITE_AGE.toNanos());
   }
 
+  /**
+   * Starts a flush. If the log's disk hangs, a small flush is postponed by {@link #WRITE_AGE}, so
+   * that the learner goes on serving from memory.
+   */
   @Override
-  public void write() {
-    startFlush(false);
+  public synchronized void write() {
+    if (unflushedBytes >= WRITE_BYTES) {
+      startFlush(false);
+    } else if (isReadySoon()) {
+      startFlushNow(false);
+    } else {
+      unflushedSince = nanoTime.getAsLong();
+    }
+  }
+
+  private boolean isReadySoon() {
+    try {
+      beforeFlush.get().get(POSTPONE_AFTER_MILLIS, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (TimeoutException | ExecutionException e) {
+      return false;
+    }
   }
 
   @Override
@@ -221,8 +251,12 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   private synchronized void startFlush(boolean merges) {
+    beforeFlush.get().join();
+    startFlushNow(merges);
+  }
+
+  private void startFlushNow(boolean merges) {
     requireCommitted();
-    beforeFlush.run();
     queue.drain();
     database.startFlush(merges);
     unflushedBytes = 0;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -128,6 +129,31 @@ class AcceptorLogWriterTest {
     assertThat(completed).containsExactly(1L, 2L, 3L);
     assertThat(delays).containsExactly("no files", "");
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void writesAreSettledWhenTheDiskTakesOrRefusesThem() throws Exception {
+    log.lackFilesUpTo = 1;
+    write(1);
+    CompletableFuture<?> refused = writer.whenSettled();
+    boolean settledWhileHung = refused.isDone();
+    log.turns.release();
+    refused.get(10, TimeUnit.SECONDS);
+    List<Long> completedWhenRefused = List.copyOf(completed);
+    log.turns.release();
+    awaitDurable();
+
+    write(2);
+    CompletableFuture<?> taken = writer.whenSettled();
+    settledWhileHung |= taken.isDone();
+    log.turns.release();
+    taken.get(10, TimeUnit.SECONDS);
+
+    assertThat(settledWhileHung).isFalse();
+    assertThat(completedWhenRefused).isEmpty();
+    assertThat(completed).containsExactly(1L, 2L);
+    writer.close();
+    assertThat(writer.whenSettled()).isDone();
   }
 
   @Test
