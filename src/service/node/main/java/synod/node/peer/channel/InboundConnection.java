@@ -146,7 +146,9 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     Optional<String> refusal = channels.refusal(hello);
     if (refusal.isPresent()) {
       // A peer of this cluster may know a later epoch, which this node is about to learn.
-      if (!hello.cluster().equals(channels.local().clusterId())) {
+      // A node with an empty disk has no cluster yet, and is probably about to join the caller's.
+      String cluster = channels.local().clusterId();
+      if (!cluster.isEmpty() && !hello.cluster().equals(cluster)) {
         channels.local().refused(hello.from(), refusal.get());
       }
       refuse(context, refusal.get());

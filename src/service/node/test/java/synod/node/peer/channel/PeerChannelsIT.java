@@ -191,6 +191,18 @@ class PeerChannelsIT {
   }
 
   @Test
+  void aNodeWithoutAClusterRefusesAChannelWithoutAWarning() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    b.cluster = "";
+
+    try (Socket socket = b.call(a.channels.hello("b").toBytes())) {
+      assertThat(TestPeer.refusal(socket)).isNotEmpty();
+    }
+    assertThat(b.refusals).isEmpty();
+  }
+
+  @Test
   void aPeerWithoutACommonProtocolVersionIsRefusedWithBothRanges() throws IOException {
     TestPeer b = peer("b");
     for (ProtocolRange range : List.of(new ProtocolRange(8, 9), new ProtocolRange(100, 101))) {
