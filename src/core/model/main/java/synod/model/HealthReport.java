@@ -46,7 +46,7 @@ public final class HealthReport {
     return leader;
   }
 
-  /** Returns how many more voters may fail without an outage. */
+  /** Returns how many more members may fail, whichever they are, without an outage. */
   public int failuresTolerated() {
     return failuresTolerated;
   }

@@ -55,8 +55,9 @@ export function summarize(model) {
   if (overQuota.length > 0) {
     return ['degraded', 'Puts are refused.', `The disk quota is exceeded on ${list(overQuota)}. Reads and deletes still work.`];
   }
-  // If the leader's node fails next, its successor needs a quorum of promises.
-  const spare = up.length - Math.max(phase1, phase2);
+  // If the leader's node fails next, its successor needs a quorum of promises, a proposer and a learner.
+  const successors = model.config.nodes.filter(({ name }) => name !== leader.node && ['proposer', 'learner'].every((role) => model.role(name, role).state === 'up'));
+  const spare = Math.min(up.length - Math.max(phase1, phase2), successors.length);
   const more = down.length > 0 ? ' more' : '';
   const tolerance = unknown.length > 0 ? missing
     : spare <= 0 ? `One${more} failure will block writes.` : `The cluster can tolerate ${spare}${more} failure${spare > 1 ? 's' : ''}.`;

@@ -108,7 +108,7 @@ public final class StatusCommand extends StoreCommand {
     return details;
   }
 
-  /** Describes how many more acceptors may fail; empty if not all nodes were queried. */
+  /** Describes how many more members may fail; empty if not all nodes were queried. */
   private static Optional<String> tolerance(List<NodeAnswer<StatusJson>> answers) {
     List<StatusJson> statuses = statuses(answers);
     Optional<StatusJson.Config> config =
@@ -134,15 +134,23 @@ public final class StatusCommand extends StoreCommand {
               : ", and no data is lost";
       return Optional.of(present + "Writes are blocked until a quorum votes" + outlook);
     }
-    return Optional.of(present + ClusterHealth.tolerance((int) up - needed));
+    int proposers =
+        (int)
+            statuses.stream()
+                .filter(status -> isUp(status, "proposer") && isUp(status, "learner"))
+                .count();
+    return Optional.of(present + ClusterHealth.tolerance((int) up - needed, proposers));
+  }
+
+  private static boolean isUp(StatusJson status, String role) {
+    RoleJson found = status.roles().get(role);
+    return found != null && found.state().equals("up");
   }
 
   private static boolean votes(StatusJson status) {
-    RoleJson acceptor = status.roles().get("acceptor");
     // A newly joined node runs its acceptor before it becomes a voter.
     return status.config().acceptors().contains(status.node())
-        && acceptor != null
-        && acceptor.state().equals("up")
+        && isUp(status, "acceptor")
         && !lacksData(status);
   }
 

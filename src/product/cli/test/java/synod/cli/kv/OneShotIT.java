@@ -693,7 +693,8 @@ class OneShotIT {
   @Test
   void statusSaysHowManyAcceptorsMayStillFail() throws IOException {
     String status =
-        "{\"node\":\"%s\",\"ready\":true,\"roles\":{\"acceptor\":{\"state\":\"up\"}},\"config\":{\"nodes\":[{},{},{}],"
+        "{\"node\":\"%s\",\"ready\":true,\"roles\":{\"acceptor\":{\"state\":\"up\"},"
+            + "\"proposer\":{\"state\":\"up\"},\"learner\":{\"state\":\"up\"}},\"config\":{\"nodes\":[{},{},{}],"
             + "\"acceptors\":[\"n1\",\"n2\",\"n3\"],\"quorums\":{\"phase1\":2,\"phase2\":2}}}";
     Reply up = Reply.of(StatusJson.class, status.formatted("n1"));
     String two = node(up).address() + "," + node(up).address();

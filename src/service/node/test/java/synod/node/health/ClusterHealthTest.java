@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import synod.node.state.NodeCondition.Backup;
 import synod.node.state.NodeCondition.Software;
 import synod.node.state.NodeCondition.Space;
 import synod.paxos.Ballot;
+import synod.paxos.Role;
 
 class ClusterHealthTest {
   private static final Members FIVE =
@@ -100,6 +102,22 @@ class ClusterHealthTest {
   void allVoteAndTheFirstLeads() {
     FIVE.nodes().forEach(node -> answering.put(node.name(), new Reporter()));
     node("n1").leads = true;
+  }
+
+  @Test
+  void theToleratedFailuresLeaveAProposer() {
+    Set<Role> withoutProposer = Set.of(Role.ACCEPTOR, Role.LEARNER, Role.GATEWAY);
+    List<Member> nodes =
+        FIVE.nodes().stream()
+            .map(node -> node.name().matches("n[12]") ? node : node.withRoles(withoutProposer))
+            .toList();
+    members = Members.founding("cluster", "", nodes, FIVE.quorums(), FIVE.votes());
+    assertThat(health().summary())
+        .endsWith("It can tolerate 1 more failure, because only 2 of the members can lead.");
+
+    answering.remove("n2");
+    assertThat(health().failuresTolerated()).isZero();
+    assertThat(stoppable()).doesNotContain("n1");
   }
 
   @Test
