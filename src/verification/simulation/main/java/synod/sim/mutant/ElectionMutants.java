@@ -71,6 +71,20 @@ final class ElectionMutants {
     }
   }
 
+  /** A leader does not notice that its stopped learner has slots that all other learners lack. */
+  static final class LeadsWithoutItsLearner implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (role != Role.PROPOSER
+          || !node.isLeading()
+          || from.equals(node.name())
+          || !(message instanceof Message.Progress)) {
+        core.accept(from, message);
+      }
+    }
+  }
+
   /** A leader keeps sending heartbeats although it receives no responses. */
   static final class LeadsDeaf implements Mutant {
     @Override
