@@ -123,6 +123,23 @@ record EtcdData(Path directory) {
         .orElseGet(() -> Files.exists(restored()) || EtcdDirectory.exists(directory));
   }
 
+  /**
+   * Refuses to force a cluster from a directory without a cluster's data. A lost disk takes the
+   * {@link #forcedMarker} with it, so a leftover flag would create an empty store beside the
+   * running cluster.
+   */
+  void requireDataToForce() {
+    boolean wasMember =
+        identity().map(stored -> stored.membership().isFormed()).orElseGet(this::hasNodeData);
+    if (!wasMember && !awaitsFormation()) {
+      throw new CommandFailedException(
+          "--force-new-cluster needs this member's data, but --data-dir "
+              + directory
+              + " has none. To join the other members, remove the flag."
+              + " If they have lost their quorum permanently, use the flag on a member that has data.");
+    }
+  }
+
   Path forcedMarker() {
     return directory.resolve("_forced");
   }

@@ -75,6 +75,16 @@ final class EtcdSettings {
     clientUrls = urls("listen-client-urls", CLIENT_URL);
     peerUrl = choosePeerUrl();
     readMembers();
+    data().requireSupportedFormat();
+    boolean joins = flags.choice("initial-cluster-state", "new", "existing").equals("existing");
+    if (isForced() && (joins || members.size() > 1)) {
+      data().requireDataToForce();
+    }
+    // Once the forced cluster has formed, the node needs the listed members to repair its disk.
+    boolean formsAlone = isForced() && (!data().wasForced() || data().awaitsFormation());
+    if (formsAlone) {
+      members.keySet().retainAll(Set.of(name));
+    }
     boolean httpIsSeparate = flags.text("listen-client-http-urls").isPresent();
     listen("listen-client-urls", clientUrls, httpIsSeparate ? Set.of(Service.GRPC) : Listener.ALL);
     listen("listen-client-http-urls", Set.of(Service.JSON, Service.SYNOD_HTTP));
@@ -84,14 +94,12 @@ final class EtcdSettings {
             flags,
             List.copyOf(listeners.keySet()),
             Stream.concat(Stream.of(peerUrl), members.values().stream()).toList());
-    data().requireSupportedFormat();
     cluster =
         new EtcdCluster(
             data(),
             name,
             members,
-            flags.choice("initial-cluster-state", "new", "existing").equals("existing")
-                && !isForced(),
+            joins && !formsAlone,
             flags.list(ADVERTISED).stream().findFirst().map(url -> url(ADVERTISED, url)),
             clientUrls.get(0).getPort());
   }
@@ -180,9 +188,6 @@ final class EtcdSettings {
               + name
               + ": it has "
               + String.join(", ", members.keySet()));
-    }
-    if (isForced()) {
-      members.keySet().retainAll(Set.of(name));
     }
   }
 

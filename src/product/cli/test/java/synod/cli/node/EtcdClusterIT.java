@@ -146,6 +146,29 @@ class EtcdClusterIT {
   }
 
   @Test
+  void aMemberWithoutDataIsNotForcedOutOfItsCluster() {
+    String both =
+        "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
+            .formatted(a.akka(), b.akka());
+    assertForcingIsRefused(both);
+    assertForcingIsRefused("--initial-cluster-state=existing");
+    assertThat(directory).isEmptyDirectory();
+
+    // The marker has survived the node's own directory.
+    settings("a", a, "--force-new-cluster").config();
+    assertForcingIsRefused(both);
+
+    // A start that has not reached the other member leaves an identity, but no data.
+    launch(settings("a", a, both)).close();
+    assertForcingIsRefused(both);
+  }
+
+  private void assertForcingIsRefused(String flag) {
+    assertThatThrownBy(() -> settings("a", a, "--force-new-cluster", flag).config())
+        .hasMessageContainingAll("needs this member's data", "remove the flag");
+  }
+
+  @Test
   void aPortInUseIsNamedWithItsFlag() throws Exception {
     InetAddress loopback = InetAddress.getByName("127.0.0.1");
     EtcdSettings settings = settings("a", a);
@@ -196,6 +219,9 @@ class EtcdClusterIT {
     }
     String forced = Identity.read(data).clusterId().orElseThrow();
     start(settings("a", a, "--force-new-cluster")).close();
+    assertThat(settings("a", a, both, "--force-new-cluster").cluster().members())
+        .as("a leftover flag does not hide the members that a repair needs")
+        .containsOnlyKeys("a", "b");
     assertThat(Identity.read(data).membership().ignored()).containsExactly(original, forced);
   }
 
