@@ -14,6 +14,10 @@ import synod.node.state.AccessKnowledge;
  * data. Thread-safe.
  */
 record AnswerPermissions(AccessKnowledge knowledge) {
+  /** A refusal would deny the write, and a result without the value would deny the old key. */
+  private static final Outcome PREVIOUS_WITHHELD =
+      new Outcome.Unknown("the write was applied, but the user may not read its previous value");
+
   Outcome checked(Principal client, Query query, Outcome outcome) {
     AccessControl access = knowledge.latest();
     NotPermittedException.require(access.judge(client, query));
@@ -35,9 +39,13 @@ record AnswerPermissions(AccessKnowledge knowledge) {
       if (written.result() instanceof Result.NotPermitted refusal) {
         throw new NotPermittedException(refusal.verdict());
       }
-      if (written.result() instanceof Result.Applied applied && applied.previous() != null) {
-        // The result may belong to another user's command in the same session.
-        requireReadable(client, List.of(applied.previous().key()));
+      // The permission may have been revoked since the write, or the result may belong to another
+      // user's command in the same session.
+      if (written.result() instanceof Result.Applied applied
+          && applied.previous() != null
+          && knowledge.latest().judge(client, KeyRange.of(applied.previous().key()), false)
+              != AccessControl.Verdict.ALLOWED) {
+        return PREVIOUS_WITHHELD;
       }
     }
     return outcome;

@@ -232,7 +232,10 @@ public final class Requests {
     return permissions.checked(client, query, outcome);
   }
 
-  /** Like {@link #checked(Principal, Query, Outcome)}, for a write with its previous value. */
+  /**
+   * Returns the outcome of a write, or an unknown outcome if the client may not read its previous
+   * value. An applied write is never refused.
+   */
   public Outcome checked(Principal client, Outcome outcome) {
     return permissions.checked(client, outcome);
   }

@@ -10,6 +10,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import synod.concurrent.Causes;
 import synod.etcd.messages.CompactionRequest;
 import synod.etcd.messages.CompactionResponse;
 import synod.etcd.messages.DeleteRangeRequest;
@@ -43,6 +44,7 @@ import synod.server.SharedResources;
 import synod.server.SliceSink;
 import synod.server.read.CompactRevision;
 import synod.server.read.Slices;
+import synod.server.read.ViewLostException;
 import synod.store.ReadView;
 import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.TransactionPath;
@@ -335,7 +337,14 @@ public final class KvService {
             () -> submit(new Command.Transact(transaction), call),
             outcome -> asked.outcome(Outcomes.result(outcome)),
             (outcome, keys) -> response(transaction, outcome, keys, encode),
-            receiver);
+            receiver)
+        // The write may have been applied, which only a timeout conveys to etcd's clients.
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    Causes.unwrap(failure) instanceof ViewLostException
+                        ? EtcdError.TIMED_OUT
+                        : failure));
   }
 
   /** Builds the response. Permissions were already checked against the state that was read. */
