@@ -359,6 +359,8 @@ class EtcdServerIT {
         .containsExactly("http://127.0.0.2:25599");
     assertThat(moved(self, self.getPeerURLs(0))).isEqualTo(self);
 
+    assertThat(refusal(() -> moved(self, "https://127.0.0.2:25599")))
+        .contains("INVALID_ARGUMENT", "must begin with http://", "stop all members");
     assertThat(refusal(() -> moved(self, "nowhere")))
         .isEqualTo("INVALID_ARGUMENT: etcdserver: given member URLs are invalid");
     assertThat(
@@ -398,6 +400,16 @@ class EtcdServerIT {
     assertThat(again.getIsLearner()).isTrue();
     assertThat(again.getID()).isNotEqualTo(added.getID());
     remove(again);
+  }
+
+  @Test
+  void aMemberIsNotAddedWithUrlsThatTheClusterCannotUse() {
+    MemberAddRequest.Builder request = MemberAddRequest.newBuilder();
+    request.addPeerURLs("https://127.0.0.4:2380");
+    assertThat(refusal(() -> add(request.build()))).contains("must begin with http://");
+
+    request.setPeerURLs(0, "http://127.0.0.4:2380").addPeerURLs("http://127.0.0.5:2380");
+    assertThat(refusal(() -> add(request.build()))).contains("only one peer URL");
   }
 
   private static MemberAddResponse add(MemberAddRequest request) {

@@ -56,7 +56,8 @@ public final class TlsFlags {
     return values;
   }
 
-  private boolean peersUseTls() {
+  /** Whether all connections to peers use TLS. Otherwise none does. */
+  public boolean peersUseTls() {
     return peerUrls.stream().anyMatch(url -> url.getScheme().equals("https"));
   }
 

@@ -221,6 +221,20 @@ final class EtcdSettings {
     if (flags.list("listen-peer-urls").size() > 1) {
       warnings.add("Of --listen-peer-urls, only " + peerUrl + " is used.");
     }
+    if (flags.list(ADVERTISED).size() > 1) {
+      warnings.add("Of --" + ADVERTISED + ", only the first URL is used.");
+    }
+    List<String> listed = flags.list("initial-cluster");
+    if (listed.stream().map(each -> each.split("=", 2)[0]).distinct().count() < listed.size()) {
+      warnings.add("Of --initial-cluster, only the first URL of each member is used.");
+    }
+    if (Stream.concat(members.values().stream(), cluster.advertised().stream())
+        .anyMatch(url -> !url.getScheme().equals(peerUrl.getScheme()))) {
+      warnings.add(
+          "The peer URLs mix http and https, but this member reaches only members that use "
+              + (tls.peersUseTls() ? "https" : "http")
+              + ". See \"Change peer TLS\" in docs/etcd.md.");
+    }
     if (flags.number("max-request-bytes").orElse(0L) > RequestLimits.HIGHEST.maxBytes()) {
       warnings.add("--max-request-bytes is lowered to its maximum, 32 MiB.");
     }

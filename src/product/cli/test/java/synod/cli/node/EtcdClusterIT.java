@@ -263,6 +263,16 @@ class EtcdClusterIT {
   }
 
   @Test
+  void peerUrlsThatHaveNoEffectAreReported() {
+    assertThat(settings("a", a, "--initial-cluster=a=http://a:1,a=http://a:2").warnings())
+        .containsExactly("Of --initial-cluster, only the first URL of each member is used.");
+    assertThat(settings("a", a, "--initial-advertise-peer-urls=http://a:1,http://a:2").warnings())
+        .containsExactly("Of --initial-advertise-peer-urls, only the first URL is used.");
+    assertThat(settings("a", a, "--initial-cluster=a=http://a:1,b=https://b:1").warnings())
+        .anyMatch(warning -> warning.contains("reaches only members that use https"));
+  }
+
+  @Test
   void theFlagForWitnessesIsRefused() {
     assertThatThrownBy(() -> settings("a", a, "--witnesses=a"))
         .hasMessageContaining("Witnesses were removed");
