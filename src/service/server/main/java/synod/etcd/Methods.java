@@ -156,7 +156,7 @@ final class Methods {
 
   private static void addMaintenance(MethodTable table, MaintenanceService node) {
     table.unary("kv/compaction", CompactionRequest.getDefaultInstance(), COMPACT, node::compact);
-    table.unary("maintenance/status", StatusRequest.getDefaultInstance(), INSPECT, node::status);
+    table.unary("maintenance/status", StatusRequest.getDefaultInstance(), DISCOVER, node::status);
     table.add(
         "maintenance/alarm",
         Method.single(

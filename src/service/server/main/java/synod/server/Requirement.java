@@ -17,9 +17,9 @@ public enum Requirement {
   WATCH(Level.UNAUTHENTICATED, Permission.READ),
   READ_KEYS(Level.USER, Permission.READ),
   WRITE_KEYS(Level.USER, Permission.WRITE),
-  /** For reading members, alarms, and the caller's own user and roles. */
+  /** For reading members, alarms, etcd's endpoint status, and the caller's own user and roles. */
   DISCOVER(Level.USER, Permission.READ),
-  /** For reading status, hashes, events, sessions and log levels. */
+  /** For reading Synod's status, hashes, events, sessions and log levels. */
   INSPECT(Level.ROOT, Permission.READ),
   COMPACT(Level.ROOT, Permission.WRITE),
   ADMIN(Level.ROOT, Permission.ADMIN),
