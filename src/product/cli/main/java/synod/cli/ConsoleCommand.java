@@ -148,9 +148,8 @@ public final class ConsoleCommand implements Callable<Integer> {
     LineRunner runner = new LineRunner(access, printed, complain, List::of);
     PipedPuts puts = new PipedPuts(access::sharedClient, printed, complain, runner::run);
     List<Integer> exitCodes = new ArrayList<>();
-    for (String read = lines.readLine();
-        read != null && !runner.isOver();
-        read = lines.readLine()) {
+    String read;
+    while (!runner.isOver() && (read = lines.readLine()) != null) {
       // Files that were concatenated have a mark at the start of each.
       String line = ByteOrderMark.strip(read);
       if (echo) {

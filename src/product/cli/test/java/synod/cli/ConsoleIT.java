@@ -258,6 +258,17 @@ class ConsoleIT {
   }
 
   @Test
+  void exitEndsTheConsoleWhileItsPipeStaysOpen() throws IOException {
+    Path file = clusterFile(open(RemoteGateway.store()).port());
+    PipedOutputStream typed = open(new PipedOutputStream());
+    Streams streams = new Streams(new PipedInputStream(typed), out, Streams.Format.RAW);
+    typed.write("exit\n".getBytes(UTF_8));
+    CommandLine console = Main.commandLineFor(streams, "console");
+
+    assertThat(console.execute("console", "--cluster", file.toString())).isZero();
+  }
+
+  @Test
   void theConsoleReportsAFailover() throws Exception {
     RemoteGateway first = open(RemoteGateway.store());
     RemoteGateway second = open(RemoteGateway.store());
