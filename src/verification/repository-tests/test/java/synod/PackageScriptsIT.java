@@ -222,6 +222,15 @@ class PackageScriptsIT {
   }
 
   @Test
+  void deployRefusesTheBashOfMacOs() throws Exception {
+    String deploy = unpacked.resolve("scripts/deploy").toString();
+    String asOldBash = "BASH_VERSION=3.2.57; source \"$0\" hosts.txt status";
+
+    assertThat(run(new ProcessBuilder("bash", "-c", asOldBash, deploy), 1))
+        .contains("needs bash 4 or newer, but this is 3.2.57");
+  }
+
+  @Test
   void shellCheckFindsNothing() throws Exception {
     assumeTrue(
         new ProcessBuilder("sh", "-c", "command -v shellcheck").start().waitFor() == 0,
