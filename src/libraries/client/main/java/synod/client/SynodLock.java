@@ -38,9 +38,9 @@ import synod.client.exception.RefusedException;
  * interrupted or throws withdraws its request in the background, and releases the lock if it was
  * granted at the same moment. Waiting continues through outages of the store. A {@link
  * RefusedException} is thrown if the client is closed or the store rejects the request, for example
- * for lack of permission. Calls that do not wait also throw it if the store is unavailable.
- * During an outage, {@link #tryLock()} and any call with a timeout of zero can therefore take the
- * client's request timeout.
+ * for lack of permission. Calls that do not wait also throw it if the store is unavailable. During
+ * an outage, {@link #tryLock()} and any call with a timeout of zero can therefore take the client's
+ * request timeout.
  *
  * <p>Without contention, acquiring and releasing take one round trip each, plus one to grant a
  * lease if the client has no spare lease. Thread-safe.
