@@ -249,6 +249,17 @@ class AkkaTransportIT {
     }
   }
 
+  @Test
+  void aNodeIsReachedAlthoughItSpellsItsHostDifferently() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA)) {
+      cluster.spellHosts("n2", "localhost");
+      awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
+
+      assertThat(route(cluster, "n1", "n2").acceptor()).contains("@localhost:");
+      assertThat(route(cluster, "n2", "n1").acceptor()).contains("@127.0.0.1:");
+    }
+  }
+
   private static Message prepare(long epoch, long round) {
     return new Message.Prepare(new Ballot(epoch, round, "n1", 1), 1);
   }

@@ -167,6 +167,12 @@ public final class TestCluster implements AutoCloseable {
     configs.put(name, ConfigFactory.parseString(overrides).withFallback(config));
   }
 
+  /** Makes one node's configuration use another name for the host of all nodes. */
+  void spellHosts(String name, String host) {
+    String nodes = config.getValue("synod.cluster.nodes").render(ConfigRenderOptions.concise());
+    configure(name, "synod.cluster.nodes = " + nodes.replace("127.0.0.1", host));
+  }
+
   /**
    * Makes a node's cluster file list only the first nodes. If the node was started with that file,
    * it reads it again.

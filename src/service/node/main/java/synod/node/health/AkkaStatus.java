@@ -25,7 +25,8 @@ public record AkkaStatus(
 
   /** What to do about a lasting fallback to the peer channel. */
   public static final String REMEDY =
-      "Requests are not affected. Check that all nodes can reach each other's akka-port."
+      "Requests are not affected. If a node calls itself by a host that the other nodes cannot reach, correct that host in its cluster.conf, and restart it."
+          + " Otherwise, check that all nodes can reach each other's akka-port."
           + " Then restart the nodes that are quarantined or have been removed from the Akka cluster, one at a time.";
 
   /**

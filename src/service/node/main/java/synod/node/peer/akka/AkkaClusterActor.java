@@ -156,7 +156,7 @@ final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Command> 
     if (summary.get().stopping()) {
       return this;
     }
-    if (AkkaPeer.all(node, routes.channels()).stream()
+    if (AkkaPeer.addressable(node, routes.channels()).stream()
         .anyMatch(peer -> routes.routeTo(peer.name()) == null)) {
       AkkaSockets.resumeAccepting(getContext().getSystem());
     }
@@ -190,7 +190,7 @@ final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Command> 
     }
     List<String> seeds = node.config().seedNodes();
     List<AkkaPeer> joined =
-        AkkaPeer.all(node, routes.channels()).stream().filter(AkkaPeer::hasJoined).toList();
+        AkkaPeer.addressable(node, routes.channels()).stream().filter(AkkaPeer::hasJoined).toList();
     List<AkkaPeer> joinedSeeds =
         joined.stream().filter(peer -> seeds.contains(peer.name())).toList();
     List<AkkaPeer> through = joinedSeeds.isEmpty() ? joined : joinedSeeds;

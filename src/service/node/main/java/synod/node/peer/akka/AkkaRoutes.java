@@ -119,7 +119,7 @@ final class AkkaRoutes implements PeerTickets {
   @Override
   public long issuedBy(String host, int port) {
     Address address = new Address("akka", node.config().clusterName(), host, port);
-    return AkkaPeer.all(node, channels).stream()
+    return AkkaPeer.addressable(node, channels).stream()
         .filter(peer -> peer.address().equals(address))
         .mapToLong(AkkaPeer::ticket)
         .findFirst()

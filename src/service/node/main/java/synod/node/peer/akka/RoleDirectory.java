@@ -123,7 +123,7 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
 
   /** Anyone can register a directory, so a ticket goes only to the address of its issuer. */
   private Behavior<Command> onAsk() {
-    List<AkkaPeer> peers = AkkaPeer.all(node, routes.channels());
+    List<AkkaPeer> peers = AkkaPeer.addressable(node, routes.channels());
     List<Long> tickets = peers.stream().map(AkkaPeer::ticket).toList();
     missingSince.keySet().retainAll(tickets);
     unlisted.keySet().retainAll(tickets);

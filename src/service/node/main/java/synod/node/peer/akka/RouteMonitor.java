@@ -22,7 +22,7 @@ import synod.paxos.Role;
 
 /**
  * Publishes each peer's route in the node's status, and reports a fallback to the channel once it
- * has lasted. Used only by the {@link AkkaClusterActor}.
+ * has lasted, or at once if a wrong host causes it. Used only by the {@link AkkaClusterActor}.
  */
 final class RouteMonitor {
   private static final Log LOG = Log.of(RouteMonitor.class);
@@ -71,16 +71,17 @@ final class RouteMonitor {
         continue;
       }
       long began = fallbackSince.getOrDefault(peer.ticket(), node.now());
-      String reason = whyNoRoute(stage, peer, node.now() - began);
+      Optional<String> wrongHost = peer.whyUnaddressable(node.name(), node.config().self().host());
+      String reason = wrongHost.orElseGet(() -> whyNoRoute(stage, peer, node.now() - began));
       shown.put(peer.name(), AkkaStatus.Route.channel(reason));
       since.put(peer.ticket(), began);
-      if (node.now() - began >= LASTING.toNanos()) {
+      if (wrongHost.isPresent() || node.now() - began >= LASTING.toNanos()) {
         lasting.put(peer.name(), reason);
       }
     }
     fallbackSince = since;
     SortedMap<String, String> news = new TreeMap<>(lasting);
-    news.entrySet().removeAll(logged.entrySet());
+    news.values().removeAll(logged.values());
     if (!news.isEmpty()) {
       LOG.warn("{} {}. {}", node.name(), describe(news), AkkaStatus.REMEDY);
     }
@@ -112,6 +113,8 @@ final class RouteMonitor {
     } else if (needsCluster && !peer.hasJoined()) {
       return peer.name() + " is not in the Akka cluster";
     }
-    return peer.address() + " does not answer or is quarantined";
+    return peer.address()
+        + " does not answer or is quarantined"
+        + peer.otherSpelling().map(hosts -> ", and " + hosts).orElse("");
   }
 }
