@@ -101,7 +101,7 @@ public final class EtcdCommand implements Runnable {
     settings.warnings().forEach(log::warn);
     settings.checkClientPorts();
     Config config = settings.config();
-    NodeConfig node = ConfigReader.read(config, settings.cluster().node());
+    NodeConfig node = ConfigReader.read(config, settings.cluster().node(), log::warn);
     EtcdOptions options = settings.options();
     settings.data().assignTo(node);
     NodeProcess.run(

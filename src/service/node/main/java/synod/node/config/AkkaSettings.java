@@ -2,6 +2,7 @@ package synod.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,10 @@ public final class AkkaSettings {
   private static final String BIND = "akka.remote.artery.bind";
   private static final String SEEDS = "akka.cluster.seed-nodes";
   private static final String ROLES = "akka.cluster.roles";
+  private static final String PROVIDER = "akka.actor.provider";
+  private static final String ARTERY_TRANSPORT = "akka.remote.artery.transport";
+  private static final String DRAIN_TIMEOUT =
+      "akka.coordinated-shutdown.phases.before-service-unbind.timeout";
 
   private AkkaSettings() {}
 
@@ -38,7 +43,7 @@ public final class AkkaSettings {
   }
 
   /** Reports invalid settings, and settings of Akka that Synod would otherwise override. */
-  static void check(Settings settings, Config config) {
+  static void check(Settings settings, Config config, boolean hasTls) {
     settings.text(TRANSPORT, Pattern.compile("akka|direct"), "akka or direct");
     settings.integer(LISTEN_PORT, 0, 65535);
     for (String bind : List.of(BIND + ".hostname", BIND + ".port")) {
@@ -48,6 +53,21 @@ public final class AkkaSettings {
     }
     if (isSet(config, SEEDS)) {
       settings.problem(SEEDS, "is not configurable: name the nodes in synod.cluster.seed-nodes");
+    }
+    if (config.hasPath(ROLES) && config.getValue(ROLES).valueType() != ConfigValueType.LIST) {
+      // Akka does not start if a system property has another type than the derived list.
+      settings.problem(ROLES, "is not configurable: set the node's roles in synod.cluster.nodes");
+    } else {
+      settings.warnIfGiven(ROLES, "has no effect: set the node's roles in synod.cluster.nodes");
+    }
+    settings.warnIfGiven(
+        CANONICAL + ".hostname", "has no effect: set the node's host in synod.cluster.nodes");
+    settings.warnIfGiven(
+        CANONICAL + ".port", "has no effect: set the node's akka-port in synod.cluster.nodes");
+    settings.warnIfGiven(PROVIDER, "has no effect: use " + TRANSPORT);
+    settings.warnIfGiven(DRAIN_TIMEOUT, "has no effect: use synod.timing.drain-time");
+    if (hasTls) {
+      settings.warnIfGiven(ARTERY_TRANSPORT, "has no effect with synod.security.tls: remove it");
     }
   }
 
@@ -60,10 +80,8 @@ public final class AkkaSettings {
    */
   static Config derive(Config config, NodeConfig node, int akkaPort) {
     Map<String, Object> derived = new HashMap<>();
-    derived.put(
-        "akka.coordinated-shutdown.phases.before-service-unbind.timeout",
-        node.timing().drainTime().plus(NodeConfig.SHUTDOWN_STEP_TIMEOUT));
-    derived.put("akka.actor.provider", usesAkka(config) ? "cluster" : "local");
+    derived.put(DRAIN_TIMEOUT, node.timing().drainTime().plus(NodeConfig.SHUTDOWN_STEP_TIMEOUT));
+    derived.put(PROVIDER, usesAkka(config) ? "cluster" : "local");
     if (usesAkka(config)) {
       Member self = node.self();
       int listenPort = config.getInt(LISTEN_PORT);
@@ -74,7 +92,7 @@ public final class AkkaSettings {
       derived.put(ROLES, self.roles().stream().map(Role::label).sorted().toList());
       derived.put(ConfigReader.FINGERPRINT, node.fingerprint());
       if (node.security().tls().isPresent()) {
-        derived.put("akka.remote.artery.transport", "tls-tcp");
+        derived.put(ARTERY_TRANSPORT, "tls-tcp");
       }
     }
     return ConfigFactory.parseMap(derived, "derived from synod").withFallback(config);

@@ -126,12 +126,12 @@ public record ConfigFiles(
         .withFallback(ConfigFactory.defaultReferenceUnresolved());
   }
 
-  /**
-   * Returns only the {@code synod} system properties, because an application's Akka properties are
-   * meant for its own actor system.
-   */
+  /** Returns the system properties that a node uses, or names in a warning. */
   private static Config systemProperties() {
-    return ConfigFactory.defaultOverrides().withOnlyPath("synod");
+    Config all = ConfigFactory.defaultOverrides();
+    return all.withOnlyPath("synod")
+        .withFallback(all.withOnlyPath("akka"))
+        .withFallback(all.withOnlyPath("config"));
   }
 
   /**

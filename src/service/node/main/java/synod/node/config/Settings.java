@@ -70,6 +70,13 @@ final class Settings {
     problems.add(prefix + path + ": " + what + where(path));
   }
 
+  /** Warns about a setting, unless it is absent or comes from the defaults in a jar. */
+  void warnIfGiven(String path, String what) {
+    if (value(path).filter(value -> value.origin().resource() == null).isPresent()) {
+      warnings.add(prefix + path + ": " + what + where(path));
+    }
+  }
+
   /** Whether no problem has been reported for any of these settings. */
   boolean valid(String... paths) {
     return Set.of(paths).stream().noneMatch(bad::contains);

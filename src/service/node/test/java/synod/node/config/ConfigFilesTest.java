@@ -113,7 +113,7 @@ class ConfigFilesTest {
     Config application =
         ConfigFactory.parseString(
             """
-            akka { actor.provider = remote, cluster.downing-provider-class = other, loglevel = DEBUG }
+            akka { actor.provider = remote, cluster.downing-provider-class = other, loglevel = OFF }
             other = 1
             synod { limits.max-txn-ops = 7, cluster.name = mine }
             """);
@@ -122,7 +122,7 @@ class ConfigFilesTest {
 
     assertThat(config.getString("akka.actor.provider")).isEqualTo("local");
     assertThat(config.getString("akka.cluster.downing-provider-class")).isEmpty();
-    assertThat(config.getString("akka.loglevel")).isEqualTo("INFO");
+    assertThat(config.getString("akka.loglevel")).isEqualTo("DEBUG");
     assertThat(config.hasPath("other")).isFalse();
     assertThat(config.getInt("synod.limits.max-txn-ops")).isEqualTo(7);
     assertThat(config.getString("synod.cluster.name")).isEqualTo("mine");
