@@ -135,7 +135,7 @@ final class Admission {
     } else if (learner.state() == RoleState.FAILED) {
       return Optional.of("the learner of this node has stopped permanently: " + learner.detail());
     }
-    return learner.lacksStorage()
+    return learner.waitsAfterFailure()
         ? Optional.of("the learner of this node has to wait: " + learner.detail())
         : Optional.empty();
   }

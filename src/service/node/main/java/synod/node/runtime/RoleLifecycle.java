@@ -23,12 +23,26 @@ import synod.storage.file.TransientStorageFailure;
  * the node's facts and events whether the role is up. Thread-safe.
  */
 public final class RoleLifecycle {
+  /** The downtime after the second unexpected failure in a row. Each further failure doubles it. */
+  private static final Duration BACKOFF_MIN = Duration.ofMillis(100);
+
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
+
+  /** A failure that comes this long after the previous failure's downtime is not a repetition. */
+  private static final Duration BACKOFF_RESET = Duration.ofSeconds(10);
+
   private final NodeContext node;
   private final Role role;
   private final RoleRef<? super RoleMessage> address;
   private final Publisher<Map<Role, RoleStatus>> statuses;
 
   private long lives;
+
+  /** The downtime after the latest unexpected failure, in nanoseconds. */
+  private long backoffNanos;
+
+  /** The time of the latest unexpected failure; null if there has been none. */
+  private @Nullable Long failedAt;
 
   /** The end of the downtime that the next life has to wait for; null if there is none. */
   private @Nullable Long downUntil;
@@ -70,6 +84,17 @@ public final class RoleLifecycle {
   private synchronized long stayDown(Duration downtime) {
     downUntil = node.now() + downtime.toNanos();
     return node.wallMillis() + downtime.toMillis();
+  }
+
+  /** Counts an unexpected failure, and returns its downtime, which is zero for a single failure. */
+  private synchronized Duration nextBackoff() {
+    long now = node.now();
+    boolean isRepeated =
+        failedAt != null && now - failedAt < backoffNanos + BACKOFF_RESET.toNanos();
+    long longer = Math.max(BACKOFF_MIN.toNanos(), 2 * backoffNanos);
+    backoffNanos = isRepeated ? Math.min(longer, BACKOFF_MAX.toNanos()) : 0;
+    failedAt = now;
+    return Duration.ofNanos(backoffNanos);
   }
 
   /** Ends the downtime of a stopped role early. */
@@ -128,8 +153,13 @@ public final class RoleLifecycle {
     node.events().publish(new NodeEvent.RoleStopped(node.name(), role, downtime));
   }
 
+  /**
+   * Reports an unexpected failure. Repeated failures keep the role down for longer, because each
+   * restart reads the disk and logs a stack trace.
+   */
   public void failed(RuntimeException cause) {
-    failed(0, String.valueOf(cause));
+    Duration downtime = nextBackoff();
+    failed(downtime.isZero() ? 0 : stayDown(downtime), String.valueOf(cause));
   }
 
   /**

@@ -15,9 +15,10 @@ public record RoleStatus(
   public static final RoleStatus INITIAL = new RoleStatus(RoleState.RECOVERING, 0, 0, 0, "");
 
   /**
-   * Whether the role is down because its storage cannot open files, which may last indefinitely.
+   * Whether the role is down because it keeps failing or its storage cannot open files, which may
+   * last indefinitely.
    */
-  public boolean lacksStorage() {
+  public boolean waitsAfterFailure() {
     return state == RoleState.DOWN && downUntilMillis > 0 && !detail.isEmpty();
   }
 

@@ -152,7 +152,9 @@ public final class RoleLife {
 
   // The stages
 
-  /** The role was stopped by the chaos scheduler or by a shortage, and waits for the given time. */
+  /**
+   * The role was stopped by chaos, a shortage or repeated failures, and waits for the given time.
+   */
   private Behavior<RoleProtocol> down(Duration downtime) {
     timers.startSingleTimer(new RoleMessage.DowntimeOver(), downtime);
     return notRunning(
