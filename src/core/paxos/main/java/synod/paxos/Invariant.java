@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assertions that stay enabled in production. A violation stops the role before it sends anything
- * based on the invalid state.
+ * based on the invalid state, and then stops its node. Check only what a bug alone can break: the
+ * input of a client, or a message that is late or from another cluster, must be refused instead.
  */
 public final class Invariant {
   private Invariant() {}

@@ -1,6 +1,6 @@
 package synod.paxos;
 
-/** A violated safety invariant. The role that detects it stops and is never restarted. */
+/** A violated safety invariant. The role that detects it stops, and so does its node. */
 public final class InvariantViolation extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.ChildFailed;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -44,13 +45,14 @@ import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
 import synod.node.state.DiskStatus;
+import synod.paxos.InvariantViolation;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
 /**
  * The root of a node's actors. It spawns all other actors, and monitors disk usage. A role that has
  * stopped permanently is not restarted. If the learner stops permanently, the proposer is stopped
- * too.
+ * too. A violated invariant, or a failure of the membership actor, stops the whole node.
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
@@ -62,7 +64,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   interface Command {}
 
-  /** Stable storage failed. */
+  /** Stable storage failed, or refused a record that violates an invariant. */
   record StorageFailed(RuntimeException cause) implements Command {}
 
   /** Spawns the actors that need the real network. */
@@ -234,15 +236,22 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private Behavior<Command> onStorageFailed(StorageFailed failure) {
-    roles.storageLost(failure.cause());
+    if (failure.cause() instanceof InvariantViolation violation) {
+      onViolation(violation);
+    } else {
+      roles.storageLost(failure.cause());
+    }
     return this;
   }
 
   private Behavior<Command> onTerminated(Terminated ended) {
-    if (ended.getRef().equals(membership)) {
+    if (ended instanceof ChildFailed child
+        && child.getCause() instanceof InvariantViolation violation) {
+      onViolation(violation);
+      return this;
+    } else if (ended.getRef().equals(membership)) {
       // The core may wait for an effect that was lost, and only a new start rebuilds it from disk.
-      LOG.error("{} stops, because its membership actor has failed", node.name());
-      getContext().getSystem().terminate();
+      stopNode("its membership actor has failed");
       return this;
     }
     Role role = requireNonNull(roleOf.get(ended.getRef()));
@@ -259,6 +268,25 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
           .ended("it can't lead without this node's learner, which failed: " + why);
     }
     return this;
+  }
+
+  private void onViolation(InvariantViolation violation) {
+    String reason = "an invariant was violated: " + violation.getMessage();
+    // The shutdown gives clients time to leave, in which the node must neither vote nor lead.
+    roleOf.forEach(
+        (actor, role) -> {
+          if (role == Role.ACCEPTOR || role == Role.PROPOSER) {
+            getContext().stop(actor);
+            roles.lifecycle(role).ended(reason);
+          }
+        });
+    stopNode(reason);
+  }
+
+  private void stopNode(String reason) {
+    LOG.error("{} stops, because {}", node.name(), reason);
+    wiring.membership.stopReasons().fail(reason);
+    getContext().getSystem().terminate();
   }
 
   /** Called after all child actors have ended. Their blocking work may still be running. */

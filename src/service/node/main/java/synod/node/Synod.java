@@ -72,7 +72,11 @@ public final class Synod implements AutoCloseable {
 
   /** Starts the node again if it has moved its data aside for a repair. */
   private void afterEnd(Node stopped, @Nullable Throwable failure) {
-    boolean restarts = failure == null && stopped.wantsRestart() && !isStopRequested;
+    boolean restarts =
+        failure == null
+            && stopped.wantsRestart()
+            && stopped.whyFailed().isEmpty()
+            && !isStopRequested;
     try {
       if (restarts) {
         restart();
@@ -239,6 +243,11 @@ public final class Synod implements AutoCloseable {
   public void close() {
     stop();
     awaitEnd();
+  }
+
+  /** Returns the bug, such as a violated invariant, for which the replica stops or has stopped. */
+  public Optional<String> whyFailed() {
+    return node.whyFailed();
   }
 
   /** Returns whether the replica has stopped. */

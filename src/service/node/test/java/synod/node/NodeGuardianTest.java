@@ -3,6 +3,7 @@ package synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,21 +13,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.node.membership.MembershipActor;
 import synod.node.role.SingleNode;
+import synod.paxos.InvariantViolation;
 
 class NodeGuardianTest {
   @RegisterExtension final SingleNode node = new SingleNode();
 
-  private void spawnGuardian() {
+  private ActorRef<NodeGuardian.Command> spawnGuardian() {
     CompletableFuture<NodeGuardian.Started> started = new CompletableFuture<>();
-    node.kit.spawn(
-        NodeGuardian.create(
-            node.facts.wiring,
-            node.context,
-            node.roles,
-            MembershipActor.core(node.context),
-            node.peers,
-            started));
+    ActorRef<NodeGuardian.Command> guardian =
+        node.kit.spawn(
+            NodeGuardian.create(
+                node.facts.wiring,
+                node.context,
+                node.roles,
+                MembershipActor.core(node.context),
+                node.peers,
+                started));
     started.join();
+    return guardian;
   }
 
   private void passTimeUntil(BooleanSupplier condition, String what) {
@@ -81,5 +85,40 @@ class NodeGuardianTest {
 
     passTimeUntilLogged("its last result stays in use: no answer");
     passTimeUntil(() -> checks.get() > 1, "the checks continue");
+  }
+
+  @Test
+  void aViolationInTheStoredMembershipStopsTheNodeInsteadOfBeingRetried() {
+    CompletableFuture<Void> reached = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    node.disk.beforeSaving(
+        () -> {
+          reached.complete(null);
+          released.join();
+          throw new InvariantViolation("another cluster");
+        });
+    spawnGuardian();
+
+    try {
+      passTimeUntil(reached::isDone, "the node stores its membership");
+    } finally {
+      released.complete(null);
+    }
+
+    assertStopsFor("another cluster");
+  }
+
+  @Test
+  void aViolationThatTheLogWriterFindsStopsTheNode() {
+    spawnGuardian()
+        .tell(new NodeGuardian.StorageFailed(new InvariantViolation("round 1 written after 2")));
+
+    assertStopsFor("round 1 written after 2");
+  }
+
+  private void assertStopsFor(String invariant) {
+    assertThat(node.kit.system().getWhenTerminated()).succeedsWithin(Duration.ofSeconds(30));
+    assertThat(node.facts.wiring.membership.stopReasons().whenFailed())
+        .isCompletedWithValue("an invariant was violated: " + invariant);
   }
 }

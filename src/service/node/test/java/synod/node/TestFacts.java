@@ -20,6 +20,7 @@ import synod.node.health.NodeMonitor;
 import synod.node.membership.MembershipActor;
 import synod.node.membership.MembershipPublishers;
 import synod.node.message.MembersMessage;
+import synod.node.message.RoleMessage;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.replica.LearnerPublishers;
@@ -38,6 +39,8 @@ import synod.node.state.ReplicaSize;
 import synod.node.state.RequestQueue;
 import synod.node.state.RoleStatus;
 import synod.node.state.StopReasons;
+import synod.paxos.Ballot;
+import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.store.ReadViews;
 
@@ -209,5 +212,16 @@ public final class TestFacts {
         .limits()
         .update(
             last -> new AdmissionLimits(last.whyNoPuts(), nodes, last.resultLimit(), last.heaps()));
+  }
+
+  /** Makes a node's learner hear of two chosen values for slot 1000. */
+  public static void chooseTwoValues(NodeApi node) {
+    for (byte value = 1; value <= 2; value++) {
+      actors(node)
+          .learner()
+          .tell(
+              new RoleMessage.FromHere(
+                  new Message.ChosenHere(1000, Ballot.NONE, new byte[] {value})));
+    }
   }
 }

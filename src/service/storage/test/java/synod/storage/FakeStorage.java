@@ -20,6 +20,7 @@ public final class FakeStorage extends MemoryStorage {
   private boolean held;
   private volatile Runnable beforeRead = () -> {};
   private volatile Runnable beforeMeasuring = () -> {};
+  private volatile Runnable beforeSaving = () -> {};
   private volatile boolean lacksFiles;
 
   private record Queued(List<DurableRecord> records, Runnable onEnd) {}
@@ -96,5 +97,16 @@ public final class FakeStorage extends MemoryStorage {
   /** Sets an action that runs on the measuring thread before each check of the free space. */
   public void beforeMeasuring(Runnable action) {
     beforeMeasuring = action;
+  }
+
+  @Override
+  public void save(NodeRecord membership) {
+    beforeSaving.run();
+    super.save(membership);
+  }
+
+  /** Sets an action that runs before each write of the node's membership. */
+  public void beforeSaving(Runnable action) {
+    beforeSaving = action;
   }
 }

@@ -14,7 +14,7 @@
  * <em>slot</em> (§3). A <em>vote</em> is a proposal that an acceptor has accepted, and an {@code
  * Entry} holds its slot, ballot and value. A <em>no-op</em> is the empty value. A <em>quorum</em>
  * is a majority of the acceptors, or any other size for which every quorum of phase 1 overlaps
- * every quorum of phase 2. {@code Invariant.check} stops a role if something happens that the paper
+ * every quorum of phase 2. {@code Invariant.check} stops a node if something happens that the paper
  * proves impossible.
  *
  * <p>The classes only take messages and return messages, and none of them is thread-safe. The other

@@ -68,7 +68,8 @@ final class HostedNode implements NodeHandle {
     if (isStopRequested || isRepairing()) {
       return Optional.empty();
     }
-    return NotReady.failure(view)
+    return node.whyFailed()
+        .or(() -> NotReady.failure(view))
         .or(
             () ->
                 Optional.of("it ended after a fatal error; see the log")

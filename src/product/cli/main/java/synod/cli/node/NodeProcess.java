@@ -2,6 +2,7 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +80,18 @@ final class NodeProcess {
         whenReady);
     log.info("{} has stopped", name);
     LogQueue.SHARED.flush();
-    if (!process.stopRequested) {
-      throw new CommandFailedException(name + " stopped unexpectedly; its log says why");
+    process.checkStopWasRequested();
+  }
+
+  /** Fails if the node has stopped by itself. The message becomes the last line of the process. */
+  void checkStopWasRequested() {
+    if (!stopRequested) {
+      String name = config.self().name();
+      throw new CommandFailedException(
+          Optional.ofNullable(current)
+              .flatMap(Synod::whyFailed)
+              .map(reason -> name + " stopped, because " + reason)
+              .orElse(name + " stopped unexpectedly; its log says why"));
     }
   }
 

@@ -1,6 +1,7 @@
 package synod.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -80,6 +81,23 @@ class NodeProcessIT {
 
       assertThat(starts).hasValue(2);
       assertThat(started.get(0).hasEnded()).isTrue();
+    }
+  }
+
+  @Test
+  void aViolatedInvariantEndsTheProcessWithItsNameAndLeavesNoMarker(@TempDir Path directory)
+      throws Exception {
+    Config settings = cluster(directory, 1);
+    NodeProcess process = new NodeProcess(ConfigReader.read(settings, "n1"));
+    started.add(Synod.start("n1", settings, List::of));
+
+    process.serve(() -> started.get(0), () -> TestFacts.chooseTwoValues(started.get(0).api()));
+
+    assertThatThrownBy(process::checkStopWasRequested)
+        .hasMessage(
+            "n1 stopped, because an invariant was violated: two values chosen at slot 1000");
+    try (Synod again = Synod.start("n1", settings, List::of)) {
+      assertThat(again.awaitReady()).isTrue();
     }
   }
 

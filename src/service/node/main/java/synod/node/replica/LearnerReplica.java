@@ -24,7 +24,6 @@ import synod.node.state.Fact;
 import synod.node.state.LogTime;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
-import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
@@ -176,16 +175,16 @@ public final class LearnerReplica {
   /**
    * Loads the state machine from the node's storage.
    *
-   * @throws InvariantViolation if the state is damaged or can't be read
-   * @throws StorageFailure if the key index does not fit
+   * @throws StorageFailure if the state is damaged or can't be read, or the key index does not fit
    */
   private KvStateMachine openState() {
     DamageMark.read(node.storage().state())
         .ifPresent(
             reason -> {
               facts.damaged(reason);
-              throw new InvariantViolation(
-                  "this replica must not serve: " + reason + " (found before the last start)");
+              throw new StorageFailure(
+                  "this replica must not serve: " + reason + " (found before the last start)",
+                  null);
             });
     try {
       Renumbering.carryOut(
@@ -193,7 +192,7 @@ public final class LearnerReplica {
           ClusterId.formedAtMillis(node.membership().get().stored().clusterId()));
       return loadIndex(node);
     } catch (CodecException e) {
-      throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
+      throw new StorageFailure("the stored state can't be read: " + e.getMessage(), e);
     }
   }
 
@@ -431,8 +430,8 @@ public final class LearnerReplica {
       return results;
     } catch (CodecException e) {
       // If this replica skipped the entry, it would diverge from the replicas that can read it.
-      throw new InvariantViolation(
-          "the log can't be read at slot " + machine.applied() + ": " + e.getMessage());
+      throw new StorageFailure(
+          "the log can't be read at slot " + machine.applied() + ": " + e.getMessage(), e);
     }
   }
 
@@ -443,8 +442,8 @@ public final class LearnerReplica {
     node.views().close();
     DamageMark.write(node.storage().state(), reason);
     facts.damaged(reason);
-    throw new InvariantViolation(
-        "this replica must not serve: " + reason + " (slot " + machine.applied() + ")");
+    throw new StorageFailure(
+        "this replica must not serve: " + reason + " (slot " + machine.applied() + ")", null);
   }
 
   // Snapshots

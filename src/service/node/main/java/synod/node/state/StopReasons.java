@@ -8,6 +8,7 @@ import synod.membership.MembershipEffect;
 public final class StopReasons {
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private final CompletableFuture<MembershipEffect.Discard> discarded = new CompletableFuture<>();
+  private final CompletableFuture<String> failed = new CompletableFuture<>();
 
   /**
    * Completes when this node has been removed and the remaining members have a leader, so that they
@@ -30,5 +31,15 @@ public final class StopReasons {
   /** Completes {@link #whenDiscarded}. */
   public void discard(MembershipEffect.Discard repair) {
     discarded.complete(repair);
+  }
+
+  /** Completes with the reason when the node begins to stop because of a bug. */
+  public CompletionStage<String> whenFailed() {
+    return failed;
+  }
+
+  /** Completes {@link #whenFailed}. Only the first reason is kept. */
+  public void fail(String reason) {
+    failed.complete(reason);
   }
 }

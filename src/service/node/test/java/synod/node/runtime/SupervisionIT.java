@@ -20,6 +20,8 @@ import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderMessage;
 import synod.node.message.MembersMessage;
+import synod.node.state.RoleState;
+import synod.paxos.Role;
 
 /** Sends each actor of a real node a message that makes the actor fail. */
 @Timeout(60)
@@ -59,6 +61,23 @@ class SupervisionIT {
       TestFacts.actors(node.api()).membership().tell(new MembersMessage.Reported(null, null));
 
       TestCluster.await(node::hasEnded, "the node stops");
+    }
+  }
+
+  @Test
+  void aViolatedInvariantStopsTheNode() {
+    try (TestCluster cluster = new TestCluster(directory, 1, "")) {
+      Synod node = cluster.startSynod("n1");
+      assertThat(node.awaitReady()).isTrue();
+
+      TestFacts.chooseTwoValues(node.api());
+
+      TestCluster.await(node::hasEnded, "the node stops");
+      assertThat(node.whyFailed())
+          .contains("an invariant was violated: two values chosen at slot 1000");
+      assertThat(node.api().monitor().summary().role(Role.ACCEPTOR).state())
+          .as("the acceptor has stopped before the shutdown")
+          .isEqualTo(RoleState.FAILED);
     }
   }
 

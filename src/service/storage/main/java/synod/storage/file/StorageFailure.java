@@ -7,8 +7,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Thrown if a write, fsync or read fails on open storage. The failure is permanent: the roles that
- * depend on the storage stop and do not retry. Compare {@link TransientStorageFailure}.
+ * Thrown if a write, fsync or read fails on open storage, or if a replica cannot use its data. The
+ * failure is permanent: the roles that depend on the storage stop and do not retry. Compare {@link
+ * TransientStorageFailure}.
  */
 public final class StorageFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;

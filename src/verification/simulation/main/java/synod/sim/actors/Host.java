@@ -83,6 +83,15 @@ final class Host extends Computer {
     machine = new Machine(this, sim.config(this), transport);
     transport.connectTo(view());
     node().whenDiscarded().thenAccept(discard -> later(0, () -> moveAside(discard)));
+    // An injected disk fault excuses a failed role, but never a violated invariant.
+    node()
+        .whenFailed()
+        .thenAccept(
+            reason ->
+                sim.watch()
+                    .broken(
+                        new SimulationFailure(
+                            "roles do not fail", "%s stops, because %s", this, reason)));
   }
 
   private void moveAside(MembershipEffect.Discard discard) {
