@@ -3,6 +3,7 @@ package synod.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +42,18 @@ class SynodReplicaIT {
       assertThat(replica.status().notReadyReason()).contains("the replica has stopped");
       assertThat(replica.status().failure()).as("closing is no failure").isEmpty();
       assertThat(replica.awaitReady(Duration.ofDays(1))).isFalse();
+    }
+  }
+
+  @Test
+  void theApplicationsPropertiesForOtherAkkaModulesDoNotPreventAStart() throws Exception {
+    System.setProperty("akka.http.server.default-http-port", "8080");
+    ConfigFactory.invalidateCaches();
+    try (SynodReplica replica = builder().start()) {
+      assertThat(replica.awaitReady(TIMEOUT)).isTrue();
+    } finally {
+      System.clearProperty("akka.http.server.default-http-port");
+      ConfigFactory.invalidateCaches();
     }
   }
 
