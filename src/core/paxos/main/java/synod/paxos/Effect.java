@@ -69,7 +69,8 @@ public sealed interface Effect {
 
   /**
    * Reports an event to observers (log, metrics, tests). The protocol does not depend on these
-   * events.
+   * events. An event precedes the messages that it causes to other nodes, so that their logs show
+   * no effect before its cause.
    */
   record Publish(ProtocolEvent event) implements Released {}
 }

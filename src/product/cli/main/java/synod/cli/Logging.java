@@ -22,6 +22,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -125,6 +126,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
     return target.equals("System.out") || target.equals("System.err");
   }
 
+  private static Instant timeOf(ILoggingEvent event) {
+    return LogQueue.SHARED.timeOfCurrentLine().orElseGet(event::getInstant);
+  }
+
   /** Puts the launcher's name into advice, but not into a key that looks like a command. */
   static String message(ILoggingEvent event, Launcher launcher) {
     String text = String.valueOf(event.getFormattedMessage());
@@ -199,14 +204,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
   /** One JSON object per line. The field names are those of etcd's log, plus {@code node}. */
   static final class JsonLine extends LayoutBase<ILoggingEvent> {
     private final DateTimeFormatter time =
-        DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX")
+        DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSXXX")
             .withZone(ZoneId.systemDefault());
 
     @Override
     public String doLayout(ILoggingEvent event) {
       StringBuilder line = new StringBuilder();
       field(line, "level", event.getLevel().toString().toLowerCase(Locale.ROOT));
-      field(line, "ts", time.format(event.getInstant()));
+      field(line, "ts", time.format(timeOf(event)));
       field(line, "logger", event.getLoggerName());
       field(line, "node", System.getProperty("synod.node", ""));
       field(line, "msg", message(event, Launcher.CURRENT));
@@ -229,7 +234,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
    */
   static final class Line extends LayoutBase<ILoggingEvent> {
     private final DateTimeFormatter time =
-        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSXXX").withZone(ZoneId.systemDefault());
+        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSXXX")
+            .withZone(ZoneId.systemDefault());
 
     @Override
     public String doLayout(ILoggingEvent event) {
@@ -239,7 +245,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
       String node = System.getProperty("synod.node", "-");
       String message = message(event, Launcher.CURRENT);
       boolean namesNode = message.startsWith(node + " ") || message.startsWith(node + ": ");
-      return new StringBuilder(time.format(event.getInstant()))
+      return new StringBuilder(time.format(timeOf(event)))
           .append(' ')
           .append(level)
           .append(" ".repeat(6 - level.length()))

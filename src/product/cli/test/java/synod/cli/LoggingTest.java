@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.cli.io.Launcher;
 import synod.log.Log;
+import synod.log.LogQueue;
 
 class LoggingTest {
   private static String line(Level level, Throwable failure) {
@@ -33,7 +34,7 @@ class LoggingTest {
   void aLineHasTimeLevelNodeLoggerAndMessage() {
     assertThat(line(Level.INFO, null))
         .matches(
-            "[-0-9]{10} [:0-9]{8}\\.\\d{3}(Z|[-+][:0-9]{5}) INFO  \\S+ events - a peer is up\\R");
+            "[-0-9]{10} [:0-9]{8}\\.\\d{6}(Z|[-+][:0-9]{5}) INFO  \\S+ events - a peer is up\\R");
   }
 
   @Test
@@ -72,6 +73,19 @@ class LoggingTest {
         .map(ILoggingEvent::getMessage)
         .hasSize(101)
         .endsWith("line 99", "rare");
+  }
+
+  @Test
+  void aLineThatWaitsInTheQueueKeepsTheTimeOfItsEvent() {
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    CompletableFuture<String> written = new CompletableFuture<>();
+    LogQueue.SHARED.add(0, false, resumed::join);
+    LogQueue.SHARED.add(0, false, () -> written.complete(line(Level.INFO, null)));
+    OffsetDateTime queued = OffsetDateTime.now(ZoneOffset.UTC);
+    resumed.complete(null);
+
+    String[] words = written.join().split(" ");
+    assertThat(OffsetDateTime.parse(words[0] + "T" + words[1])).isBeforeOrEqualTo(queued);
   }
 
   @Test

@@ -1,8 +1,10 @@
 package synod.log;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,7 @@ public final class LogQueue {
   /** Maximum duration of a flush, so that a stalled log cannot prevent an exit. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
-  private record Line(long bytes, Runnable write) {}
+  private record Line(long bytes, Instant time, Runnable write) {}
 
   private final long maxBytes;
   private final Thread flushAtExit = new Thread(this::flush, "synod-log-flush");
@@ -41,6 +43,10 @@ public final class LogQueue {
   private boolean isOpen;
 
   private boolean isWriting;
+
+  /** When the line that is being written was queued. Used only by the writer. */
+  private Instant queuedAt = Instant.EPOCH;
+
   private long dropped;
 
   /** The value of {@link #dropped} at the last report. */
@@ -111,8 +117,20 @@ public final class LogQueue {
     if (isWriter()) {
       write.run();
     } else {
-      add(new Line(LINE_BYTES + 2L * length + (hasException ? EXCEPTION_BYTES : 0), write));
+      add(
+          new Line(
+              LINE_BYTES + 2L * length + (hasException ? EXCEPTION_BYTES : 0),
+              Instant.now(),
+              write));
     }
+  }
+
+  /**
+   * Returns when the line that the calling thread is writing was queued; empty on any other thread.
+   * SLF4J stamps a line only when it is written, which can be after its effects on other nodes.
+   */
+  public Optional<Instant> timeOfCurrentLine() {
+    return isWriter() ? Optional.of(queuedAt) : Optional.empty();
   }
 
   /** Whether the calling thread is writing a queued line. */
@@ -182,6 +200,7 @@ public final class LogQueue {
     }
     isWriting = true;
     Line line = lines.remove();
+    queuedAt = line.time();
     bytes -= line.bytes();
     long lost = dropped - reported;
     reported = dropped;
