@@ -1,15 +1,24 @@
 package synod.store;
 
 import synod.model.internal.Command;
+import synod.model.internal.Result;
 
 /**
  * Is notified whether the {@link KvStateMachine} applies or skips each command that was sent in a
  * session. It is called on the applying thread, and must not use the state machine.
  */
 public interface CommandListener {
-  /** What the state machine does with a chosen command. All but {@link #APPLIED} skip it. */
-  enum Handling {
-    APPLIED,
+  CommandListener NONE =
+      new CommandListener() {
+        @Override
+        public void skipped(long slot, Command command, Skip reason) {}
+
+        @Override
+        public void executed(long slot, Command command, Result result) {}
+      };
+
+  /** Why the state machine skips a chosen command. */
+  enum Skip {
     /** An earlier copy of the command has been applied. */
     REPEATED,
     /** The sender has acknowledged the command, so it no longer waits for a result. */
@@ -18,5 +27,7 @@ public interface CommandListener {
     REFUSED
   }
 
-  void handled(long slot, Command command, Handling handling);
+  void skipped(long slot, Command command, Skip reason);
+
+  void executed(long slot, Command command, Result result);
 }

@@ -2,6 +2,7 @@ package synod.store.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,13 @@ import synod.model.request.Outcome;
  * short line, whatever a client has sent. It shows keys, but never values or credentials.
  */
 public final class Descriptions {
+  /** The key of the put with which a launcher checks that the cluster accepts puts. */
+  public static final String CHECK_KEY = "synod/check-puts";
+
+  /** The condition of that put, which never holds. */
+  public static final Command.Condition.ModRevision CHECK_CONDITION =
+      new Command.Condition.ModRevision(Long.MAX_VALUE);
+
   private static final int MAX_KEY_BYTES = 64;
   private static final int MAX_LISTED = 3;
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/_.:@=+-]+");
@@ -52,11 +60,15 @@ public final class Descriptions {
   }
 
   /**
-   * Whether nodes or client libraries send such a command by themselves, even while they are idle.
+   * Whether nodes or client libraries send such a command by themselves, even while they are idle,
+   * or a launcher sends it to check a start.
    */
   public static boolean isInternal(Command sent) {
     return switch (sent.bare().kind().effect()) {
-      case ADDS, REMOVES -> false;
+      case ADDS, REMOVES ->
+          sent.bare() instanceof Command.Put put
+              && put.condition().equals(CHECK_CONDITION)
+              && Arrays.equals(put.key(), CHECK_KEY.getBytes(UTF_8));
       case RENEWS, COMPACTS, SESSION, USERS, MAINTENANCE -> true;
     };
   }
@@ -92,18 +104,26 @@ public final class Descriptions {
   /** Describes an answer, such as "ok for slot 42". */
   public static String of(Outcome outcome) {
     if (outcome instanceof Outcome.Written written) {
-      boolean isOk =
-          written.result() instanceof Result.Applied
-              || written.result() instanceof Result.Transacted;
-      return (isOk ? "ok" : kind(written.result()).toLowerCase(Locale.ROOT))
-          + " for slot "
-          + written.slot();
+      return failure(written.result()).orElse("ok") + " for slot " + written.slot();
     } else if (outcome instanceof Outcome.Answered answered) {
       return "the state at slot " + answered.appliedSlot();
     }
     return outcome instanceof Outcome.Refused refused
         ? "a refusal (" + refused.reason().name().toLowerCase(Locale.ROOT) + ")"
         : "an unknown outcome";
+  }
+
+  /** Says why a write did not do what it asked for, such as "condition failed". */
+  public static Optional<String> failure(Result result) {
+    if (result instanceof Result.Transacted transacted) {
+      return transacted.succeeded().get(0) ? Optional.empty() : Optional.of("condition failed");
+    }
+    boolean isOk =
+        result instanceof Result.Applied
+            || result instanceof Result.LeaseGranted
+            || result instanceof Result.LeaseRevoked
+            || result instanceof Result.Done;
+    return isOk ? Optional.empty() : Optional.of(kind(result).toLowerCase(Locale.ROOT));
   }
 
   public static String put(byte[] key, long valueBytes) {

@@ -12,13 +12,14 @@ import synod.cli.io.HttpAnswer;
 import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
+import synod.store.log.Descriptions;
 
 /**
  * Finds out whether an ordinary put would succeed, without changing a key. It sends a put with a
  * condition that never holds, which passes all limits and goes through the log like any other.
  */
 public final class PutCheck {
-  private static final String TARGET = "/v1/kv/synod/check-puts";
+  private static final String TARGET = "/v1/kv/" + Descriptions.CHECK_KEY;
   private static final int CONDITION_FAILED = 412;
   private static final Set<Integer> NOT_PERMITTED = Set.of(401, 403);
   private static final Set<Integer> MAY_PASS = Set.of(503, 504);
@@ -62,7 +63,7 @@ public final class PutCheck {
 
   private static HttpRequest.Builder put(String url) {
     return Http.request(url + TARGET)
-        .header("If-Match", "\"" + Long.MAX_VALUE + "\"")
+        .header("If-Match", "\"" + Descriptions.CHECK_CONDITION.revision() + "\"")
         .PUT(HttpRequest.BodyPublishers.ofString("value"));
   }
 

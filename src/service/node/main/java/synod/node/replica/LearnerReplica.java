@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import synod.bytes.CodecException;
 import synod.log.Log;
-import synod.model.internal.Command;
 import synod.node.admin.ReplicaDigest;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
@@ -33,12 +32,10 @@ import synod.storage.file.ClusterId;
 import synod.storage.file.StorageFailure;
 import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
-import synod.store.CommandListener;
 import synod.store.DamageMark;
 import synod.store.KvStateMachine;
 import synod.store.Renumbering;
 import synod.store.log.AppliedCommand;
-import synod.store.log.Descriptions;
 import synod.store.log.EntryCodec;
 import synod.store.mvcc.IndexTooLargeException;
 
@@ -154,7 +151,7 @@ public final class LearnerReplica {
     machine = openState();
     log.replay(machine.applied(), this::replay);
     // The replayed commands were logged before the restart.
-    machine.setListener(this::logCommand);
+    machine.setListener(new CommandLog(node.name()));
     showState();
     configuration = enterEpoch();
     NodeConfig config = node.config();
@@ -368,22 +365,6 @@ public final class LearnerReplica {
         () -> writes,
         () -> published.commits().observe((applyNanos + (writes ? writeIfDue() : 0)) / 1e9));
     return hasNewEpoch() ? continueInNewEpoch() : List.of();
-  }
-
-  private void logCommand(long slot, Command command, CommandListener.Handling handling) {
-    if (!STEPS.isDebugEnabled() || Descriptions.isInternal(command)) {
-      return;
-    }
-    String format =
-        switch (handling) {
-          case APPLIED -> "{} applies {} from slot {}";
-          case REPEATED -> "{} skips {} in slot {}, because it has already applied this request";
-          case ACKNOWLEDGED ->
-              "{} skips {} in slot {}, because it is a late copy of a finished request";
-          case REFUSED ->
-              "{} skips {} in slot {}, because its session has ended or does not admit it";
-        };
-    STEPS.debug(format, node.name(), Descriptions.of(command), slot);
   }
 
   // Epochs

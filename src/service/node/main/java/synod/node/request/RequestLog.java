@@ -32,7 +32,7 @@ public final class RequestLog {
             : !(((Operation.Read) operation).query() instanceof Query.Revisions));
   }
 
-  /** Describes a client by its IP address, its API and its user, if it has one. */
+  /** Describes a client by its address and port, its API and its user, if it has one. */
   public static String client(String address, String api, Principal principal) {
     String user = principal.user();
     return address
@@ -44,6 +44,16 @@ public final class RequestLog {
 
   public static void received(String node, String request, String client) {
     LOG.debug("{} receives {} from {}", node, request, client);
+  }
+
+  /**
+   * Reports a request that cannot be understood. Anyone can send one, so the line has the level
+   * INFO, at which the rate is limited, and it quotes nothing of the request.
+   */
+  public static void malformed(String sender, String answer) {
+    if (isOn()) {
+      LOG.info("a malformed request from {} is answered with {}", sender, answer);
+    }
   }
 
   public static void answered(String node, String request, String answer, long nanos) {

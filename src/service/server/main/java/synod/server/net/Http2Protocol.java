@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
+import synod.node.request.RequestLog;
 import synod.server.EventLoop;
 
 /** HTTP/2, in which each stream is one exchange. Confined to the event loop. */
@@ -234,6 +235,9 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
     if (protocolError == null) {
       connection.failed(cause);
     } else {
+      if (!isOutbound) {
+        RequestLog.malformed(connection.sender(), "the HTTP/2 error " + protocolError.error());
+      }
       super.onConnectionError(context, isOutbound, cause, protocolError);
     }
   }

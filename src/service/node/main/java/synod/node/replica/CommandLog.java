@@ -1,0 +1,44 @@
+package synod.node.replica;
+
+import java.util.Optional;
+import synod.log.Log;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
+import synod.store.CommandListener;
+import synod.store.log.Descriptions;
+
+/** Writes to the verbose log what a node's state machine does with each write of a client. */
+record CommandLog(String node) implements CommandListener {
+  private static final Log LOG = Log.of(Log.VERBOSE + ".paxos");
+
+  @Override
+  public void skipped(long slot, Command command, Skip reason) {
+    if (shows(command)) {
+      String why =
+          switch (reason) {
+            case REPEATED -> "it has already applied this request";
+            case ACKNOWLEDGED -> "it is a late copy of a finished request";
+            case REFUSED -> "its session has ended or does not admit it";
+          };
+      LOG.debug("{} skips {} in slot {}, because {}", node, Descriptions.of(command), slot, why);
+    }
+  }
+
+  @Override
+  public void executed(long slot, Command command, Result result) {
+    if (!shows(command)) {
+      return;
+    }
+    Optional<String> failure = Descriptions.failure(result);
+    if (failure.isPresent()) {
+      LOG.debug(
+          "{} evaluates {} from slot {}: {}", node, Descriptions.of(command), slot, failure.get());
+    } else {
+      LOG.debug("{} applies {} from slot {}", node, Descriptions.of(command), slot);
+    }
+  }
+
+  private static boolean shows(Command command) {
+    return LOG.isDebugEnabled() && !Descriptions.isInternal(command);
+  }
+}
