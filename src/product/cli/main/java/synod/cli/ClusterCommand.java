@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ErrorText;
 import synod.cli.io.Installation;
+import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.local.ClusterStatus;
@@ -36,6 +37,7 @@ import synod.cli.local.NodeFlag;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.OwnNodes;
 import synod.cli.local.RollingRestart;
+import synod.cli.logs.MergedLogs;
 import synod.cli.node.RevisionOptions;
 import synod.node.config.ConfigurationException;
 import synod.paxos.Role;
@@ -316,6 +318,27 @@ final class ClusterCommand {
     }
     LocalCluster cluster = open();
     return cluster.nodes().stream().noneMatch(LocalNode::isAlive) && byHand.blocks(cluster);
+  }
+
+  @Command(
+      name = "logs",
+      description = {
+        "Print the nodes' logs, merged by time.",
+        "By default, it shows failures, restarts and elections and, if the nodes run with --verbose, the quorum that chose each write."
+      })
+  void logs(@Mixin MergedLogs logs) {
+    logs.print(this::logFiles, Streams.standard()::line, this::say);
+  }
+
+  private List<Path> logFiles() {
+    String advice =
+        "For nodes in terminals or on other machines, name their log files, as in \"synod cluster logs n?.log\".";
+    List<Path> files = new LocalFiles(directory).logs();
+    if (files.isEmpty()) {
+      throw new CommandFailedException("there are no logs in " + directory + ". " + advice);
+    }
+    runningByHand().ifPresent(byHand -> say("these are the logs in %s. %s", directory, advice));
+    return files;
   }
 
   @Command(name = "kill", description = "Kill nodes (SIGKILL), without a clean shutdown.")

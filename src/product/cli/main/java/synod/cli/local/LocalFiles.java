@@ -65,6 +65,16 @@ public record LocalFiles(Path directory) {
     return directory.resolve("logs").resolve(node + ".log");
   }
 
+  /** Returns the logs of all nodes that have ever run in this directory. */
+  public List<Path> logs() {
+    Path logs = directory.resolve("logs");
+    return Stream.of(requireNonNullElse(logs.toFile().list(), new String[0]))
+        .filter(file -> file.endsWith(".log"))
+        .sorted()
+        .map(logs::resolve)
+        .toList();
+  }
+
   Path run() {
     return directory.resolve("run");
   }

@@ -1,0 +1,105 @@
+package synod.cli.logs;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class MergedLogsIT {
+  @TempDir Path directory;
+  private final List<Path> files = new ArrayList<>();
+  private final BlockingQueue<String> shown = new LinkedBlockingQueue<>();
+  private final List<String> remarks = new ArrayList<>();
+
+  @Test
+  void linesAreMergedAcrossTimeZonesAndEachFileKeepsItsOrder() throws IOException {
+    log(
+        "2027-01-02 10:00:00.000001Z ERROR a",
+        "trace",
+        "2027-01-02 10:00:00.004Z INFO  c",
+        "2027-01-02 09:00:00.000Z INFO  d");
+    log("2027-01-02 11:00:00.000002+01:00 INFO  b");
+
+    assertThat(print("--all")).containsExactly("a", "trace", "b", "c", "d");
+    assertThat(remarks).singleElement().asString().contains("--verbose");
+  }
+
+  @Test
+  void theStoryHasRecoveriesAfterRestartsAndOneLineForAWriteWithoutEffect() throws IOException {
+    log(
+        step("n1 acceptor is up"),
+        step("n1 acceptor is restarted by its supervisor"),
+        step("n1 acceptor is up again"),
+        step("n1 accepts PUT \"n1 steps down\" in slot 2"),
+        step("n1 skips PUT k in slot 2"),
+        step("n2 skips PUT k in slot 2"));
+
+    assertThat(print())
+        .containsExactly(
+            "n1 acceptor is restarted by its supervisor",
+            "n1 acceptor is up again",
+            "n1 skips PUT k in slot 2");
+  }
+
+  @Test
+  void aKeyMatchesNeitherLongerKeysNorOtherWords() throws IOException {
+    log(step("n1 accepts PUT slot/a in slot 1"), step("n1 accepts TXN [PUT slot] in slot 2"));
+
+    assertThat(print("--key", "slot")).containsExactly("n1 accepts TXN [PUT slot] in slot 2");
+  }
+
+  @Test
+  void aMissingFileAndALogInJsonAreRefused() throws IOException {
+    log("{\"level\":\"info\"}");
+
+    assertThatThrownBy(this::print).hasMessageContaining("synod.log.format=console");
+    assertThatThrownBy(() -> print("absent.log")).hasMessageContaining("absent.log");
+  }
+
+  @Test
+  void followingWaitsForWholeLinesAndSurvivesATruncation() throws Exception {
+    log(step("first"), step("sec"));
+    ExecutorService follower = Executors.newSingleThreadExecutor();
+    try {
+      follower.submit(() -> print("--all", "--follow"));
+      assertThat(shown.poll(30, SECONDS)).isEqualTo("first");
+      Files.writeString(files.get(0), "ond\n", APPEND);
+      assertThat(shown.poll(30, SECONDS)).isEqualTo("second");
+      Files.writeString(files.get(0), step("third\n"));
+      assertThat(shown.poll(30, SECONDS)).isEqualTo("third");
+    } finally {
+      follower.shutdownNow();
+    }
+  }
+
+  private static String step(String message) {
+    return "2020-01-02 10:00:00.000000Z DEBUG " + message;
+  }
+
+  private void log(String... lines) throws IOException {
+    files.add(
+        Files.writeString(directory.resolve(files.size() + ".log"), String.join("\n", lines)));
+  }
+
+  private List<String> print(String... arguments) {
+    CommandLine.populateCommand(new MergedLogs(), arguments)
+        .print(
+            () -> files,
+            line -> shown.add(line.replaceFirst("^\\S+ \\S+ [A-Z]+ +", "")),
+            remarks::add);
+    return List.copyOf(shown);
+  }
+}
