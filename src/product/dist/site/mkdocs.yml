@@ -21,6 +21,7 @@ nav:
       - docs/paxos.md
       - docs/simulations.md
       - docs/course/README.md
+      - docs/course/lab.md
   - Write an application:
       - docs/spring.md
       - docs/java.md

@@ -15,7 +15,7 @@ import synod.explore.world.World;
  * Visits every state of a {@code World} in breadth-first order, so that the first violation found
  * has the shortest possible path.
  */
-final class Explorer {
+public final class Explorer {
   private static final long REPORT_NANOS = 2_000_000_000L;
 
   private final RoleStateTables cast;
@@ -43,7 +43,7 @@ final class Explorer {
    *     there is none
    * @param steps the length of the counterexample
    */
-  record Exploration(
+  public record Exploration(
       World world,
       long states,
       long named,
@@ -66,7 +66,7 @@ final class Explorer {
    * @param limit the number of states at which the exploration stops
    * @param progress receives a progress message every two seconds
    */
-  static Exploration explore(
+  public static Exploration explore(
       World world, Mutant mutant, boolean alike, int limit, Consumer<String> progress) {
     return new Explorer(world, mutant, alike, progress).run(limit);
   }

@@ -1,6 +1,6 @@
 package synod.paxos.simple;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 import static synod.paxos.Effects.ballot;
 import static synod.paxos.Effects.value;
 
@@ -30,8 +30,15 @@ final class Fixtures {
 
   /** Asserts that a class stops, because its caller or its disk has broken a rule of the paper. */
   static void refuses(String reason, Runnable step) {
-    assertThatThrownBy(step::run)
-        .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining(reason);
+    try {
+      step.run();
+    } catch (InvariantViolation refusal) {
+      // In scripts/lab, students write their own messages.
+      if (!Boolean.getBoolean("test.anyWording")) {
+        assertThat(refusal).hasMessageContaining(reason);
+      }
+      return;
+    }
+    throw new AssertionError("Expecting Invariant.check to stop this call, but the call returned");
   }
 }

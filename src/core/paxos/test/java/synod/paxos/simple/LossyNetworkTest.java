@@ -32,6 +32,7 @@ class LossyNetworkTest {
   private final List<Node> nodes = new ArrayList<>();
   private final List<Packet> network = new ArrayList<>();
 
+  /** §2.1 and §3: Only a single value is chosen in a slot, and only that value is learned. */
   @Test
   void allLearnersApplyTheSameValuesInTheSameOrder() {
     int compared = 0;

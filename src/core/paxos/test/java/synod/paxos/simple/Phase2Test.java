@@ -1,5 +1,6 @@
 package synod.paxos.simple;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.paxos.Effects.ballot;
 import static synod.paxos.Effects.value;
@@ -174,6 +175,6 @@ class Phase2Test {
   private static void assertProposes(Phase2.Proposal proposal, long slot, byte[] value) {
     assertThat(proposal.request().ballot()).isEqualTo(HIGH);
     assertThat(proposal.request().slot()).isEqualTo(slot);
-    assertThat(proposal.request().value()).isEqualTo(value);
+    assertThat(proposal.request().value()).asString(UTF_8).isEqualTo(new String(value, UTF_8));
   }
 }

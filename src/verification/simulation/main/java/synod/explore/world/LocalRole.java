@@ -178,6 +178,13 @@ public abstract class LocalRole {
       up = round.round() > disk.round();
     } else if (record instanceof DurableRecord.Accepted accepted) {
       Entry entry = accepted.entry();
+      require(
+          !entry.ballot().isBelow(disk.promised()),
+          "an acceptor never votes below its promise",
+          "it has promised %s, and accepts %s in slot %d",
+          disk.promised(),
+          entry.ballot(),
+          entry.slot());
       Ballot held = disk.entry(entry.slot()).map(Entry::ballot).orElse(Ballot.NONE);
       boolean promisedToo =
           disk.promised().equals(entry.ballot())
