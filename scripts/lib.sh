@@ -143,7 +143,7 @@ run_synod() {
   if has_archive; then
     export SYNOD_ARCHIVE="$ARCHIVE"
     JVM_FLAGS+=(-XX:SharedArchiveFile="$ARCHIVE")
-  else
+  elif [[ -f "$SYNOD_ROOT/scripts/archive" ]]; then
     export SYNOD_ARCHIVER="$SYNOD_ROOT/scripts/archive"
   fi
   # The data directory keeps other users out. With this, its files also stay private when they are copied elsewhere.
