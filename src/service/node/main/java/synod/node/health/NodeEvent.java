@@ -108,7 +108,7 @@ public sealed interface NodeEvent {
 
   /**
    * The learner applied these entries. Published only on request: see {@link
-   * NodeEvents#wantEntries}.
+   * NodeEvents#entriesWanted}.
    *
    * @param from the slot of the first entry; the entries are consecutive
    * @param entries encoded by {@link synod.store.log.EntryCodec}; shared, so they must not be

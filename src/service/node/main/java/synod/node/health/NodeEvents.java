@@ -3,12 +3,15 @@ package synod.node.health;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import synod.log.Log;
 
 /**
  * A node's event stream, shared by logging, metrics and tests. Listeners run on the publisher's
  * thread and must not block. Each role's events arrive in order.
  */
 public final class NodeEvents {
+  private static final Log STEPS = Log.of(Log.VERBOSE + ".paxos");
+
   private final List<Consumer<NodeEvent>> listeners = new CopyOnWriteArrayList<>();
 
   /** Whether any listener needs {@link NodeEvent.EntriesApplied} events. */
@@ -25,8 +28,16 @@ public final class NodeEvents {
     entriesWanted = wanted;
   }
 
+  /**
+   * Whether the node is verbose, and therefore keeps the events of the latest writes for the live
+   * page.
+   */
+  public static boolean keepsWrites() {
+    return STEPS.isDebugEnabled();
+  }
+
   public boolean entriesWanted() {
-    return entriesWanted;
+    return entriesWanted || keepsWrites();
   }
 
   public void publish(NodeEvent event) {

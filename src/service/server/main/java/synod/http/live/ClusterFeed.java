@@ -59,6 +59,7 @@ final class ClusterFeed {
   /** Load events, which are retained like {@link #rare} events but must not displace them. */
   private final Deque<Entry> loads = new ArrayDeque<>();
 
+  private RecentWrites<Entry> writes = new RecentWrites<>(Entry::event);
   private final Map<String, Long> numbers = new HashMap<>();
   private final List<Waiting> waiting = new ArrayList<>();
   private String name = newName();
@@ -89,6 +90,7 @@ final class ClusterFeed {
     entries.clear();
     rare.clear();
     loads.clear();
+    writes = new RecentWrites<>(Entry::event);
     numbers.clear();
     bytes = 0;
     next = 1;
@@ -136,6 +138,7 @@ final class ClusterFeed {
 
   private void add(StreamEvent event) {
     entries.addLast(new Entry(next++, event));
+    writes.add(entries.getLast());
     bytes += event.bytes();
     while (entries.size() > KEPT || bytes > KEPT_BYTES) {
       Entry oldest = entries.removeFirst();
@@ -214,8 +217,8 @@ final class ClusterFeed {
     long gone = Math.max(0, oldest - from);
     if (gone > 0) {
       List<Entry> retained =
-          Stream.concat(rare.stream(), loads.stream())
-              .filter(entry -> entry.id >= from)
+          Stream.concat(Stream.concat(rare.stream(), loads.stream()), writes.stream())
+              .filter(entry -> entry.id >= from && entry.id < oldest)
               .sorted(Comparator.comparingLong(Entry::id))
               .toList();
       gone -= retained.size();

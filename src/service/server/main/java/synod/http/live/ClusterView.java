@@ -20,6 +20,7 @@ import synod.node.NodeApi;
 import synod.node.admin.LiveView;
 import synod.node.health.AkkaStatus;
 import synod.node.health.ClusterHealth;
+import synod.node.health.NodeEvents;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.state.NodeSummary;
 import synod.paxos.proposer.Proposer;
@@ -27,7 +28,8 @@ import synod.paxos.proposer.Proposer;
 /**
  * A live view of the whole cluster for this node's event readers. The view reports this node's
  * events to the other nodes, and merges the reports of all nodes. While there are no readers,
- * nothing is collected, sent or kept, except the latest rare events and the recent load.
+ * nothing is collected, sent or kept, except the latest rare events, the recent load and, on a
+ * verbose node, the latest writes.
  */
 public final class ClusterView implements LiveView, AutoCloseable {
   private static final Log LOG = Log.of(ClusterView.class);
@@ -90,7 +92,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   public ClusterView(NodeApi nodeApi, Function<byte[], CompletionStage<byte[]>> orders) {
     this.nodeApi = nodeApi;
     this.orders = orders;
-    collector = new EventCollector(nodeApi.monitor().events());
+    collector = new EventCollector(nodeApi.monitor().events(), NodeEvents::keepsWrites);
     nodeApi.admin().openLiveView(this);
   }
 
@@ -197,9 +199,11 @@ public final class ClusterView implements LiveView, AutoCloseable {
 
   @Override
   public byte[] past() {
-    List<StreamEvent> past = new ArrayList<>(collector.rare());
-    past.add(status());
-    past.addAll(collector.load().history(name()));
+    List<StreamEvent> state = new ArrayList<>(List.of(status()));
+    state.addAll(collector.load().history(name()));
+    List<StreamEvent> past =
+        new ArrayList<>(collector.past(MAX_BYTES - StreamEvent.encode(state).length));
+    past.addAll(state);
     return StreamEvent.encode(past);
   }
 

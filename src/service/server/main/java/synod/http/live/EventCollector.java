@@ -1,22 +1,26 @@
 package synod.http.live;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
 import synod.paxos.ProtocolEvent;
 
 /**
  * Collects this node's events for readers. Rare events are kept even while there are no readers,
- * and are sent first to a new reader. Per-slot events are all counted, but only a sample is sent
- * when there are many. The node's actors call this class on their own threads, and are delayed only
- * by an append to a bounded queue.
+ * and are sent first to a new reader. On a verbose node, so are the events of the latest writes.
+ * Per-slot events are all counted, but only a sample is sent when there are many. The node's actors
+ * call this class on their own threads, and are delayed only by an append to a bounded queue.
  */
 final class EventCollector implements AutoCloseable {
   /**
@@ -47,9 +51,12 @@ final class EventCollector implements AutoCloseable {
   private final Deque<StreamEvent> pending = new ArrayDeque<>();
   private int pendingBytes;
   private final Deque<StreamEvent> rare = new ArrayDeque<>();
+  private final RecentWrites<StreamEvent> writes = new RecentWrites<>(event -> event);
+  private final BooleanSupplier keepsWrites;
   private final NodeEvents events;
   private final Runnable stopListening;
   private volatile boolean watched;
+  private volatile boolean watchedHere;
   private long number;
 
   /** The numbers of accepted, chosen and applied slots since the last {@code drain()}. */
@@ -66,12 +73,14 @@ final class EventCollector implements AutoCloseable {
    */
   private long sampling = 1;
 
-  EventCollector(NodeEvents events) {
+  EventCollector(NodeEvents events, BooleanSupplier keepsWrites) {
+    this.keepsWrites = keepsWrites;
     this.events = events;
     stopListening = events.listen(this::take);
   }
 
   void watched(boolean anywhere, boolean here) {
+    watchedHere = here;
     events.wantEntries(here);
     if (watched != anywhere) {
       synchronized (this) {
@@ -106,9 +115,18 @@ final class EventCollector implements AutoCloseable {
     return all;
   }
 
-  /** The rare events that are kept, oldest first. */
-  synchronized List<StreamEvent> rare() {
-    return new ArrayList<>(rare);
+  /** Returns the latest kept events that fit into the given size, oldest first. */
+  synchronized List<StreamEvent> past(int maxBytes) {
+    List<StreamEvent> all =
+        Stream.concat(rare.stream(), writes.stream())
+            .sorted(Comparator.comparingLong(StreamEvent::number))
+            .toList();
+    int bytes = all.stream().mapToInt(StreamEvent::bytes).sum();
+    int first = 0;
+    while (bytes > maxBytes && first < all.size()) {
+      bytes -= all.get(first++).bytes();
+    }
+    return all.subList(first, all.size());
   }
 
   /**
@@ -148,17 +166,18 @@ final class EventCollector implements AutoCloseable {
 
   private void takeStep(NodeEvent.Protocol step) {
     ProtocolEvent event = step.event();
+    boolean isWanted = watched || keepsWrites.getAsBoolean();
     if (event instanceof ProtocolEvent.EntryAccepted accepted) {
-      if (watched) {
+      if (isWanted) {
         addSlots(0, step, accepted.entry().slot(), accepted.entry().slot());
       }
     } else if (event instanceof ProtocolEvent.SlotChosen slot) {
       load.slotChosen();
-      if (watched) {
+      if (isWanted) {
         addSlots(1, step, slot.slot(), slot.slot());
       }
     } else if (event instanceof ProtocolEvent.SlotsApplied applied) {
-      if (watched) {
+      if (isWanted) {
         addSlots(2, step, applied.from(), applied.upTo());
       }
     } else if (!(event instanceof ProtocolEvent.MessagesRepeated)) {
@@ -169,8 +188,9 @@ final class EventCollector implements AutoCloseable {
   private void takeEntries(NodeEvent.EntriesApplied applied) {
     long slot = applied.from();
     for (byte[] entry : applied.entries()) {
-      if (isSampled(slot, slot)) {
-        append(EventJson.commands(applied.node(), nextNumber(), slot, entry));
+      boolean isReported = watchedHere && isSampled(slot, slot);
+      if (isReported || keepsWrites.getAsBoolean()) {
+        addOfSlot(EventJson.commands(applied.node(), nextNumber(), slot, entry), isReported);
       }
       slot++;
     }
@@ -178,10 +198,21 @@ final class EventCollector implements AutoCloseable {
 
   private synchronized void addSlots(int kind, NodeEvent event, long from, long upTo) {
     slotsNow[kind] += upTo - from + 1;
-    if (isSampled(from, upTo)) {
-      Optional.ofNullable(EventJson.of(event, ++number)).ifPresent(this::append);
-    } else {
+    boolean isReported = isSampled(from, upTo);
+    if (isReported || keepsWrites.getAsBoolean()) {
+      addOfSlot(requireNonNull(EventJson.of(event, ++number)), isReported);
+    }
+    if (!isReported) {
       leftOut++;
+    }
+  }
+
+  private synchronized void addOfSlot(StreamEvent event, boolean isReported) {
+    if (keepsWrites.getAsBoolean()) {
+      writes.add(event);
+    }
+    if (isReported) {
+      append(event);
     }
   }
 
@@ -199,10 +230,12 @@ final class EventCollector implements AutoCloseable {
     if (added == null) {
       return;
     }
-    if (rare.size() == RARE_KEPT) {
+    if (added.isRare()) {
+      rare.addLast(added);
+    }
+    if (rare.size() > RARE_KEPT) {
       rare.removeFirst();
     }
-    rare.addLast(added);
     append(added);
   }
 

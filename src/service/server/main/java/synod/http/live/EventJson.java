@@ -65,6 +65,14 @@ final class EventJson {
     return draft.event(node, number, "commands");
   }
 
+  /**
+   * Whether an event says that its slot holds a client's write. The text needs no parsing, because
+   * quotes inside JSON strings are escaped.
+   */
+  static boolean namesWrites(StreamEvent event) {
+    return new String(event.json(), StandardCharsets.ISO_8859_1).contains("\"writes\":\"");
+  }
+
   /** The fields at the beginning of every event. The time is in microseconds since 1970. */
   static ObjectNode head(String kind, String node) {
     long now = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());

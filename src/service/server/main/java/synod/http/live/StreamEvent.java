@@ -29,7 +29,16 @@ record StreamEvent(
 
   /** The event kinds that occur for every slot, or periodically. */
   private static final Set<String> FREQUENT =
-      Set.of("accepted", "chosen", "applied", "commands", "progress", "rates", "load", "timer");
+      Set.of(
+          "accepted",
+          "chosen",
+          "applied",
+          "commands",
+          "catching-up",
+          "progress",
+          "rates",
+          "load",
+          "timer");
 
   /**
    * An event without a number, slots or keys.

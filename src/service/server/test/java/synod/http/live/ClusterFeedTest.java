@@ -1,5 +1,6 @@
 package synod.http.live;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -86,6 +87,18 @@ class ClusterFeedTest {
 
     assertThat(read(1, "load").join().events()).hasSize(600);
     assertThat(read(1, "elected").join().events()).hasSize(1);
+  }
+
+  @Test
+  void aLateReaderGetsEachOfTheLatestWritesOnce() {
+    byte[] json = "{\"writes\":\"PUT a\"}".getBytes(UTF_8);
+    feed.publish(List.of(new StreamEvent("n1", 1, "accepted", 7, 7, Set.of(), json)));
+    LongStream.range(2, 10_000).forEach(n -> feed.publish(List.of(event("n1", n, "timer"))));
+    feed.publish(List.of(new StreamEvent("n2", 1, "accepted", 8, 8, Set.of(), json)));
+
+    assertThat(read(1, "accepted").join().events())
+        .extracting(entry -> entry.event().from())
+        .containsExactly(7L, 8L);
   }
 
   @Test

@@ -28,14 +28,44 @@ import synod.store.log.SessionCommand;
 /** Reports have a bounded size however many events occur, and omitted events are counted. */
 class EventCollectorTest {
   private final NodeEvents events = new NodeEvents();
-  private final EventCollector collector = new EventCollector(events);
+  private boolean isVerbose;
+  private final EventCollector collector = new EventCollector(events, () -> isVerbose);
 
   @Test
   void onlyRareEventsAreKeptWhileNobodyWatches() {
-    accept(1);
+    write(1);
     stop();
     assertThat(collector.drain()).isEmpty();
-    assertThat(collector.rare()).extracting(StreamEvent::kind).containsExactly("role-stopped");
+    assertThat(collector.past(LiveView.MAX_BYTES))
+        .extracting(StreamEvent::kind)
+        .containsExactly("role-stopped");
+  }
+
+  @Test
+  void aVerboseNodeKeepsAWriteAndAFailureThroughAnyNumberOfInternalSlots() {
+    isVerbose = true;
+    write(1);
+    stop();
+    for (long slot = 2; slot < 5000; slot++) {
+      learner(new ProtocolEvent.CatchingUp(slot, "n2"));
+      learner(new ProtocolEvent.SlotsApplied(slot, slot));
+    }
+
+    assertThat(collector.drain()).isEmpty();
+    assertThat(collector.past(LiveView.MAX_BYTES))
+        .extracting(StreamEvent::kind)
+        .containsExactly("applied", "role-stopped");
+  }
+
+  @Test
+  void onlyTheLatestWritesThatFitAreSentToANewReader() {
+    isVerbose = true;
+    for (long slot = 1; slot <= 100; slot++) {
+      write(slot);
+    }
+
+    assertThat(collector.past(LiveView.MAX_BYTES)).hasSize(RecentWrites.SLOTS);
+    assertThat(collector.past(200)).extracting(StreamEvent::from).containsExactly(100L);
   }
 
   @Test
@@ -129,6 +159,17 @@ class EventCollectorTest {
     ProtocolEvent step =
         new ProtocolEvent.EntryAccepted(new Entry(slot, new Ballot(1, "n1", 1), new byte[10]));
     NodeControls.publish(events, new NodeEvent.Protocol("n1", Role.ACCEPTOR, step));
+  }
+
+  /** Applies a write without a vote, as a node does while its acceptor is down. */
+  private void write(long slot) {
+    learner(new ProtocolEvent.SlotsApplied(slot, slot));
+    NodeControls.publish(
+        events, new NodeEvent.EntriesApplied("n1", slot, List.of(entry(List.of(put("a", "1"))))));
+  }
+
+  private void learner(ProtocolEvent step) {
+    NodeControls.publish(events, new NodeEvent.Protocol("n1", Role.LEARNER, step));
   }
 
   private void stop() {
