@@ -156,6 +156,120 @@ class LivePageIT {
     }
   }
 
+  @Test
+  void escapeInTheChaosDialogGivesNoOrder() {
+    open("n1");
+    browser.id("chaos-open").click();
+    browser.driver().findElement(By.cssSelector("#chaos-dialog [value=off]")).click();
+    browser.await("order-answer", "n2", TIMEOUT);
+
+    browser.id("chaos-open").click();
+
+    // Some browsers keep this value when Escape closes the dialog.
+    assertThat(browser.id("chaos-dialog").getDomProperty("returnValue")).isEmpty();
+  }
+
+  @Test
+  void oneClickStopsTheLeader() throws Exception {
+    open("n1");
+    browser.await("summary", "n. leads", TIMEOUT);
+
+    browser.id("stop-leader").click();
+
+    browser.await("order-answer", "the proposer of n. is stopped for 10 s", TIMEOUT);
+    String old = browser.text("order-answer").replaceAll(".*proposer of (n.).*", "$1");
+    browser.await(
+        "summary",
+        "degraded.*" + old + " reports that the proposer.* (?!" + old + ")n. leads",
+        TIMEOUT);
+    browser.await("document.querySelector('#timeline rect.proposer')", TIMEOUT);
+    send("POST", old, "/v1/chaos/restart", "{\"role\":\"proposer\"}");
+  }
+
+  @Test
+  void editingAValueKeepsItsLineEndings() throws Exception {
+    put("n1", "crlf", "a\r\nb");
+    open("n1");
+    show("Keys");
+    browser.clickKey("crlf", TIMEOUT);
+
+    browser.id("entry-edit").click();
+    browser.id("put-value").sendKeys("\nc");
+    browser.id("put-save").click();
+
+    browser.await("keys-note", "Put at revision", TIMEOUT);
+    assertThat(get("n1", "/v1/kv/crlf")).isEqualTo("a\r\nb\r\nc");
+  }
+
+  @Test
+  void theErrorOfAReadDisappearsWithItsCause() {
+    open("n1");
+    show("Keys");
+    browser
+        .driver()
+        .executeScript(
+            "window.realFetch = fetch; fetch = () => Promise.reject(new Error('offline'))");
+    browser.id("prefix").sendKeys("~");
+    browser.await("keys-note", "Cannot read: offline", TIMEOUT);
+
+    browser.driver().executeScript("fetch = realFetch");
+
+    browser.await("keys-note", "No keys", TIMEOUT);
+  }
+
+  @Test
+  void anExceptionOfThePageDoesNotEndTheStream() {
+    String errors =
+        withModel(
+            """
+            const { Stream } = await import('/page/stream.js');
+            const errors = [];
+            window.reportError = (error) => errors.push(error.message);
+            new Stream(null, (event) => { throw new Error(event); }).take('data: 1\\n\\ndata: 2\\n\\n');
+            return errors.join();
+            """);
+
+    assertThat(errors).isEqualTo("1,2");
+  }
+
+  @Test
+  void slowMotionAsksEveryAcceptorNamesTheStoppedOneAndNotifiesEveryLearner() {
+    String steps =
+        withModel(
+            """
+            const ballot = `${status.config.epoch}:2.n3`;
+            take('role-stopped', 'n1', { role: 'acceptor' });
+            take('elected', 'n3', { ballot, promisedBy: ['n2', 'n3'], fromSlot: 7, recoverUpTo: 6 });
+            take('chosen', 'n3', { slot: 7, ballot, acceptedBy: ['n2', 'n3'], micros: 1 });
+            take('role-up', 'n1', { role: 'acceptor' });
+            // Earlier events reach a new page before the configuration does.
+            model.configure(status);
+            const { stepsOf } = await import('/page/sequence.js');
+            return stepsOf(model, model.slot(7)).filter(({ kind }) => kind !== 'answer').map(({ label, to }) => `${label} ${to}`).join('; ');
+            """);
+
+    assertThat(steps)
+        .isEqualTo("prepare n1,n2,n3; down n1; accept n1,n2,n3; down n1; chosen n1,n2,n3");
+  }
+
+  @Test
+  void theCaptionDescribesTheLastVisibleSlot() {
+    String caption =
+        withModel(
+            """
+            model.configure(status);
+            for (const [slot, writes] of [[7, 'PUT a'], [8, null]]) {
+              take('accepted', 'n1', { slot, ballot: '1.n1', writes });
+              take('chosen', 'n1', { slot, ballot: '1.n1', acceptedBy: ['n1', 'n3'], micros: 2000 });
+            }
+            const { Strip } = await import('/page/strip.js');
+            new Strip(model, () => false).draw();
+            return document.getElementById('latest').textContent;
+            """);
+
+    assertThat(caption).isEqualTo("n1 and n3 chose slot 7 in 2.0 ms.");
+  }
+
   private static Object checkedRoles() {
     return browser
         .driver()

@@ -175,6 +175,7 @@ class LivePageTokensIT {
     browser.await("document.querySelectorAll('.role[data-state=up]').length === 4", TIMEOUT);
     assertThat(browser.driver().findElements(By.cssSelector(".role:enabled, .node :enabled")))
         .isEmpty();
+    assertThat(browser.id("stop-leader").isDisplayed()).isFalse();
     assertThat(browser.id("chaos-open").isDisplayed()).isFalse();
     assertThat(browser.id("chaos-hint").isDisplayed()).isFalse();
   }

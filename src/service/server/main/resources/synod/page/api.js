@@ -3,6 +3,12 @@
 
 const TOKEN = 'synod-token';
 
+/** Delay before a failed read is repeated, so that its error disappears with its cause. */
+const RETRY_MILLIS = 2000;
+
+/** Returns when to repeat a failed read: never, if the request itself was at fault. */
+export const retryTime = (error) => (error.status < 500 && error.status !== 429 ? Infinity : Date.now() + RETRY_MILLIS);
+
 /** A request that got an error response. */
 export class Refusal extends Error {
   constructor(status, problem) {

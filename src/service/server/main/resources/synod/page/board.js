@@ -6,7 +6,7 @@ import { Picture } from './picture.js';
 import { Player } from './player.js';
 import { Plots } from './plots.js';
 import { Sequence } from './sequence.js';
-import { Strip, latest } from './strip.js';
+import { Strip } from './strip.js';
 import { availability, summarize } from './summary.js';
 import { Timeline } from './timeline.js';
 import { showView, startViews } from './views.js';
@@ -90,7 +90,6 @@ export class Board {
     this.members.draw(isLive);
     if (!isLive || this.model.sampleInterval === 1 || this.drawings % BUSY_EVERY === 0) {
       setText(byId('progress'), `The store is at revision ${number(this.model.revision())}.`);
-      setText(byId('latest'), latest(this.model));
       this.strip.draw(isLive);
       this.timeline.draw();
       this.plots.draw();

@@ -15,6 +15,12 @@ function describeSchedules(nodes, answers) {
   }).join(' ');
 }
 
+/** Opens a dialog without its previous answer, which Escape would otherwise repeat. */
+function ask(dialog) {
+  dialog.returnValue = '';
+  dialog.showModal();
+}
+
 export class Controls {
   constructor(api, model) {
     this.api = api;
@@ -28,16 +34,16 @@ export class Controls {
       byId('chaos-node').replaceChildren(el('option', { value: '' }, 'all nodes'),
         ...model.config.nodes.map((node) => el('option', { value: node.name }, node.name)));
       byId('chaos-node').value = chosen;
-      byId('chaos-dialog').showModal();
+      ask(byId('chaos-dialog'));
       this.showRunning();
     });
+    byId('stop-leader').addEventListener('click', () => this.stopLeader());
     byId('chaos-node').addEventListener('change', () => this.showRunning());
   }
 
   /** Shows the controls if the token and the node's configuration allow chaos. */
   offer() {
-    setHidden(byId('chaos-open'), !this.model.may('chaos'));
-    setHidden(byId('chaos-hint'), !this.model.may('chaos'));
+    ['stop-leader', 'chaos-open', 'chaos-hint'].forEach((id) => setHidden(byId(id), !this.model.may('chaos')));
   }
 
   schedules(nodes) {
@@ -62,13 +68,21 @@ export class Controls {
   aimAt(node, role) {
     this.aim = [node, role];
     setText(byId('stop-title'), `Stop the ${role} of ${node}`);
-    byId('stop-dialog').returnValue = '';
-    byId('stop-dialog').showModal();
+    ask(byId('stop-dialog'));
     byId('downtime').select();
   }
 
   stop(node, role, downtime) {
     return this.send([node], 'POST', '/v1/chaos/kill', { role, downtime });
+  }
+
+  stopLeader() {
+    const leader = this.model.leader();
+    if (leader) {
+      this.stop(leader.node, 'proposer', '10s');
+    } else {
+      this.announce('There is no leader now. Wait for the election.');
+    }
   }
 
   /** The nodes selected in the dialog. */
@@ -112,8 +126,12 @@ export class Controls {
   async send(nodes, method, path, body) {
     const one = (node) => this.api.json(method, `${path}?node=${encodeURIComponent(node)}`, body)
       .then((answer) => answer.detail, (error) => `${node}: ${error.message}`);
-    setText(byId('order-answer'), (await Promise.all(nodes.map(one))).join('; '));
-    // The answer would soon contradict the picture.
+    this.announce((await Promise.all(nodes.map(one))).join('; '));
+  }
+
+  /** Shows the outcome of a click for a few seconds, after which it may contradict the picture. */
+  announce(text) {
+    setText(byId('order-answer'), text);
     clearTimeout(this.clearing);
     this.clearing = setTimeout(() => setText(byId('order-answer'), ''), 5000);
   }

@@ -1,7 +1,7 @@
 // The key browser. Keys that share a prefix up to the next slash are grouped into one folder row. A side panel shows the selected key, its
 // earlier values, and a form to edit it.
 
-import { bytesOf, fromBase64, keyPath, textOf, describeFailure } from './api.js';
+import { bytesOf, fromBase64, keyPath, retryTime, textOf, describeFailure } from './api.js';
 import { byId, el, number, setHidden, setText } from './dom.js';
 import { isSeen } from './seen.js';
 
@@ -43,6 +43,9 @@ function readable(bytes) {
   return shown(bytes, SHOWN_ALONE);
 }
 
+/** Gives a text the line endings of the original value, because a text area turns all of them into LF. */
+const withEndingsOf = (original, text) => text.replace(/\r\n?|\n/g, original.match(/\r\n?|\n/)?.[0] ?? '\n');
+
 const folderOf = (path) => path.slice(0, path.lastIndexOf('/') + 1);
 
 export class Keys {
@@ -57,6 +60,8 @@ export class Keys {
     this.edited = null;
     this.revision = 0;
     this.readAt = 0;
+    this.retryAt = Infinity;
+    this.retryPastAt = Infinity;
     this.requests = 1;
     byId('prefix').addEventListener('input', () => {
       clearTimeout(this.typing);
@@ -89,6 +94,7 @@ export class Keys {
   async show(after = this.after, note = '', consistency = 'linearizable') {
     const prefix = byId('prefix').value;
     this.readAt = Date.now();
+    this.retryAt = Infinity;
     try {
       const page = await this.read(prefix, after, consistency);
       if (prefix !== byId('prefix').value) {
@@ -109,6 +115,7 @@ export class Keys {
       }
     } catch (error) {
       setText(byId('keys-note'), `Cannot read: ${error.message}`);
+      this.retryAt = retryTime(error);
     }
   }
 
@@ -139,11 +146,19 @@ export class Keys {
     return { rows, next, revision };
   }
 
-  /** Refreshes the table from the node's local replica, unless the user is interacting with it. */
+  /** Repeats failed reads. Refreshes the table from the node's local replica, unless the user is interacting with it. */
   refresh() {
+    if (!isSeen(byId('keys').closest('section'))) {
+      return;
+    }
+    if (this.chosen && Date.now() >= this.retryPastAt) {
+      this.showPast(this.chosen, fromBase64(this.chosen.key64));
+    }
     const isBusy = byId('put-dialog').open || byId('keys').contains(document.activeElement) || document.activeElement === byId('prefix');
     const isDue = Date.now() - this.readAt > REFRESH_MILLIS * this.requests;
-    if (isSeen(byId('keys').closest('section')) && this.model.revision() > this.revision && isDue && !isBusy) {
+    if (Date.now() >= this.retryAt) {
+      this.show();
+    } else if (this.model.revision() > this.revision && isDue && !isBusy) {
       this.show(this.after, '', 'stale');
     }
   }
@@ -184,6 +199,7 @@ export class Keys {
 
   /** Reads the key's most recent earlier versions. */
   async showPast(entry, key) {
+    this.retryPastAt = Infinity;
     const found = [];
     let note = '';
     let { modRevision } = entry;
@@ -194,6 +210,7 @@ export class Keys {
         found.push({ modRevision, value: new Uint8Array(await response.arrayBuffer()) });
       } catch (error) {
         note = error.status === 410 ? 'Older values were compacted.' : `Cannot read: ${error.message}`;
+        this.retryPastAt = retryTime(error);
         break;
       }
     }
@@ -208,8 +225,8 @@ export class Keys {
   edit(entry) {
     const key = entry && textOf(fromBase64(entry.key64));
     const value = entry ? textOf(fromBase64(entry.value64)) : '';
-    if (value === null || (entry && key === null)) {
-      setText(byId('keys-note'), 'Binary data cannot be edited here.');
+    if (value === null || (entry && key === null) || withEndingsOf(value, value) !== value) {
+      setText(byId('entry-note'), 'Binary data and text with mixed line endings cannot be edited here. Use the put command.');
       return;
     }
     this.edited = entry;
@@ -228,9 +245,10 @@ export class Keys {
       setText(byId('put-note'), 'The key is missing.');
       return;
     }
+    const value = withEndingsOf(this.edited ? textOf(fromBase64(this.edited.value64)) : '', byId('put-value').value);
     const headers = this.edited ? { 'If-Match': `"${this.edited.modRevision}"` } : {};
     try {
-      const answer = await this.write('PUT', key, headers, byId('put-value').value, this.edited?.lease);
+      const answer = await this.write('PUT', key, headers, value, this.edited?.lease);
       byId('put-dialog').close();
       this.show(this.after, `Put at revision ${number(answer.revision)}, slot ${number(answer.slot)}.`);
     } catch (error) {

@@ -1,6 +1,6 @@
 // Connects the parts of the page: events update the model, and the model is drawn.
 
-import { Api, bytesOf, describeFailure } from './api.js';
+import { Api, bytesOf, describeFailure, retryTime } from './api.js';
 import { Board } from './board.js';
 import { Controls } from './controls.js';
 import { byId, setAttribute, setText } from './dom.js';
@@ -27,6 +27,8 @@ const recorder = new Recorder();
 const stream = new Stream(api, take, showConnection);
 let connection = { state: 'connecting', detail: '', since: Date.now() };
 let asking = false;
+/** When the configuration is requested again after a failure. */
+let retryAt = Infinity;
 
 function take(event) {
   model.take(event);
@@ -60,6 +62,7 @@ const urlOf = ({ host, clientPort }) => `${location.protocol}//${host.includes('
 /** Requests the configuration, which events don't contain. Called whenever the page connects to a node, and when the members change. */
 async function configure() {
   asking = true;
+  retryAt = Infinity;
   try {
     const status = await api.json('GET', '/v1/status');
     model.configure(status);
@@ -73,6 +76,7 @@ async function configure() {
     controls.offer();
   } catch (error) {
     setText(byId('keys-note'), `The cluster's configuration could not be read: ${error.message}`);
+    retryAt = retryTime(error);
   } finally {
     asking = false;
   }
@@ -95,7 +99,7 @@ function write() {
   return keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString());
 }
 
-byId('write').addEventListener('click', () => write().then(() => '', (error) => describeFailure('write', error)).then((text) => setText(byId('order-answer'), text)));
+byId('write').addEventListener('click', () => write().then(() => '', (error) => describeFailure('write', error)).then((text) => controls.announce(text)));
 
 byId('follow').addEventListener('click', async () => {
   setText(byId('motion-note'), 'Writing slow/motion…');
@@ -111,7 +115,8 @@ byId('follow').addEventListener('click', async () => {
       setText(byId('motion-note'), `The write went to slot ${slot}, which was not sampled under this load. This is slot ${reported.slot}.`);
     }
   } catch (error) {
-    setText(byId('motion-note'), describeFailure('write', error));
+    setText(byId('motion-note'), '');
+    controls.announce(describeFailure('write', error));
   }
 });
 
@@ -126,7 +131,7 @@ async function completeSlot(slot) {
 }
 
 board.start(() => {
-  if (model.isConfigOld() && !asking) {
+  if ((model.isConfigOld() || Date.now() >= retryAt) && !asking) {
     configure();
   }
   drawConnection();

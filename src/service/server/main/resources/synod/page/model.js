@@ -228,15 +228,35 @@ export class Model {
     return { state: reported.state, backIn };
   }
 
-  /** Whether a node's acceptor was down at a time, as far as the news show. */
+  /** Whether a node's acceptor, or the whole node, was down at a time, as far as the news show. */
   wasAcceptorDown(name, micros) {
-    const changes = this.news.filter(({ node, role, kind }) => node === name && role === 'acceptor' && kind.startsWith('role-'));
+    const own = this.news.filter(({ node }) => node === name);
+    // A node is declared down some time after its last report, so its outage includes the silence before that.
+    const contacts = own.filter(({ kind }) => ['silent', 'down', 'heard'].includes(kind));
+    const at = contacts.findLastIndex(({ atMicros }) => atMicros <= micros);
+    if (contacts[contacts[at]?.kind === 'silent' ? at + 1 : at]?.kind === 'down') {
+      return true;
+    }
+    const changes = own.filter(({ role, kind }) => role === 'acceptor' && kind.startsWith('role-'));
     const latest = changes.findLast(({ atMicros }) => atMicros <= micros);
     if (latest) {
       return latest.kind !== 'role-up';
     }
     // The acceptor may have stopped before the page was opened.
     return changes.length > 0 ? changes[0].kind === 'role-up' : this.node(name).status?.roles.acceptor?.state === 'down';
+  }
+
+  /** The acceptors that have not voted in a slot, and were down when it was proposed or chosen. */
+  absentFrom(slot) {
+    const { chosen, votes } = slot;
+    const times = chosen ? [chosen.atMicros - chosen.micros, chosen.atMicros] : votes.slice(-1).map(({ atMicros }) => atMicros);
+    return this.askedAt(slot.ballot, []).filter((name) => !votersOf(slot).includes(name) && times.some((at) => this.wasAcceptorDown(name, at)));
+  }
+
+  /** The acceptors that get a ballot's requests. The members of an earlier epoch are known only from their answers. */
+  askedAt(ballot, answered) {
+    const isKnown = this.config && ballot && !(ballotOf(ballot).epoch < this.config.epoch);
+    return [...new Set([...(isKnown ? this.config.acceptors : []), ...answered])];
   }
 
   /** The status of the node that leads with the highest ballot; null if none. */
@@ -489,13 +509,11 @@ const HANDLERS = {
     anticipate(model, event, () => ({ promised: ballotOf(event.ballot) }));
   },
   elected(model, event) {
-    // A prepare goes to every acceptor, but the event names only the quorum that answered first.
-    const asked = [...new Set([...(model.config?.acceptors ?? []), ...(event.promisedBy ?? [])])];
-    Object.assign(election(model, event.ballot), { elected: event, asked });
+    election(model, event.ballot).elected = event;
     Object.assign(model.node(event.node), { timer: null, phase: 'following', reportMicros: event.atMicros });
     anticipate(model, event, () => ({ leading: true, leader: ballotOf(event.ballot) }));
     // An acceptor also reports a promise when it recovers, so only this event proves that messages were exchanged.
-    asked.forEach((name) => model.answers.set(name, event));
+    model.askedAt(event.ballot, event.promisedBy ?? []).forEach((name) => model.answers.set(name, event));
   },
 };
 
@@ -507,7 +525,7 @@ const CONTACT = new Set(['status', 'progress', 'silent', 'heard']);
 
 function election(model, ballot) {
   if (!model.elections.has(ballot)) {
-    model.elections.set(ballot, { ballot, promised: new Map(), elected: null, asked: [] });
+    model.elections.set(ballot, { ballot, promised: new Map(), elected: null });
     if (model.elections.size > 50) {
       model.elections.delete(model.elections.keys().next().value);
     }

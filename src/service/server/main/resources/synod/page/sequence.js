@@ -9,20 +9,30 @@ const STEP_MILLIS = 700;
 const VOTES_NAMED = 3;
 
 /**
- * Returns the steps of a slot: { from, to, label, text, kind } with the receivers in `to`, and kind: request, answer, mark, insight. They
- * are in the protocol's order, because the nodes' clocks differ.
+ * Returns the steps of a slot: { from, to, label, text, kind } with the receivers in `to`, and kind: request, answer, failure, mark,
+ * chosen, insight. A failure has no sender. The steps are in the protocol's order, because the nodes' clocks differ.
  */
 export function stepsOf(model, slot) {
   const leader = slot.ballot?.split('.').slice(1).join('.');
   const election = model.elections.get(slot.ballot);
-  return [...(election?.elected ? [...phase1(model, election, leader), ...sharedAcceptor(model, election.elected)] : []), ...phase2(slot, leader)];
+  return [...(election?.elected ? [...phase1(model, election, leader), ...sharedAcceptor(model, election.elected)] : []), ...phase2(model, slot, leader)];
+}
+
+/** Returns the step that names the acceptors that were down; none if all were up. */
+function failure(names, answer, consequence) {
+  const who = names.length === 1 ? `The acceptor of ${names[0]} is down, and does` : `The acceptors of ${list(names)} are down, and do`;
+  return names.length === 0 ? [] : [{ from: null, to: names, label: 'down', kind: 'failure', text: `${who} not ${answer}. ${consequence}` }];
 }
 
 function phase1(model, election, leader) {
-  const { ballot, promisedBy, fromSlot } = election.elected;
+  const { ballot, promisedBy, fromSlot, atMicros } = election.elected;
+  const answered = [...promisedBy, ...election.promised.keys()];
+  const asked = model.askedAt(ballot, answered);
+  const down = asked.filter((name) => !answered.includes(name) && model.wasAcceptorDown(name, atMicros));
   return [
-    { from: leader, to: election.asked, label: 'prepare', kind: 'request',
+    { from: leader, to: asked, label: 'prepare', kind: 'request',
       text: `Phase 1, once for all slots: ${leader} asks every acceptor for a promise to accept nothing below ballot ${ballot}, and for earlier votes from slot ${fromSlot} on.` },
+    ...failure(down, 'promise', 'The promises of a quorum are enough.'),
     ...promisedBy.map((name) => ({ from: name, to: [leader], label: 'promise', kind: 'answer', text: `${name} promises, and ${report(model, election, name)}.` })),
   ];
 }
@@ -56,7 +66,8 @@ function sharedAcceptor(model, { ballot, promisedBy, fromSlot, recoverUpTo, atMi
     text: `Nothing is lost: the old quorum (${before.acceptedBy.join(', ')}), which chose slot ${before.slot}, and the new one (${promisedBy.join(', ')}) share ${list(shared)}. ${consequence}` }];
 }
 
-function phase2({ slot, ballot, accepted, chosen, applied, writes }, leader) {
+function phase2(model, reported, leader) {
+  const { slot, ballot, accepted, chosen, applied, writes } = reported;
   const start = chosen ? chosen.atMicros - chosen.micros : Math.min(...accepted.values(), ...applied.values());
   const since = (at) => `+${duration(Math.max(0, at - start) / 1000)}`.replace(' ', '\u00a0');
   const inOrder = (times) => [...times].sort((a, b) => a[1] - b[1]);
@@ -67,15 +78,21 @@ function phase2({ slot, ballot, accepted, chosen, applied, writes }, leader) {
   const votes = voters.map((name) => ({ from: name, to: [leader], label: 'accepted', kind: 'answer',
     text: isLate(name) ? `${name} votes too${when(name)}, but the leader has counted a quorum before this reply arrives.` : `${name} has the value on disk and votes for it${when(name)}.` }));
   const [learner] = applied.keys();
+  const learners = (model.config?.nodes ?? []).filter(({ roles }) => roles.includes('learner')).map(({ name }) => name);
+  // A learner that catches up reports many slots in one event, which the page may have skipped.
+  const caughtUp = learners.filter((name) => !applied.has(name) && model.node(name).status?.slots.applied >= slot);
   return [
-    leader && { from: leader, to: voters, label: 'accept', kind: 'request',
-      text: `Phase 2: ${leader} asks the acceptors to accept ${writes ?? (writes === null ? 'an internal command' : 'a value')} for slot ${slot} at ballot ${ballot}.` },
+    leader && { from: leader, to: model.askedAt(ballot, voters), label: 'accept', kind: 'request',
+      text: `Phase 2: ${leader} asks every acceptor to accept ${writes ?? (writes === null ? 'an internal command' : 'a value')} for slot ${slot} at ballot ${ballot}.` },
+    ...failure(model.absentFrom(reported), 'vote', chosen || learner ? 'The other acceptors are still a quorum.' : 'The slot stays open until a quorum has voted.'),
     ...votes.filter(({ from }) => !isLate(from)),
-    chosen && { from: leader, to: [], label: 'chosen', kind: 'insight', text: `A quorum has accepted: slot ${slot} is chosen (${since(chosen.atMicros)}).` },
-    !chosen && learner && { from: leader ?? learner, to: [], label: 'chosen', kind: 'insight',
+    chosen && { from: leader, to: learners, label: 'chosen', kind: 'chosen',
+      text: `A quorum has accepted: slot ${slot} is chosen (${since(chosen.atMicros)}). ${leader} notifies every learner.` },
+    !chosen && learner && { from: leader ?? learner, to: leader ? learners : [], label: 'chosen', kind: 'chosen',
       text: `A quorum has accepted slot ${slot}, but the page has not received the leader's report, so votes may be missing here.` },
     ...votes.filter(({ from }) => isLate(from)),
     ...inOrder(applied).map(([name, at]) => ({ from: name, to: [], label: 'applied', kind: 'mark', text: `The learner of ${name} applies it (${since(at)}).` })),
+    ...caughtUp.map((name) => ({ from: name, to: [], label: 'applied', kind: 'mark', text: `The learner of ${name} has applied it too.` })),
   ].filter(Boolean);
 }
 
@@ -87,10 +104,12 @@ function picture({ from, to, label, kind }, lanes) {
     svg('line', { class: 'arrow', x1: x(from), x2: x(name), y1: 22, y2: 22 }),
     svg('svg', { x: x(name), y: 22 }, svg('path', { d: `M0 0 l${lanes.indexOf(name) > lanes.indexOf(from) ? -9 : 9} -4 v8 z` })),
   ];
+  const caption = (name) => svg('text', { x: x(name), y: 13, 'text-anchor': 'middle' }, label);
+  const cross = (name) => svg('svg', { x: x(name), y: 22 }, svg('path', { class: 'cross', d: 'M-5 -5 L5 5 M-5 5 L5 -5' }));
+  const marks = kind === 'failure' ? [...to.map(caption), ...to.map(cross)]
+    : [dot(from), ...to.filter((name) => name !== from).flatMap(kind === 'insight' ? dot : arrow), caption(from)];
   return svg('svg', { 'aria-hidden': 'true' },
-    ...lanes.map((name) => svg('line', { class: 'lane', x1: x(name), x2: x(name), y1: 0, y2: '100%' })),
-    dot(from), ...to.filter((name) => name !== from).flatMap(kind === 'insight' ? dot : arrow),
-    svg('text', { x: x(from), y: 13, 'text-anchor': 'middle' }, label));
+    ...lanes.map((name) => svg('line', { class: 'lane', x1: x(name), x2: x(name), y1: 0, y2: '100%' })), ...marks);
 }
 
 export class Sequence {

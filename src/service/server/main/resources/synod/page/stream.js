@@ -9,12 +9,21 @@ const FIRST_ANSWER_MILLIS = 3000;
 /** A page that is hidden for this long closes its stream, so that the nodes needn't collect events for it. */
 const HIDDEN_MILLIS = 10000;
 
+/** Wraps a listener, so that its exception reaches the browser's console and is not mistaken for a lost connection. */
+const isolated = (listener) => (argument) => {
+  try {
+    listener(argument);
+  } catch (error) {
+    reportError(error);
+  }
+};
+
 export class Stream {
   /** Calls onEvent(event), and onState({ state, since, detail, refusal }) with state: connecting, live, lost, unauthorized. */
   constructor(api, onEvent, onState) {
     this.api = api;
-    this.onEvent = onEvent;
-    this.onState = onState;
+    this.onData = isolated((data) => onEvent(JSON.parse(data)));
+    this.onState = isolated(onState);
     this.bases = [''];
     this.at = 0;
     this.lastId = '';
@@ -152,7 +161,7 @@ export class Stream {
         }
       }
       if (data) {
-        this.onEvent(JSON.parse(data));
+        this.onData(data);
       }
       start = end + 2;
     }

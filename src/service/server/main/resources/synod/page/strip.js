@@ -40,10 +40,16 @@ function describe(slot, model) {
   return parts.join(' ');
 }
 
-/** Describes the latest chosen slot that the page knows. */
-export function latest({ lastChosen: last, slots }) {
-  const kind = slots.get(last?.slot)?.writes === null ? 'internal slot' : 'slot';
-  return last ? `${list(last.acceptedBy)} chose ${kind} ${number(last.slot)} in ${duration(last.micros / 1000)}.` : 'Waiting for the next write.';
+/** Describes the slot in the last column, if there is one. */
+function caption(slot, model) {
+  if (!slot) {
+    return 'Waiting for the next write.';
+  }
+  const name = `${slot.writes === null ? 'internal slot' : 'slot'} ${number(slot.slot)}`;
+  if (slot.chosen) {
+    return `${list(slot.chosen.acceptedBy)} chose ${name} in ${duration(slot.chosen.micros / 1000)}.`;
+  }
+  return stateOf(slot, model) === 'accepted' ? `So far, ${list(votersOf(slot).sort()) || 'no acceptor'} voted in ${name}.` : `A quorum chose ${name}.`;
 }
 
 /** Returns the latest columns: { slot, folded }, where `folded` counts the internal slots before the slot. */
@@ -66,8 +72,7 @@ function markOf(name, slot, model) {
   if (votersOf(slot).includes(name)) {
     return slot.chosen?.acceptedBy.includes(name) ? ['on quorum', 'quorum'] : ['on', 'voted'];
   }
-  const votedAt = (slot.chosen ?? slot.votes.at(-1))?.atMicros;
-  if (votedAt && model.wasAcceptorDown(name, votedAt)) {
+  if (model.absentFrom(slot).includes(name)) {
     return ['down', 'down'];
   }
   if (lacksVotes(slot, model) && model.config.acceptors.includes(name)) {
@@ -140,6 +145,7 @@ export class Strip {
       setText(cell.number, String(slot.slot));
       setText(cell.ballot, slot.ballot ? ` at ${slot.ballot}` : '');
     });
+    setText(byId('latest'), caption(columns.at(-1)?.slot, model));
     if (this.isAtEnd) {
       strip.scrollLeft = strip.scrollWidth;
     }

@@ -64,8 +64,10 @@ export function summarize(model) {
   // The alerts call the cluster degraded, so the headline uses the same word.
   const isDegraded = down.length > 0 || (model.health()?.verdict ?? 'healthy') !== 'healthy';
   const verdict = isDegraded ? DEGRADED : AVAILABLE;
+  const problem = model.health()?.findings[0]?.problem;
+  const cause = isDegraded && down.length === 0 && problem ? `Last health check: ${problem} ` : '';
   if (model.proposersIn('preparing').length > 0) {
-    return ['electing', verdict, `${leader.node} leads, but ${election}`];
+    return ['electing', verdict, `${cause}${leader.node} leads, but ${down.length > 0 ? `${state}, and ` : ''}${election}`];
   }
-  return [isDegraded || unknown.length > 0 ? 'degraded' : 'good', verdict, `${leader.node} leads, and ${state}. ${tolerance}`];
+  return [isDegraded || unknown.length > 0 ? 'degraded' : 'good', verdict, `${cause}${leader.node} leads, and ${state}. ${tolerance}`];
 }

@@ -1,12 +1,13 @@
 // The leaders and stopped roles of the last two minutes, as bars and as text.
 
 import { byId, clock, duration, el, list, svg } from './dom.js';
-import { ballotOf, isAbove } from './model.js';
+import { ROLES, ballotOf, isAbove } from './model.js';
 import { isSeen } from './seen.js';
 
 const SPAN = 120000;
 const LABEL = 56;
-const LANE = 24;
+const LANE = 34;
+const TRACK = 4;
 const LINES = 40;
 
 /** Interval at which the timeline moves while nothing happens; a step is hardly visible. */
@@ -67,13 +68,13 @@ export function bars(news, now) {
     } else if (event.kind === 'stepped-down' && open.get('leader')?.node === event.node) {
       end('leader', event.at);
     } else if (event.kind.startsWith('role-') && event.kind !== 'role-up') {
-      begin(role, { lane: event.node, from: event.at, label: `${event.role} down`, kind: 'down' });
+      begin(role, { lane: event.node, from: event.at, label: `${event.role} down`, kind: event.role });
     } else if (event.kind === 'role-up') {
       end(role, event.at);
     } else if (event.kind === 'silent') {
       begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'no report', kind: 'silent' });
     } else if (event.kind === 'down') {
-      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'unreachable', kind: 'down' });
+      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'unreachable', kind: 'unreachable' });
     } else if (event.kind === 'heard') {
       end(`${event.node} contact`, event.at);
     }
@@ -121,7 +122,9 @@ export class Timeline {
     const labelled = new Map();
     for (const bar of bars(this.model.news, now).filter((each) => each.to > now - SPAN && lanes.includes(each.lane)).reverse()) {
       const y = lanes.indexOf(bar.lane) * LANE;
-      picture.append(svg('rect', { class: bar.kind, x: x(bar.from), y: y + 18, width: Math.max(3, x(bar.to) - x(bar.from) - 2), height: 4 }));
+      // Each role has its own track, so that simultaneous failures do not cover each other.
+      const top = y + 17 + TRACK * Math.max(0, ROLES.indexOf(bar.kind));
+      picture.append(svg('rect', { class: bar.kind, x: x(bar.from), y: top, width: Math.max(3, x(bar.to) - x(bar.from) - 2), height: TRACK }, svg('title', {}, bar.label)));
       const left = Math.min(x(bar.from) + 2, width - 8 * bar.label.length);
       // A label that would cover a later one is omitted; the list below contains it.
       if (left + 8 * bar.label.length <= (labelled.get(bar.lane) ?? Infinity)) {

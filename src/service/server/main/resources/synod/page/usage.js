@@ -1,6 +1,6 @@
 // The table of what fills the store, by prefix. The node scans every key with the prefix, so the table is read only when the user asks for it.
 
-import { encoded, fromBase64 } from './api.js';
+import { encoded, fromBase64, retryTime } from './api.js';
 import { byId, bytes, el, number, setHidden, setText } from './dom.js';
 import { shown } from './keys.js';
 import { isSeen } from './seen.js';
@@ -22,20 +22,22 @@ export class Usage {
     /** The prefixes that the user has opened, as bytes; the last one is shown. */
     this.path = [new Uint8Array()];
     this.wasSeen = false;
+    this.retryAt = Infinity;
     byId('usage-up').addEventListener('click', () => this.open(this.path.slice(0, -1)));
     byId('usage-refresh').addEventListener('click', () => this.open(this.path));
   }
 
-  /** Reads the table when its view is opened. */
+  /** Reads the table when its view is opened, and after a failure. */
   refresh() {
     const seen = isSeen(byId('usage').closest('[data-views]'));
-    if (seen && !this.wasSeen) {
+    if (seen && (!this.wasSeen || Date.now() >= this.retryAt)) {
       this.open(this.path);
     }
     this.wasSeen = seen;
   }
 
   async open(path) {
+    this.retryAt = Infinity;
     this.reading?.abort();
     this.reading = new AbortController();
     const { signal } = this.reading;
@@ -54,6 +56,8 @@ export class Usage {
     } catch (error) {
       if (!signal.aborted) {
         setText(byId('usage-note'), `Cannot read the usage: ${error.message}`);
+        // A scan that has timed out is too expensive to repeat unasked.
+        this.retryAt = error.status === 504 ? Infinity : retryTime(error);
       }
     }
   }
