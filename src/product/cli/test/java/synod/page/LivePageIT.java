@@ -253,6 +253,20 @@ class LivePageIT {
   }
 
   @Test
+  void aLateReportEndsTheSilenceOnTheTimeline() {
+    String news =
+        withModel(
+            """
+            take('status', 'n1', { status });
+            take('silent', 'n1', { atMicros: 9 });
+            take('status', 'n1', { status, atMicros: 5 });
+            return model.news.map(({ kind }) => kind).join();
+            """);
+
+    assertThat(news).isEqualTo("silent,heard");
+  }
+
+  @Test
   void theCaptionDescribesTheLastVisibleSlot() {
     String caption =
         withModel(

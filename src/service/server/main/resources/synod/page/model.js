@@ -23,7 +23,7 @@ export class Model {
     this.now = now;
     this.config = null;
     this.servedBy = null;
-    /** Nodes by name: { status, at, statusMicros, reportMicros, phase, isSilent, noted, reportsProgress, heartbeats, connected, timer } */
+    /** Nodes by name: { status, at, statusMicros, reportMicros, phase, isSilent, noted, notedMicros, reportsProgress, heartbeats, connected, timer } */
     this.nodes = new Map();
     /** Progress of the nodes at moments for which not all have reported: Map(node, event) by moment, in order of arrival. */
     this.moments = new Map();
@@ -81,7 +81,7 @@ export class Model {
   node(name) {
     if (!this.nodes.has(name)) {
       this.nodes.set(name, { name, status: null, at: 0, statusMicros: 0, reportMicros: 0, phase: 'following', isSilent: false, noted: 'heard',
-        reportsProgress: false, heartbeats: {}, connected: null, timer: null });
+        notedMicros: 0, reportsProgress: false, heartbeats: {}, connected: null, timer: null });
     }
     return this.nodes.get(name);
   }
@@ -175,7 +175,9 @@ export class Model {
       // A node that was down is not back until it reports.
       if (contact !== node.noted && contact !== 'awaited' && !(contact === 'silent' && node.noted === 'down')) {
         node.noted = contact;
-        this.addNews({ kind: contact, node: node.name, atMicros });
+        // A late report can be older than the silence that it ends.
+        node.notedMicros = Math.max(node.notedMicros, atMicros);
+        this.addNews({ kind: contact, node: node.name, atMicros: node.notedMicros });
       }
     }
   }
