@@ -36,6 +36,7 @@
         <include>application.conf</include>
         <include>cluster.conf</include>
         <include>examples/capitals.txt</include>
+        <include>examples/failure.txt</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
       </includes>

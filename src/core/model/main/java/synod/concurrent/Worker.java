@@ -33,6 +33,12 @@ public interface Worker {
    */
   default void onStoreReplaced(Runnable listener) {}
 
+  /**
+   * Adds a listener that receives the name of the remote node that has answered an operation, ahead
+   * of the outcome. The listener must not block.
+   */
+  default void onAnswer(Consumer<String> listener) {}
+
   /** Aborts all unfinished operations, closes the session and stops the worker. */
   void close();
 

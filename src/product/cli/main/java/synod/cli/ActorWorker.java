@@ -73,6 +73,18 @@ final class ActorWorker implements Worker {
         added -> {});
   }
 
+  /** Waits for the actor system, so that no later operation can overtake the listener. */
+  @Override
+  public void onAnswer(Consumer<String> listener) {
+    started.join();
+    execute(
+        client -> {
+          InternalClient.operations(client).onAnswer(listener);
+          return CompletableFuture.completedStage(true);
+        },
+        added -> {});
+  }
+
   private <T> void execute(Function<SynodClient, CompletionStage<T>> task, Consumer<T> whenDone) {
     started.thenAccept(
         system ->

@@ -70,7 +70,9 @@ public final class CommandGroups {
   }
 
   private static Group groupOf(Object command) {
-    if (command instanceof AddedCommand || command instanceof ChaosCommand) {
+    if (command instanceof AddedCommand
+        || command instanceof ChaosCommand
+        || command instanceof ChaosCommand.Kill) {
       return Group.LEARN;
     } else if (command instanceof CompletionCommand) {
       return Group.SHELL;

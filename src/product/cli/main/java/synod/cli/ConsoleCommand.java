@@ -76,7 +76,8 @@ public final class ConsoleCommand implements Callable<Integer> {
 
   @Option(
       names = "--echo",
-      description = "Show each line of piped input before its answer, and do not batch puts.")
+      description =
+          "Show each line of piped input before its answer, with the time and the replica that answered. Do not batch puts.")
   private boolean echo;
 
   private final Streams streams;
@@ -131,17 +132,21 @@ public final class ConsoleCommand implements Callable<Integer> {
 
   /** Runs the commands line by line, and continues after a failure. */
   private int runPiped() throws IOException {
+    EchoOutput transcript = new EchoOutput(streams.out());
+    if (echo) {
+      access.onAnswer(transcript::answeredBy);
+    }
     // A transcript has its errors beside their commands, even in a file.
     PrintWriter err =
         echo
-            ? new PrintWriter(streams.out(), false, StandardCharsets.UTF_8)
+            ? new PrintWriter(transcript, false, StandardCharsets.UTF_8)
             : spec.commandLine().getErr();
     Consumer<String> complain =
         line -> {
           err.println(line);
           err.flush();
         };
-    Streams printed = new Streams(null, streams.out(), Streams.Format.LINES);
+    Streams printed = new Streams(null, echo ? transcript : streams.out(), Streams.Format.LINES);
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8));
     connect(notice -> complain.accept("synod: " + notice));
@@ -153,7 +158,7 @@ public final class ConsoleCommand implements Callable<Integer> {
       // Files that were concatenated have a mark at the start of each.
       String line = ByteOrderMark.strip(read);
       if (echo) {
-        printed.line(line.isBlank() || line.startsWith("#") ? line : Console.PROMPT + line);
+        transcript.echo(line);
       }
       Optional<List<String>> words = runner.split(line).map(StoreCommands::normalized);
       boolean isPut = !echo && words.filter(PipedPuts::isPlain).isPresent();

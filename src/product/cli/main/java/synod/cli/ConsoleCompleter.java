@@ -63,16 +63,26 @@ final class ConsoleCompleter implements Completer {
     return switch (before.get(0)) {
       case "on" -> Stream.concat(roles("s"), Stream.of("all", "every", "for"));
       case "kill" -> kill(rest);
+      case "restart" -> roleOnNode(rest);
       default -> Stream.of();
     };
   }
 
   private Stream<String> kill(List<String> before) {
+    if (before.isEmpty()) {
+      return Stream.concat(roles(""), Stream.of("leader"));
+    } else if (before.get(0).equals("leader")) {
+      return before.size() == 1 ? Stream.of("for") : Stream.of();
+    }
+    return before.size() == 3 ? Stream.of("for") : roleOnNode(before);
+  }
+
+  private Stream<String> roleOnNode(List<String> before) {
     return switch (before.size()) {
       case 0 -> roles("");
       case 1 -> Stream.of("on");
       case 2 -> nodes();
-      case 3 -> Stream.of("for");
+
       default -> Stream.of();
     };
   }

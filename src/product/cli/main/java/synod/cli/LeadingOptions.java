@@ -2,9 +2,11 @@ package synod.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Stack;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
@@ -33,13 +35,14 @@ final class LeadingOptions implements IParameterPreprocessor {
         stack.pop();
         continue;
       }
-      CommandLine next = command.subcommands().get(word);
+      CommandLine next = subcommand(command, word);
       if (next != null) {
         // The launcher script uses the first argument to select JVM flags for nodes and benchmarks.
         if (command.parent() == null && !moved.isEmpty() && !Main.isClient(next)) {
           throw new ParameterException(next, "write " + moved.get(0) + " after " + word);
         }
-        ordered.add(stack.pop());
+        stack.pop();
+        ordered.add(next.getCommandName());
         command = next.getCommandSpec();
         continue;
       }
@@ -67,6 +70,15 @@ final class LeadingOptions implements IParameterPreprocessor {
       stack.push(ordered.get(i));
     }
     return false;
+  }
+
+  /**
+   * A client's commands may have any case, as in the console. The launcher must recognize the other
+   * commands.
+   */
+  private static @Nullable CommandLine subcommand(CommandSpec parent, String word) {
+    CommandLine anyCase = parent.subcommands().get(word.toLowerCase(Locale.ROOT));
+    return anyCase != null && Main.isClient(anyCase) ? anyCase : parent.subcommands().get(word);
   }
 
   /** Returns the options with the given name, searching the command and all of its subcommands. */

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import synod.cli.io.Failures;
 import synod.cli.io.Launcher;
@@ -144,14 +145,17 @@ final class LineRunner {
   }
 
   private String overview() {
+    CommandLine all = new CommandLine(CommandSpec.create()).setUsageHelpWidth(100);
+    commands.values().forEach(command -> all.addSubcommand(command.get()));
     List<List<String>> lines = new ArrayList<>();
-    commands.forEach(
-        (name, command) ->
-            lines.add(
-                List.of(name, command.get().getCommandSpec().usageMessage().description()[0])));
+
     lines.add(List.of(HISTORY, "Show the history of typed lines."));
     lines.add(List.of(HELP, "Show this list, or the options of a command."));
     lines.add(List.of(String.join(", ", LEAVE), "Exit the console (or press Ctrl-D)."));
-    return Table.render(lines) + System.lineSeparator() + System.lineSeparator() + Words.RULES;
+    return "%s%nUse the console:%n%s%n%s"
+        .formatted(
+            CommandGroups.render(all.getHelp()).stripLeading(),
+            Table.render(lines).indent(2),
+            Words.RULES);
   }
 }

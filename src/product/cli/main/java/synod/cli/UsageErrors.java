@@ -1,6 +1,11 @@
 package synod.cli;
 
+import java.io.File;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -9,6 +14,8 @@ import synod.cli.io.Spelling;
 
 /** Describes mistakes in a command's arguments, for both the command line and the console. */
 final class UsageErrors {
+  private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+)[ :](\\d{4,5})(?: .*)?");
+
   private UsageErrors() {}
 
   /** Lays out a usage error, and ends it with a line that names the help. */
@@ -26,12 +33,34 @@ final class UsageErrors {
     if (typed.startsWith("-")) {
       return "unknown option " + typed + suggestion(typed, command.optionsMap().keySet());
     }
+    if (command.userObject() instanceof Main || command.userObject() instanceof ConsoleCommand) {
+      Optional<String> advice = consoleAdvice(unknown.getUnmatched());
+      if (advice.isPresent()) {
+        return advice.get();
+      }
+    }
     if (!command.subcommands().isEmpty()) {
       return "there is no command " + typed + suggestion(typed, command.subcommands().keySet());
     }
     String hint =
         command.positionalParameters().isEmpty() ? "" : ". Quote an argument that contains spaces";
     return "unexpected argument " + typed + hint;
+  }
+
+  /** Other clients take a file of requests, or a server's host and port, as their arguments. */
+  private static Optional<String> consoleAdvice(List<String> arguments) {
+    String first = arguments.get(0);
+    Matcher address = ADDRESS.matcher(String.join(" ", arguments));
+    if (address.matches()) {
+      return Optional.of(
+          "there is no command %s. To connect to that address, run \"synod console --http %s:%s\""
+              .formatted(first, address.group(1), address.group(2)));
+    } else if (new File(first).isFile() || first.matches(".+\\.(txt|csv)")) {
+      return Optional.of(
+          "there is no command %s. To run the commands in that file, run \"synod console < %s\""
+              .formatted(first, first));
+    }
+    return Optional.empty();
   }
 
   /** Returns the end of a message that names the closest known word, or "" if none is close. */

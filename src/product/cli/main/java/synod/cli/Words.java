@@ -2,6 +2,8 @@ package synod.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import synod.cli.io.UsageException;
 
 /**
@@ -14,13 +16,29 @@ final class Words {
       Keys and values are taken exactly as typed, including backslashes and any quotes within a word.
       Put a word that has spaces or begins with a quote in quotes of the other kind, as in '{"a": 1}'.
       Only $'...' has escapes: \\n, \\t, \\' and \\\\. A line that begins with # is a comment.
-      Results are shown with such escapes, so a stored backslash appears twice.\
+      Results are shown with such escapes, so a stored backslash appears twice.
+      PUT, GET and DELETE also take the forms PUT (key, value) and PUT,key,value, so quote a key that
+      begins with a parenthesis. GET,key and DELETE,key ignore a third column.\
       """;
 
   private static final String ESCAPING = "$'";
 
   /** What a decoder puts in the place of bytes that are not UTF-8. */
   private static final char REPLACEMENT = 0xFFFD;
+
+  private static final String REQUEST = "(?is)\\s*(put|get|delete|del)";
+
+  /** Matches {@code PUT,key,value}. */
+  private static final Pattern COLUMNS = Pattern.compile(REQUEST + ",(.*)");
+
+  /** Matches the start of a call, but not a key in parentheses, as in {@code put (1,2) value}. */
+  private static final Pattern CALL_START =
+      Pattern.compile(REQUEST + "(?!\\s+\\([^\\s()]*\\)\\s+(?!--)\\S)\\s*\\(");
+
+  /** Matches {@code PUT (key, value)}, which options may follow. */
+  private static final Pattern CALL = Pattern.compile(REQUEST + "\\s*\\((.*)\\);?(\\s+--.*|\\s*)");
+
+  private static final String BLANKS = " \t";
 
   private final String line;
   private int at;
@@ -40,12 +58,49 @@ final class Words {
     } else if (line.indexOf(REPLACEMENT) >= 0) {
       throw new UsageException("the line is not valid UTF-8; put --file stores any bytes");
     }
-    return new Words(line).split();
+    Matcher columns = COLUMNS.matcher(line);
+    if (columns.matches()) {
+      return request(columns.group(1), columns.group(2), "", true);
+    } else if (!CALL_START.matcher(line).lookingAt()) {
+      return new Words(line).split();
+    }
+    Matcher call = CALL.matcher(line);
+    if (!call.matches()) {
+      throw malformedRequest();
+    }
+    return request(call.group(1), call.group(2), call.group(3), false);
+  }
+
+  /**
+   * Returns the words of a request whose arguments are separated by commas.
+   *
+   * @param isTable whether the line may have a column for a value that its command does not need
+   */
+  private static List<String> request(
+      String command, String arguments, String options, boolean isTable) {
+    List<String> fields = new Words(arguments).fields();
+    int needed = command.equalsIgnoreCase("put") ? 2 : 1;
+    if (fields.size() < needed || fields.size() > (isTable ? 2 : needed)) {
+      throw malformedRequest();
+    }
+    List<String> words = new ArrayList<>(List.of(command));
+    words.addAll(new Words(options).split());
+    if (fields.stream().anyMatch(field -> field.startsWith("-"))) {
+      words.add("--");
+    }
+    words.addAll(fields.subList(0, needed));
+    return words;
+  }
+
+  private static UsageException malformedRequest() {
+    return new UsageException(
+        "expected a request such as PUT (key, value), GET (key) or PUT,key,value."
+            + " Quote a key or value that has commas or parentheses");
   }
 
   /** Returns what a user must type for this word. */
   static String typed(String word) {
-    if (word.matches("(?!\\$?'|\")[^ \t\n]+")) {
+    if (word.matches("(?!\\$?'|\"|\\()[^ \t\n]+")) {
       return word;
     }
     String escaped = word.replace("\\", "\\\\").replace("'", "\\'");
@@ -54,41 +109,58 @@ final class Words {
 
   private List<String> split() {
     List<String> words = new ArrayList<>();
-    while (at < line.length()) {
-      char first = line.charAt(at);
-      if (isAtEndOfWord()) {
-        at++;
-      } else if (line.startsWith(ESCAPING, at)) {
-        at += ESCAPING.length();
-        words.add(quoted('\'', true));
-      } else if (first == '\'' || first == '"') {
-        at++;
-        words.add(quoted(first, false));
-      } else {
-        words.add(bare());
-      }
+    for (skipBlanks(); at < line.length(); skipBlanks()) {
+      words.add(word(BLANKS));
     }
     return words;
   }
 
-  private boolean isAtEndOfWord() {
-    return at == line.length() || line.charAt(at) == ' ' || line.charAt(at) == '\t';
+  private List<String> fields() {
+    List<String> fields = new ArrayList<>();
+    for (; at <= line.length(); at++) {
+      skipBlanks();
+      fields.add(word(","));
+      skipBlanks();
+      if (!isAtEndOr(",")) {
+        throw malformedRequest();
+      }
+    }
+    return fields;
   }
 
-  private String bare() {
-    int start = at;
-    while (!isAtEndOfWord()) {
+  private void skipBlanks() {
+    while (at < line.length() && isAtEndOr(BLANKS)) {
       at++;
     }
-    return line.substring(start, at);
   }
 
-  private String quoted(char quote, boolean hasEscapes) {
+  private boolean isAtEndOr(String separators) {
+    return at == line.length() || separators.indexOf(line.charAt(at)) >= 0;
+  }
+
+  private String word(String separators) {
+    if (line.startsWith(ESCAPING, at)) {
+      at += ESCAPING.length();
+      return quoted('\'', true, separators);
+    } else if (line.startsWith("'", at) || line.startsWith("\"", at)) {
+      return quoted(line.charAt(at++), false, separators);
+    }
+    int start = at;
+    int end = at;
+    for (; !isAtEndOr(separators); at++) {
+      if (!isAtEndOr(BLANKS)) {
+        end = at + 1;
+      }
+    }
+    return line.substring(start, end);
+  }
+
+  private String quoted(char quote, boolean hasEscapes, String separators) {
     StringBuilder word = new StringBuilder();
     for (char c = next(quote); c != quote; c = next(quote)) {
       word.append(hasEscapes && c == '\\' ? escaped(next(quote)) : c);
     }
-    if (!isAtEndOfWord()) {
+    if (!isAtEndOr(BLANKS + separators)) {
       throw new UsageException(
           "a word goes on after its closing %s in column %d; put the whole word in other quotes"
               .formatted(quote, at));

@@ -154,15 +154,15 @@ class ConsoleIT {
   void aTranscriptShowsEachLineBeforeItsAnswerOrError() throws IOException {
     Path file = clusterFile(open(RemoteGateway.store()).port());
     pipe("# note\nput a 1\nput b 2\nget c\n", "--echo", "--cluster", file.toString());
-    assertThat(printed().lines())
+    assertThat(printed().replaceAll("(?m)^[-\\d]{10} [:\\d]{8}\\.\\d{6}\\S+", "TIME").lines())
         .containsExactly(
             "# note",
-            "synod> put a 1",
-            "OK, revision 1, version 1, slot 17",
-            "synod> put b 2",
-            "OK, revision 2, version 1, slot 17",
-            "synod> get c",
-            "synod: there is no key c");
+            "TIME synod> put a 1",
+            "TIME [n1] OK, revision 1, version 1, slot 17",
+            "TIME synod> put b 2",
+            "TIME [n1] OK, revision 2, version 1, slot 17",
+            "TIME synod> get c",
+            "TIME [n1] synod: there is no key c");
   }
 
   @Test
@@ -229,6 +229,7 @@ class ConsoleIT {
     assertThat(pipe("help\nhelp put\nhelp chaos on\n", "--http", node.address())).isZero();
     assertThat(printed())
         .contains("kill  ", "exit, quit  ", "Usage: put ", "Usage: chaos on ")
+        .containsSubsequence("Read and write data:", "Operate a cluster:", "Learn and test:")
         .doesNotContain("--http");
   }
 
@@ -385,7 +386,8 @@ class ConsoleIT {
       assertThat(completed(completer, "")).contains("put", "kill", "help", "exit");
       assertThat(completed(completer, "get ")).containsExactly("seen");
       assertThat(completed(completer, "get seen --")).contains("--stale", "--json");
-      assertThat(completed(completer, "chaos ")).containsExactly("on", "off", "status", "kill");
+      assertThat(completed(completer, "chaos "))
+          .containsExactly("on", "off", "status", "kill", "restart");
       assertThat(completed(completer, "chaos on ")).contains("acceptors", "every");
       assertThat(completed(completer, "chaos on --")).contains("--timeout");
       assertThat(completed(completer, "kill ")).contains("acceptor");

@@ -68,6 +68,9 @@ class MainTest {
       value = {
         "--json gett a | there is no command gett. Did you mean get?",
         "--data d node n1 | write --data after node",
+        "--echo requests.txt | console < requests.txt",
+        "localhost 8081 | --http localhost:8081",
+        "PUT a b c | unexpected argument c",
         "status --http https://a:1 | needs a CA certificate",
         "status --http http://a:1/v1 | takes HOST:PORT or a URL",
         "status --http a | takes HOST:PORT or a URL"

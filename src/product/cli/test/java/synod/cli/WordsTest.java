@@ -53,4 +53,28 @@ class WordsTest {
     assertThat(Words.of(String.join(" ", words.stream().map(Words::typed).toList())))
         .isEqualTo(words);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PUT,a,b c", "PUT, a , b c ", "PUT (a, b c)", "PUT(\"a\", 'b c');"})
+  void aRequestMayBeACallOrColumns(String line) {
+    assertThat(Words.of(line)).containsExactly("PUT", "a", "b c");
+  }
+
+  @Test
+  void aThirdColumnIsIgnoredAndAFieldIsNeverAnOption() {
+    assertThat(Words.of("DELETE,a,7")).containsExactly("DELETE", "a");
+    assertThat(Words.of("GET (-a) --json")).containsExactly("GET", "--json", "--", "-a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"put a,b c,d", "put ,a b", "put (1,2) (3,4)", "put a (b)"})
+  void commasAndParenthesesInAnOrdinaryLineAreData(String line) {
+    assertThat(String.join(" ", Words.of(line))).isEqualTo(line);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PUT (a, 7", "PUT (a 7)", "PUT,a", "PUT,a,1,2", "delete (1,2)"})
+  void aMalformedRequestIsRefused(String line) {
+    assertThatThrownBy(() -> Words.of(line)).hasMessageContaining("PUT (key, value)");
+  }
 }

@@ -97,6 +97,11 @@ final class Call {
         && write.command() instanceof Command.RenewLeases;
   }
 
+  boolean managesSession() {
+    return operation instanceof Operation.Write write
+        && write.command().kind().effect() == CommandKind.Effect.SESSION;
+  }
+
   boolean isWrite() {
     return operation instanceof Operation.Write;
   }

@@ -49,6 +49,9 @@ public final class ClientCore {
 
     /** Reports that the client now uses another node. */
     void failedOver(ClientSettings.Failover failover);
+
+    /** Reports the node whose answer is about to complete one of the application's operations. */
+    default void answered(Node node) {}
   }
 
   /** Resolution of timeouts. */
@@ -284,6 +287,10 @@ public final class ClientCore {
 
   private void onOutcome(Call.Attempt attempt, Outcome outcome) {
     Call call = attempt.call();
+    if ((outcome instanceof Outcome.Written || outcome instanceof Outcome.Answered)
+        && !call.managesSession()) {
+      shell.answered(attempt.node());
+    }
     if (!calls.contains(call)) {
       // This is a long poll, which is never retried.
       call.finish(

@@ -41,6 +41,7 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   private final AtomicLong lastAttempt = new AtomicLong();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final List<Runnable> replacementListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<String>> answerListeners = new CopyOnWriteArrayList<>();
 
   // The following fields are confined to the client's thread.
 
@@ -72,6 +73,11 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   @Override
   public void onStoreReplaced(Runnable listener) {
     replacementListeners.add(listener);
+  }
+
+  @Override
+  public void onAnswer(Consumer<String> listener) {
+    answerListeners.add(listener);
   }
 
   /** Records the cluster of a response, before the response's replies are handled. */
@@ -169,6 +175,11 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   @Override
   public void failedOver(ClientSettings.Failover failover) {
     failovers.accept(failover);
+  }
+
+  @Override
+  public void answered(Node node) {
+    answerListeners.forEach(listener -> listener.accept(node.name()));
   }
 
   @Override

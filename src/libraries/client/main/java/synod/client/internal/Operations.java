@@ -60,6 +60,11 @@ public final class Operations {
     worker.onStoreReplaced(listener);
   }
 
+  /** See {@link Worker#onAnswer}. */
+  public void onAnswer(Consumer<String> listener) {
+    worker.onAnswer(listener);
+  }
+
   /** Returns the number of unfinished operations, including the long poll of the watches. */
   public int active() {
     return waiting.size();

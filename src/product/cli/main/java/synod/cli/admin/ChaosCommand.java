@@ -3,17 +3,23 @@ package synod.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.CancellableWaits;
+import synod.cli.io.CommandFailedException;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
+import synod.concurrent.Poll;
 import synod.http.admin.ChaosOrder.Schedule;
 import synod.http.admin.LocalChaos;
+import synod.http.live.StatusJson;
 
 /** {@code chaos}: controls the nodes' chaos schedulers, and stops individual roles. */
 @Command(
@@ -23,13 +29,15 @@ import synod.http.admin.LocalChaos;
       ChaosCommand.On.class,
       ChaosCommand.Off.class,
       ChaosCommand.Status.class,
-      ChaosCommand.Kill.class
+      ChaosCommand.Kill.class,
+      ChaosCommand.Restart.class
     },
-    synopsisSubcommandLabel = "on|off|status|kill",
+    synopsisSubcommandLabel = "on|off|status|kill|restart",
     description = "Inject failures by stopping roles, at random or on demand.")
 public final class ChaosCommand {
   private static final String SCHEDULE = "/v1/chaos";
   private static final String KILL = "/v1/chaos/kill";
+  private static final String RESTART = "/v1/chaos/restart";
 
   abstract static class Chaos extends EveryNodeCommand {
     /** Prints each node's answer, and returns the exit code. */
@@ -42,6 +50,16 @@ public final class ChaosCommand {
             .forEach(done -> streams().line(done.detail()));
       }
       return complain(answers);
+    }
+
+    final HttpAddress member(String name) {
+      return HttpAddress.named(name, PresentMembers.addresses(access()));
+    }
+
+    final List<NodeAnswer<LocalChaos.Done>> order(
+        HttpAddress node, String target, ObjectNode body) {
+      return NodeAnswers.ask(
+          access().nodes(), List.of(node), timeout(), "POST", target, body, LocalChaos.Done.class);
     }
 
     static ObjectNode json(List<? extends NodeAnswer<?>> answers) {
@@ -125,29 +143,93 @@ public final class ChaosCommand {
   /** The console also offers this command as {@code kill}. */
   @Command(
       name = "kill",
-      description = {"Stop one role of one node now.", "For example: kill acceptor on n3 for 2s"})
+      description = {
+        "Stop one role of one node now.",
+        "A role that is already down gets the new downtime.",
+        "For example: kill acceptor on n3 for 2s, or kill leader"
+      })
   public static final class Kill extends Chaos {
     @Parameters(
         arity = "1..*",
         paramLabel = "WORDS",
         description =
-            "ROLE on NODE [for TIME]: Without TIME, the node picks a random downtime from its"
+            "ROLE on NODE [for TIME], or leader [for TIME] for the leader's proposer:"
+                + " Without TIME, the node picks a random downtime from its"
                 + " configured range.")
     private List<String> words;
 
     @Override
     public int run() {
       ObjectNode body = ChaosWords.kill(words);
-      HttpAddress node = HttpAddress.named(words.get(2), PresentMembers.addresses(access()));
       return report(
-          NodeAnswers.ask(
+          order(ChaosWords.namesLeader(words) ? leader() : member(words.get(2)), KILL, body));
+    }
+
+    /** Waits for a leader, because an election may be in progress. */
+    private HttpAddress leader() {
+      return CancellableWaits.repeat(
+              timeout(), Poll.INTERVAL, this::findLeader, Optional::isPresent)
+          .orElseThrow(
+              () ->
+                  new CommandFailedException(
+                      "none of the selected nodes answers as the leader. Check them with \"synod status\""));
+    }
+
+    /** A replaced leader may not know of its successor yet, so the highest round decides. */
+    private Optional<HttpAddress> findLeader() {
+      return PresentMembers.statuses(access(), timeout()).stream()
+          .filter(answer -> answer.body().filter(StatusJson::leading).isPresent())
+          .max(
+              Comparator.comparingLong(
+                  answer ->
+                      answer
+                          .body()
+                          .map(StatusJson::leader)
+                          .map(ballot -> ballot.round())
+                          .orElse(0L)))
+          .map(NodeAnswer::node);
+    }
+  }
+
+  @Command(
+      name = "restart",
+      description = {
+        "Bring back a stopped role now, and wait until it has recovered.",
+        "For example: chaos restart acceptor on n3"
+      })
+  static final class Restart extends Chaos {
+    @Parameters(arity = "1..*", paramLabel = "WORDS", description = "ROLE on NODE")
+    private List<String> words;
+
+    @Override
+    public int run() {
+      String role = ChaosWords.restart(words).label();
+      HttpAddress node = member(words.get(2));
+      List<NodeAnswer<LocalChaos.Done>> answers =
+          order(node, RESTART, JsonOutput.object().put("role", role));
+      if (answers.get(0).isOk()
+          && !CancellableWaits.until(timeout(), Poll.INTERVAL, () -> isUp(role, node))) {
+        throw new CommandFailedException(
+            "the %s of %s has not recovered yet. Check it with \"synod status\""
+                .formatted(role, node.name()));
+      }
+      return report(answers);
+    }
+
+    private boolean isUp(String role, HttpAddress node) {
+      return NodeAnswers.ask(
               access().nodes(),
               List.of(node),
               timeout(),
-              "POST",
-              KILL,
-              body,
-              LocalChaos.Done.class));
+              "GET",
+              "/v1/status",
+              null,
+              StatusJson.class)
+          .get(0)
+          .body()
+          .map(status -> status.roles().get(role))
+          .filter(status -> status.state().equals("up"))
+          .isPresent();
     }
   }
 }

@@ -41,15 +41,34 @@ final class ChaosWords {
     return body;
   }
 
-  /** Parses {@code ROLE on NODE [for TIME]}. The node's name is not part of the body. */
+  /** Whether the words name the leader, instead of a role and its node. */
+  static boolean namesLeader(List<String> words) {
+    return words.get(0).equals("leader");
+  }
+
+  /**
+   * Parses {@code ROLE on NODE [for TIME]} or {@code leader [for TIME]}. The node's name is not
+   * part of the body.
+   */
   static ObjectNode kill(List<String> words) {
-    if (words.size() != 3 && words.size() != 5 || !words.get(1).equals("on")) {
-      throw new UsageException("expected ROLE on NODE [for TIME], as in acceptor on n3 for 2s");
-    } else if (words.size() == 5 && !words.get(3).equals("for")) {
-      throw new UsageException("'for' must follow the node, not " + words.get(3));
+    boolean isLeader = namesLeader(words);
+    int end = isLeader ? 1 : 3;
+    boolean hasTime = words.size() == end + 2 && words.get(end).equals("for");
+    if ((words.size() != end && !hasTime) || (!isLeader && !words.get(1).equals("on"))) {
+      throw new UsageException(
+          "expected ROLE on NODE [for TIME] or leader [for TIME], as in acceptor on n3 for 2s");
     }
-    ObjectNode body = JsonOutput.object().put("role", role(words.get(0)).label());
-    return words.size() == 3 ? body : body.put("downtime", Durations.text(time(words.get(4))));
+    ObjectNode body =
+        JsonOutput.object().put("role", (isLeader ? Role.PROPOSER : role(words.get(0))).label());
+    return hasTime ? body.put("downtime", Durations.text(time(words.get(end + 1)))) : body;
+  }
+
+  /** Parses {@code ROLE on NODE}, and returns the role. */
+  static Role restart(List<String> words) {
+    if (words.size() != 3 || !words.get(1).equals("on")) {
+      throw new UsageException("expected ROLE on NODE, as in acceptor on n3");
+    }
+    return role(words.get(0));
   }
 
   private static Role role(String name) {

@@ -53,7 +53,7 @@ final class AkkaStory {
       if (2 * throughAkka <= all) {
         throw new CommandFailedException("only " + text + CancellableWaits.overloadRemark());
       }
-      return text + (throughAkka < all ? ", and the rest took the peer channel." : ".");
+      return text + (throughAkka < all ? ", and the rest over plain TCP." : ".");
     }
   }
 

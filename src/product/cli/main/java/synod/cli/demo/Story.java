@@ -232,7 +232,10 @@ final class Story implements AutoCloseable {
       throw new CommandFailedException("a check failed, as shown above");
     }
     report.publish(line -> {}, "");
-    screen.line(Tone.PLAIN, routes);
+    screen.line(
+        Tone.SUCCESS,
+        "OK: nothing was lost. Every replica has all %,d acknowledged writes (a slot can hold several).",
+        run.acknowledged().size());
     screen.line(
         Tone.PLAIN,
         "All %,d operations, including the final reads, are linearizable: the replicas acted as one.",
@@ -243,10 +246,7 @@ final class Story implements AutoCloseable {
         names(disks.stream().map(DiskAudit::node).toList()),
         disks.get(0).slot(),
         disks.get(0).sha256());
-    screen.line(
-        Tone.SUCCESS,
-        "OK: nothing was lost. Every replica has all %,d acknowledged writes (a slot can hold several).",
-        run.acknowledged().size());
+    screen.line(Tone.PLAIN, routes);
   }
 
   private Ballot awaitLeader() {

@@ -44,16 +44,19 @@ public abstract class WriteCommand extends StoreCommand {
 
   /** Prints the outcome of a write and returns the exit code. */
   final int report(WriteResult result) {
-    if (result.status() == WriteResult.Status.CONDITION_FAILED) {
-      return fail(
-          ExitCodes.CONDITION_FAILED,
-          result.revision() == 0
-              ? "nothing changed: the key does not exist"
-              : "nothing changed: the key is at revision " + result.revision());
-    }
-    if (!result.isApplied()) {
-      return fail(ExitCodes.NOT_FOUND, "nothing changed: the key does not exist");
-    }
+    return switch (result.status()) {
+      case APPLIED -> reportApplied(result);
+      case NOT_FOUND -> fail(ExitCodes.NOT_FOUND, "nothing changed: the key does not exist");
+      case CONDITION_FAILED ->
+          fail(
+              ExitCodes.CONDITION_FAILED,
+              result.revision() == 0
+                  ? "nothing changed: the key does not exist"
+                  : "nothing changed: the key is at revision " + result.revision());
+    };
+  }
+
+  private int reportApplied(WriteResult result) {
     if (wantsJson()) {
       streams().line(json(result).toString());
       return ExitCode.OK;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import synod.cli.io.UsageException;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.OwnNodes;
 import synod.client.SynodClient;
+import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
@@ -129,6 +131,7 @@ public final class ClusterAccess implements AutoCloseable {
   private @Nullable Selection selection;
   private @Nullable HttpNodes nodes;
   private @Nullable SynodClient client;
+  private Optional<Consumer<String>> answerListener = Optional.empty();
 
   /** Supplies the bearer token. Set by {@link #nodes()}. */
   private Optional<Supplier<String>> token = Optional.empty();
@@ -158,6 +161,7 @@ public final class ClusterAccess implements AutoCloseable {
     certificate = console.certificate;
     key = console.key;
     knownKeys = console.knownKeys;
+    answerListener = console.answerListener;
   }
 
   /** The nodes' HTTP API, for status and administration. */
@@ -250,7 +254,17 @@ public final class ClusterAccess implements AutoCloseable {
 
   /** Sets the client that {@link #client} returns. */
   public void use(SynodClient shared) {
-    client = shared;
+    client = observed(shared);
+  }
+
+  /** Makes the clients from now on report the name of the node that answers each operation. */
+  public void onAnswer(Consumer<String> listener) {
+    answerListener = Optional.of(listener);
+  }
+
+  private SynodClient observed(SynodClient created) {
+    answerListener.ifPresent(listener -> InternalClient.operations(created).onAnswer(listener));
+    return created;
   }
 
   /** Returns the client that was passed to {@link #use}. */
@@ -261,7 +275,7 @@ public final class ClusterAccess implements AutoCloseable {
 
   /** Creates a client for long-running work such as locks. The caller must close it. */
   public SynodClient connect(Duration timeout) {
-    return SynodClient.connect(settings(timeout).build());
+    return observed(SynodClient.connect(settings(timeout).build()));
   }
 
   /**

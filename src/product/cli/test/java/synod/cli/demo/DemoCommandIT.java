@@ -55,6 +55,7 @@ class DemoCommandIT {
     assertThat(json.path("acknowledgedWrites").asInt()).isGreaterThan(40);
     assertThat(json.path("stops").path("n3 acceptor").asInt()).isPositive();
     assertThat(json.path("replicas")).hasSize(3);
+    assertThat(shown.toString(UTF_8)).containsPattern("The verdict.*\\s+OK: nothing was lost");
     String step = shown.toString(UTF_8).split("(?m)^[23]\\. ", -1)[1];
     assertThat(step)
         .containsSubsequence("The client actor pre-populates 16 capitals", "PUT", "GET", "DELETE");

@@ -11,7 +11,7 @@ import synod.paxos.Role;
 /** A message to a node's chaos scheduler. */
 public interface ChaosMessage {
   /**
-   * Stops a role of this node immediately.
+   * Stops a role of this node, even if it is down or recovering, and replies when it has stopped.
    *
    * @param downtime how long the role stays down; null for a random time in the configured range
    */

@@ -47,6 +47,10 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   private final Supplier<NodeSummary> summary;
   private final TimerScheduler<ChaosMessage> timers;
   private final Map<Role, SplittableRandom> randoms = new EnumMap<>(Role.class);
+
+  /** Stops on request have their own sequence, so that they do not change the schedule. */
+  private final SplittableRandom orderRandom;
+
   private NodeConfig.Chaos schedule;
 
   private ChaosActor(
@@ -62,6 +66,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     this.timers = timers;
     this.schedule = node.config().chaos();
     long nodeSeed = schedule.seed() ^ ((long) node.name().hashCode() << 32);
+    this.orderRandom = new SplittableRandom(nodeSeed - 1);
     for (Role role : node.config().self().roles()) {
       randoms.put(role, new SplittableRandom(nodeSeed + role.ordinal()));
     }
@@ -95,21 +100,23 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   }
 
   private Behavior<ChaosMessage> onKill(ChaosMessage.Kill kill) {
-    kill.replyTo().tell(kill(kill.role(), kill.downtime()));
+    Role role = kill.role();
+    String target = "the " + role.label() + " of " + node.name();
+    if (roles.get(role).actor() == null) {
+      kill.replyTo().tell(new ChaosResult(false, node.name() + " runs no " + role.label()));
+    } else if (summary.get().role(role).state() == RoleState.FAILED) {
+      kill.replyTo().tell(new ChaosResult(false, target + " has failed permanently"));
+    } else {
+      Duration downtime = orderedDowntime(kill.downtime());
+      ChaosResult done =
+          new ChaosResult(true, target + " is stopped for " + Durations.readable(downtime));
+      roles.lifecycle(role).orderStop(downtime).thenRun(() -> kill.replyTo().tell(done));
+    }
     return this;
   }
 
-  private ChaosResult kill(Role role, @Nullable Duration requestedDowntime) {
-    String target = "the " + role.label() + " of " + node.name();
-    if (roles.get(role).actor() == null) {
-      return new ChaosResult(false, node.name() + " runs no " + role.label());
-    }
-    if (!summary.get().isUp(role)) {
-      return new ChaosResult(false, target + " is not up");
-    }
-    Duration downtime = requestedDowntime != null ? requestedDowntime : drawDowntime(role);
-    roles.get(role).send(new RoleMessage.Stop(downtime));
-    return new ChaosResult(true, target + " is stopped for " + Durations.readable(downtime));
+  private Duration orderedDowntime(@Nullable Duration requested) {
+    return requested != null ? requested : drawDowntime(orderRandom);
   }
 
   private Behavior<ChaosMessage> onKillAfterProposing(ChaosMessage.KillAfterProposing kill) {
@@ -118,7 +125,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
       kill.replyTo().tell(new ChaosResult(false, target + " is not the leader"));
       return this;
     }
-    Duration downtime = kill.downtime() != null ? kill.downtime() : drawDowntime(Role.PROPOSER);
+    Duration downtime = orderedDowntime(kill.downtime());
     roles.proposer().send(new ProposerMessage.StopAfterProposing(downtime));
     kill.replyTo().tell(new ChaosResult(true, target + " stops after its next proposal"));
     return this;
@@ -203,7 +210,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
 
   private Behavior<ChaosMessage> onDue(Due due) {
     // Draw a downtime even if the role is down, so the random sequence is independent of timing.
-    Duration downtime = drawDowntime(due.role());
+    Duration downtime = drawDowntime(requireNonNull(randoms.get(due.role())));
     scheduleNext(due.role());
     if (summary.get().isUp(due.role())) {
       roles.get(due.role()).send(new RoleMessage.Stop(downtime));
@@ -221,9 +228,9 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     }
   }
 
-  private Duration drawDowntime(Role role) {
+  private Duration drawDowntime(SplittableRandom random) {
     long min = schedule.downtimeMin().toMillis();
     long max = schedule.downtimeMax().toMillis();
-    return Duration.ofMillis(min + requireNonNull(randoms.get(role)).nextLong(max - min + 1));
+    return Duration.ofMillis(min + random.nextLong(max - min + 1));
   }
 }

@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -37,6 +40,9 @@ public final class RoleLifecycle {
   private final Publisher<Map<Role, RoleStatus>> statuses;
 
   private long lives;
+
+  /** The stops that an operator waits for, by their downtime. */
+  private final Map<Duration, CompletableFuture<Void>> orderedStops = new LinkedHashMap<>();
 
   /** The downtime after the latest unexpected failure, in nanoseconds. */
   private long backoffNanos;
@@ -97,6 +103,27 @@ public final class RoleLifecycle {
     return Duration.ofNanos(backoffNanos);
   }
 
+  /**
+   * Stops the role in any stage of its life. The downtime replaces that of an earlier stop.
+   *
+   * @return completes when the role has stopped
+   */
+  public synchronized CompletionStage<Void> orderStop(Duration downtime) {
+    CompletableFuture<Void> stopped =
+        orderedStops.computeIfAbsent(downtime, key -> new CompletableFuture<>());
+    address.send(new RoleMessage.Stop(downtime));
+    return stopped;
+  }
+
+  /** The ordered stops that have not happened yet. Their messages can be lost between two lives. */
+  public synchronized List<RoleMessage.Stop> orderedStops() {
+    return orderedStops.keySet().stream().map(RoleMessage.Stop::new).toList();
+  }
+
+  private synchronized Optional<CompletableFuture<Void>> takeOrder(Duration downtime) {
+    return Optional.ofNullable(orderedStops.remove(downtime));
+  }
+
   /** Ends the downtime of a stopped role early. */
   public void endDowntime() {
     // The message is lost if the role is between lives, but then the next life finds
@@ -151,6 +178,7 @@ public final class RoleLifecycle {
     long back = stayDown(downtime);
     publish(old -> old.stopped(back));
     node.events().publish(new NodeEvent.RoleStopped(node.name(), role, downtime));
+    takeOrder(downtime).ifPresent(order -> order.complete(null));
   }
 
   /**

@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -98,5 +99,16 @@ class AcceptorActorTest {
 
     TestCluster.await(
         () -> events.contains(new ProtocolEvent.AcceptorRecovered(HIGH, 7)), "it has recovered");
+  }
+
+  @Test
+  void anOrderedStopIsNotLostBehindAnotherStop() {
+    acceptor.tell(new RoleMessage.Stop(Duration.ofDays(1_000)));
+
+    CompletionStage<Void> stopped =
+        node.roles.lifecycle(Role.ACCEPTOR).orderStop(Duration.ofMillis(100));
+
+    node.awaitRestart(Role.ACCEPTOR);
+    assertThat(stopped).isCompleted();
   }
 }

@@ -166,20 +166,40 @@ class ChaosActorTest {
   }
 
   @Test
-  void aSingleShotHitsOnlyARoleThatIsUp() {
+  void aKillIsAnsweredWhenTheRoleHasStopped() {
     TestProbe<ProposerMessage> proposer = kit.createTestProbe();
     roles.proposer().bind(proposer.getRef());
     ActorRef<ChaosMessage> chaos =
         kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary));
 
     chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, Duration.ofSeconds(3), answers.getRef()));
-    assertThat(answers.receiveMessage().accepted()).isTrue();
     assertThat(proposer.receiveMessage()).isEqualTo(new RoleMessage.Stop(Duration.ofSeconds(3)));
 
+    configured(chaos);
+    answers.expectNoMessage(Duration.ZERO);
     roles.lifecycle(Role.PROPOSER).stopped(Duration.ofSeconds(3));
+    assertThat(answers.receiveMessage().accepted()).isTrue();
+
+    roles.lifecycle(Role.PROPOSER).failedPermanently("its disk is broken");
     chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, null, answers.getRef()));
     ChaosResult refused = answers.receiveMessage();
     assertThat(refused.accepted()).isFalse();
-    assertThat(refused.detail()).contains("proposer of n1 is not up");
+    assertThat(refused.detail()).contains("proposer of n1 has failed permanently");
+  }
+
+  @Test
+  void aKillDoesNotChangeTheSchedule() {
+    Duration scheduled = downtimes().get(0);
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    roles.acceptor().bind(acceptor.getRef());
+    ActorRef<ChaosMessage> chaos =
+        kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary));
+    chaos.tell(new ChaosMessage.Kill(Role.ACCEPTOR, null, kit.system().ignoreRef()));
+    acceptor.receiveMessage();
+    configure(chaos, Set.of(Role.ACCEPTOR));
+
+    time.timePasses(MINUTE);
+
+    acceptor.expectMessage(new RoleMessage.Stop(scheduled));
   }
 }

@@ -147,6 +147,7 @@ public final class RoleLife {
       // Resend StorageLost: the original may have been lost between two lives.
       context.getSelf().tell(new RoleMessage.StorageLost(storageFailure));
     }
+    lifecycle.orderedStops().forEach(context.getSelf()::tell);
     return first;
   }
 
@@ -160,7 +161,11 @@ public final class RoleLife {
     return notRunning(
         ReceiveBuilder.<RoleProtocol>create()
             .onMessage(RoleMessage.DowntimeOver.class, over -> recover())
-            .onMessage(RoleMessage.Stop.class, alreadyStopped -> Behaviors.same()));
+            // A random stop must not shorten the downtime that an operator has ordered.
+            .onMessage(
+                RoleMessage.Stop.class,
+                stop -> !lifecycle.orderedStops().contains(stop),
+                alreadyStopped -> Behaviors.same()));
   }
 
   /** Starts recovery as soon as the role may participate. */
