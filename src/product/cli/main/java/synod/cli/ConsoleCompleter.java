@@ -82,7 +82,6 @@ final class ConsoleCompleter implements Completer {
       case 0 -> roles("");
       case 1 -> Stream.of("on");
       case 2 -> nodes();
-
       default -> Stream.of();
     };
   }

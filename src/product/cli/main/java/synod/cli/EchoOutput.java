@@ -6,16 +6,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
+import synod.cli.io.Timestamps;
 
 /**
  * The output of {@code console --echo}. Each line begins with the time, in the format of the nodes'
  * logs, and with the replica that has answered the current command. Thread-safe.
  */
 final class EchoOutput extends OutputStream {
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSXXX").withZone(ZoneId.systemDefault());
 
   private final OutputStream out;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -53,7 +50,7 @@ final class EchoOutput extends OutputStream {
   public synchronized void write(int next) throws IOException {
     line.write(next);
     if (next == '\n') {
-      out.write((TIME.format(Instant.now()) + " " + replicaLabel).getBytes(UTF_8));
+      out.write((Timestamps.format(Instant.now()) + " " + replicaLabel).getBytes(UTF_8));
       line.writeTo(out);
       line.reset();
       out.flush();

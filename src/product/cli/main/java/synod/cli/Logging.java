@@ -30,6 +30,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import synod.cli.io.Launcher;
+import synod.cli.io.Timestamps;
 import synod.log.Log;
 import synod.log.LogQueue;
 import synod.storage.file.ExternalFiles;
@@ -233,9 +234,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
    * not begin with the node's name is preceded by the node and the logger.
    */
   static final class Line extends LayoutBase<ILoggingEvent> {
-    private final DateTimeFormatter time =
-        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSXXX")
-            .withZone(ZoneId.systemDefault());
 
     @Override
     public String doLayout(ILoggingEvent event) {
@@ -245,7 +243,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
       String node = System.getProperty("synod.node", "-");
       String message = message(event, Launcher.CURRENT);
       boolean namesNode = message.startsWith(node + " ") || message.startsWith(node + ": ");
-      return new StringBuilder(time.format(timeOf(event)))
+      return new StringBuilder(Timestamps.format(timeOf(event)))
           .append(' ')
           .append(level)
           .append(" ".repeat(6 - level.length()))

@@ -22,17 +22,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 import synod.cli.EmptyBackup;
 import synod.cli.Main;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.Streams;
+import synod.cli.logs.MergedLogs;
 import synod.http.live.StatusJson;
 import synod.node.config.Ports;
 import synod.testsupport.PackagedNodes;
@@ -87,6 +91,48 @@ class RealClusterIT {
     put(leader, "after", "2");
     assertThat(get(others.get(0), "after")).isEqualTo("2");
     assertThat(status(leader).revision()).isEqualTo(revision + 3);
+  }
+
+  @Test
+  void theMergedLogsShowAFailureAndNoEffectBeforeItsCause() throws Exception {
+    cluster = create(3);
+    LocalFiles files = new LocalFiles(cluster.directory());
+    String file = files.cluster().toString();
+    synod("cluster", "start", "--verbose", "--allow-chaos", "--dir", files.directory().toString());
+    synod("chaos", "kill", "acceptor", "on", "n3", "for", "10m", "--cluster", file);
+    for (int i = 0; i < 30; i++) {
+      put(cluster.node("n1"), "k" + i, "v");
+    }
+    synod("chaos", "restart", "acceptor", "on", "n3", "--cluster", file);
+    cluster.stop(TIMEOUT);
+
+    assertThat(logs(files))
+        .containsSubsequence(
+            "prepares ballot",
+            "leads at ballot",
+            "n3 acceptor is stopped",
+            "PUT k29 is chosen",
+            "by n1, n2",
+            "n3 acceptor is up")
+        .contains("n3 acceptor is restarted")
+        .doesNotContain("check-puts", " accepts PUT");
+    for (int i = 0; i < 30; i++) {
+      String path = logs(files, "--key", "k" + i);
+      for (String vote : List.of("n1 accepts", "n2 accepts")) {
+        assertThat(
+                Stream.of("receives", "proposes", vote, "is chosen", "applies").map(path::indexOf))
+            .as(path)
+            .doesNotContain(-1)
+            .isSorted();
+      }
+    }
+  }
+
+  private static String logs(LocalFiles files, String... options) {
+    StringJoiner lines = new StringJoiner("\n");
+    CommandLine.populateCommand(new MergedLogs(), options)
+        .print(files::logs, lines::add, remark -> {});
+    return lines.toString();
   }
 
   @Test
