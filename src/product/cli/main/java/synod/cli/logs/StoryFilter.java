@@ -21,6 +21,12 @@ final class StoryFilter implements Predicate<LogFile.Line> {
       Pattern.compile("(\\S+) (is starting|\\w+ is restarted by its supervisor)");
   private static final Pattern RECOVERY = Pattern.compile("(\\S+) \\w+ is up");
   private static final Pattern NO_EFFECT = Pattern.compile("\\S+ ((skips|evaluates) .*)");
+
+  /**
+   * These lines only repeat what the start has printed, or what the stopped acceptors have logged.
+   */
+  private static final Pattern REPETITION = Pattern.compile("\\S+ (serves at|sees that) ");
+
   private static final int REMEMBERED_WRITES = 10_000;
 
   private final Set<String> started = new HashSet<>();
@@ -38,7 +44,7 @@ final class StoryFilter implements Predicate<LogFile.Line> {
       if (!started.add(start.group(1)) || !start.group(2).equals("is starting")) {
         restarted.add(start.group(1));
       }
-      return true;
+      return restarted.contains(start.group(1));
     } else if (recovery.lookingAt()) {
       return restarted.contains(recovery.group(1));
     } else if (noEffect.matches()) {
@@ -46,6 +52,8 @@ final class StoryFilter implements Predicate<LogFile.Line> {
         reported.remove(reported.iterator().next());
       }
       return reported.add(noEffect.group(1));
+    } else if (REPETITION.matcher(line.message()).lookingAt()) {
+      return false;
     }
     return !Set.of("TRACE", "DEBUG", "INFO").contains(line.level())
         || EVENT.matcher(line.message()).lookingAt();
