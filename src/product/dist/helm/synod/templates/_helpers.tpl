@@ -31,14 +31,14 @@
 {{ get $root.Values.tls.existingSecrets (last .) | default (printf "%s-%s" (include "synod.name" $root) (last .)) }}
 {{- end }}
 
-{{- define "synod.tortureels" -}}
+{{- define "synod.labels" -}}
 app.kubernetes.io/name: synod
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{/* Selects the members, but not the pods of the scaling jobs. */}}
 {{- define "synod.members" -}}
-{{ include "synod.tortureels" . }}
+{{ include "synod.labels" . }}
 app.kubernetes.io/component: member
 {{- end }}
 

@@ -31,7 +31,7 @@ kind: Secret
 metadata:
   name: {{ include "synod.secret" (list $ $kind) }}
   labels:
-    {{- include "synod.tortureels" $ | nindent 4 }}
+    {{- include "synod.labels" $ | nindent 4 }}
 type: kubernetes.io/tls
 data: {{ toJson $files }}
 {{- end }}

@@ -5,7 +5,7 @@ kind: PodDisruptionBudget
 metadata:
   name: {{ include "synod.name" . }}
   labels:
-    {{- include "synod.tortureels" . | nindent 4 }}
+    {{- include "synod.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
   selector:

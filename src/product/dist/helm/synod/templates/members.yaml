@@ -5,7 +5,7 @@ kind: ConfigMap
 metadata:
   name: {{ $name }}-members
   labels:
-    {{- include "synod.tortureels" . | nindent 4 }}
+    {{- include "synod.labels" . | nindent 4 }}
 data:
   initial-cluster: {{ include "synod.initialCluster" . | quote }}
 {{- /*
@@ -26,7 +26,7 @@ kind: Job
 metadata:
   name: {{ $name }}-{{ $job }}
   labels:
-    {{- include "synod.tortureels" $ | nindent 4 }}
+    {{- include "synod.labels" $ | nindent 4 }}
   annotations:
     helm.sh/hook: {{ $hooks }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -36,7 +36,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "synod.tortureels" $ | nindent 8 }}
+        {{- include "synod.labels" $ | nindent 8 }}
         app.kubernetes.io/component: scaling
     spec:
       {{- include "synod.pod" $ | nindent 6 }}

@@ -4,7 +4,7 @@ kind: PodMonitor
 metadata:
   name: {{ include "synod.name" . }}
   labels:
-    {{- include "synod.tortureels" . | nindent 4 }}
+    {{- include "synod.labels" . | nindent 4 }}
     {{- range $label, $value := .Values.podMonitor.labels }}
     {{ $label }}: {{ quote $value }}
     {{- end }}

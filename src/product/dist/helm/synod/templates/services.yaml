@@ -4,7 +4,7 @@ kind: Service
 metadata:
   name: {{ include "synod.name" . }}-headless
   labels:
-    {{- include "synod.tortureels" . | nindent 4 }}
+    {{- include "synod.labels" . | nindent 4 }}
 spec:
   clusterIP: None
   # Members must find each other before they can become ready.
@@ -22,7 +22,7 @@ kind: Service
 metadata:
   name: {{ include "synod.name" . }}
   labels:
-    {{- include "synod.tortureels" . | nindent 4 }}
+    {{- include "synod.labels" . | nindent 4 }}
 spec:
   selector:
     {{- include "synod.members" . | nindent 4 }}
