@@ -146,10 +146,10 @@ class AcceptorTest {
   }
 
   private Acceptor.Response prepare(Ballot ballot, long from) {
-    return acceptor.prepare(new Message.Prepare(ballot, from));
+    return acceptor.prepare(new Message.Prepare(Fixtures.copy(ballot), from));
   }
 
   private Acceptor.Response accept(long slot, Ballot ballot, String text) {
-    return acceptor.accept(new Message.Accept(ballot, slot, value(text)));
+    return acceptor.accept(new Message.Accept(Fixtures.copy(ballot), slot, value(text)));
   }
 }

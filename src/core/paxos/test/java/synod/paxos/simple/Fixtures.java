@@ -20,8 +20,12 @@ final class Fixtures {
 
   private Fixtures() {}
 
+  static Ballot copy(Ballot ballot) {
+    return new Ballot(ballot.epoch(), ballot.round(), ballot.proposer(), ballot.incarnation());
+  }
+
   static Entry vote(long slot, Ballot ballot, String text) {
-    return new Entry(slot, ballot, value(text));
+    return new Entry(slot, copy(ballot), value(text));
   }
 
   static Message.Promise promise(Ballot ballot, long from, Entry... votes) {

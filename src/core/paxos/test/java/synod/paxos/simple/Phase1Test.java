@@ -17,6 +17,12 @@ import synod.paxos.Message;
 class Phase1Test {
   private final Phase1 phase1 = new Phase1(HIGH, 1, THREE);
 
+  /** A ballot that has crossed the network is another object. */
+  @Test
+  void ballotsAreComparedByValue() {
+    assertThat(phase1.promised("a", promise(Fixtures.copy(HIGH), 1))).isTrue();
+  }
+
   /** §2.2, phase 1a, and §3: One request covers all slots from the first open slot on. */
   @Test
   void theRequestNamesTheBallotAndTheFirstSlot() {

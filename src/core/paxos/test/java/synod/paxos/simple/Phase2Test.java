@@ -154,6 +154,17 @@ class Phase2Test {
     refuses("slot 1 after 0", () -> phase2.recover(slots(HIGH, 1, 1)));
   }
 
+  /** A ballot that has crossed the network is another object. */
+  @Test
+  void ballotsAreComparedByValue() {
+    Phase2 phase2 = withoutReportedVotes();
+    Phase2.Proposal proposal = phase2.proposeNew(value("x"));
+    Message.Accepted vote = new Message.Accepted(Fixtures.copy(HIGH), 1);
+    phase2.accepted(proposal, "a", vote);
+
+    assertThat(phase2.accepted(proposal, "b", vote)).isTrue();
+  }
+
   private static Phase2 withoutReportedVotes() {
     return new Phase2(slots(HIGH, 1, 0), THREE);
   }
