@@ -69,11 +69,13 @@ class VerboseLogIT {
       node.send("POST", "/v3/kv/put", "{secret");
       node.send("GET", "/v1/kv/apple?secret", "");
       node.send("SECRET", "/", "");
+      node.send("POST", "/v3/kv/txn", "{\"compare\": [{\"key\": \"YQ==\", \"version\": 7}]}");
 
       assertThat(log.warnings())
           .map(line -> line.getFormattedMessage())
           .anyMatch(
               line -> line.matches("n1 evaluates PUT apple from slot \\d+: condition failed.*"))
+          .anyMatch(line -> line.matches("n1 answers TXN .* with condition failed .*"))
           .noneMatch(line -> line.matches("(?i).*( applies |check-puts|secret).*"))
           .filteredOn(line -> line.startsWith("a malformed request from 127.0.0.1:"))
           .hasSize(3);

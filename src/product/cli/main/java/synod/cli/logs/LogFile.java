@@ -58,6 +58,10 @@ final class LogFile implements Closeable {
         partial.reset();
       } else if (read >= 0) {
         partial.write(read);
+      } else if (!isGrowing && position > 0 && time.equals(Instant.MIN)) {
+        throw new CommandFailedException(
+            path
+                + " has no line with a timestamp. Name a node's log in UTF-8, or read that file directly.");
       } else {
         reopenIfTruncated();
         return null;

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class StoryFilter implements Predicate<LogFile.Line> {
   private static final Pattern EVENT =
       Pattern.compile(
-          "\\S+ (\\w+ is stopped by chaos|has stopped|can reach all members except|is repaired|has joined the cluster"
+          "\\S+ (\\w+ is (stopped by chaos|brought back)|has stopped|can reach all members except|is repaired|has joined the cluster"
               + "|prepares ballot|leads at ballot|steps down|learns that|epoch \\d+ begins|has installed a snapshot)");
   private static final Pattern START =
       Pattern.compile("(\\S+) (is starting|\\w+ is restarted by its supervisor)");

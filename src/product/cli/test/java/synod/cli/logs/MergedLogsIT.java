@@ -62,10 +62,12 @@ class MergedLogsIT {
   }
 
   @Test
-  void aMissingFileAndALogInJsonAreRefused() throws IOException {
+  void filesThatAreNoTextLogsAreRefused() throws IOException {
     log("{\"level\":\"info\"}");
 
     assertThatThrownBy(this::print).hasMessageContaining("synod.log.format=console");
+    Files.writeString(files.get(0), "no log");
+    assertThatThrownBy(this::print).hasMessageContaining("no line with a timestamp");
     assertThatThrownBy(() -> print("absent.log")).hasMessageContaining("absent.log");
   }
 

@@ -136,6 +136,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     String target = "the " + role.label() + " of " + node.name();
     boolean isStopped = isStopped(role);
     if (isStopped) {
+      LOG.info("{} {} is brought back early, on request", node.name(), role.label());
       roles.lifecycle(role).endDowntime();
     }
     restart

@@ -270,7 +270,15 @@ public final class KvService {
 
   public CompletionStage<ReservedResponse<TxnResponse>> transact(
       TxnRequest request, RpcResponder<?> call) {
-    return transact(request, call, response -> response.toTransaction(request));
+    return transact(
+        request,
+        call,
+        response -> {
+          if (!response.succeeded()) {
+            call.conditionFailed();
+          }
+          return response.toTransaction(request);
+        });
   }
 
   /**

@@ -23,6 +23,7 @@ import synod.model.internal.Result;
 final class TransactionResponse {
   private final ResponseHeader header;
   private final ResponseHeader afterChanges;
+  private final boolean hasSucceeded;
   private final Iterator<Boolean> succeeded;
   private final Iterator<Integer> deleted;
   private final Iterator<FoundRange> found;
@@ -41,9 +42,15 @@ final class TransactionResponse {
     afterChanges = ResponseHeader.newBuilder().setRevision(outcome.revision()).build();
     long before = outcome.changes() == 0 ? outcome.revision() : outcome.revision() - 1;
     revision = ResponseHeader.newBuilder().setRevision(before).build();
+    hasSucceeded = outcome.succeeded().get(0);
     succeeded = outcome.succeeded().iterator();
     deleted = outcome.deleted().iterator();
     this.found = found.iterator();
+  }
+
+  /** Whether the comparisons of the outermost transaction held. */
+  boolean succeeded() {
+    return hasSucceeded;
   }
 
   /** The response to {@code Txn}. */

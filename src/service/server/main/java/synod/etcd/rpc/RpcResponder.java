@@ -47,6 +47,9 @@ public interface RpcResponder<A extends Message> {
    */
   void end(A last, MemoryBudget.@Nullable Reservation memory);
 
+  /** Notes for the log that the comparisons of the call's transaction have failed. Thread-safe. */
+  default void conditionFailed() {}
+
   /** How the messages of a call are encoded. */
   enum Encoding {
     GRPC,

@@ -138,7 +138,7 @@ public final class RoleLife {
           env.node().name(),
           role.label(),
           downtime > 0
-              ? ", and will recover its state in " + Durations.readable(Duration.ofNanos(downtime))
+              ? ", but stays down for another " + Durations.readable(Duration.ofNanos(downtime))
               : "");
     }
     Behavior<RoleProtocol> first = downtime > 0 ? down(Duration.ofNanos(downtime)) : recover();
