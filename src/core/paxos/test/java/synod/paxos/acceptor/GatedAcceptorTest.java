@@ -365,6 +365,22 @@ class GatedAcceptorTest {
   }
 
   @Test
+  void aLocalReadConfirmsThePromisedBallotOnlyWithAVoteAndIsNoContactWithTheLeader() {
+    Message.ReadIndexRequest read = new Message.ReadIndexRequest(5, 1);
+    assertThat(acceptor.receive("self", read, now)).isEmpty();
+    complete(prepare(MIDDLE, 1));
+    now += millis(100);
+
+    assertThat(acceptor.receive("self", read, now))
+        .containsExactly(
+            new Effect.Send(
+                "b", Role.PROPOSER, new Message.HeartbeatAck(MIDDLE, read.nonce(), MIDDLE)));
+    assertThat(missesLeader()).isTrue();
+    acceptor.enter(FIRST, false);
+    assertThat(acceptor.receive("self", read, now)).isEmpty();
+  }
+
+  @Test
   void theLeaderIsMissedOnlyAfterTheMinimumTimeout() {
     heartbeat(LOW, 1);
 

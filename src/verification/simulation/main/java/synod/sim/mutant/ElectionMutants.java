@@ -94,7 +94,7 @@ final class ElectionMutants {
             && send.role() == Role.ACCEPTOR
             && send.message() instanceof Message.Heartbeat beat) {
           // The forged ack counts as a response from the acceptor, but confirms no read round.
-          Message ack = new Message.HeartbeatAck(beat.ballot(), -1, beat.ballot());
+          Message ack = new Message.HeartbeatAck(beat.ballot(), 0, beat.ballot());
           node.here(
               () -> node.proposer().ifPresent(instance -> instance.deliver(send.node(), ack)));
         }

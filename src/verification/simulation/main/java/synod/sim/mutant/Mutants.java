@@ -298,7 +298,8 @@ final class Mutants {
     public void deliver(
         SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
       Recovery recovery = recoveries.get(node.name());
-      if (message instanceof Message.ReadIndexRequest request
+      if (role == Role.PROPOSER
+          && message instanceof Message.ReadIndexRequest request
           && recovery != null
           && recovery.chosenUpTo < recovery.recoverUpTo) {
         Message index =
