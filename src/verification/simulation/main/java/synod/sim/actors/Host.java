@@ -298,6 +298,7 @@ final class Host extends Computer {
         () -> {
           if (name().equals(send.node())
               && view().mayReceive(from, process, send.message(), now())) {
+            sim.watch().admitted(this, from, send.message());
             deliver(from, send);
           }
         });

@@ -1,0 +1,67 @@
+package synod.sim.mutant;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.sim.node.Mutant;
+import synod.sim.node.SimNode;
+
+/** Bugs in the nonces of reads, and in the answers that acceptors give unasked. */
+final class ReadMutants {
+  private ReadMutants() {}
+
+  /** The nonce lacks the gateway's incarnation, so a restarted gateway uses its nonces again. */
+  static final class ReusesNonces implements Mutant {
+    private final Map<Long, Long> idOfNonce = new HashMap<>();
+    private final Map<Long, Long> latestNonceOfId = new HashMap<>();
+
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      core.accept(from, message);
+      if (message instanceof Message.ReadIndexRequest request) {
+        idOfNonce.put(request.nonce(), request.id());
+        latestNonceOfId.put(request.id(), request.nonce());
+      } else if (message instanceof Message.HeartbeatAck ack && ack.isForReads()) {
+        long same = latestNonceOfId.get(idOfNonce.get(ack.nonce()));
+        core.accept(from, new Message.HeartbeatAck(ack.ballot(), same, ack.promised()));
+      }
+    }
+  }
+
+  /** An acceptor confirms its own node's reads even if its disk has no vote. */
+  static final class ConfirmsWithoutAVote implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      Ballot ballot = node.disk().acceptorLog().promised();
+      if (role == Role.ACCEPTOR
+          && message instanceof Message.ReadIndexRequest request
+          && !ballot.equals(Ballot.NONE)) {
+        node.send(
+            new Effect.Send(
+                ballot.proposer(),
+                Role.PROPOSER,
+                new Message.HeartbeatAck(ballot, request.nonce(), ballot)));
+      } else {
+        core.accept(from, message);
+      }
+    }
+  }
+
+  /** A leader takes an unasked answer as evidence that the acceptor hears it. */
+  static final class TakesReadsForContact implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      core.accept(from, message);
+      if (message instanceof Message.HeartbeatAck ack && ack.isForReads()) {
+        core.accept(from, new Message.HeartbeatAck(ack.ballot(), 0, ack.promised()));
+      }
+    }
+  }
+}
