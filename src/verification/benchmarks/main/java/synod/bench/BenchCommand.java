@@ -29,6 +29,7 @@ import synod.model.internal.RequestLimits;
       FailoverCommand.class,
       FleetCommand.class,
       KubernetesCommand.class,
+      NetworkCommand.class,
       StartCommand.class
     },
     description = {

@@ -156,16 +156,19 @@ abstract class BenchmarkCommand<R extends MeasurementReport> implements Callable
     Map<String, String> options = new LinkedHashMap<>();
     for (OptionSpec option : spec.options()) {
       Object value = option.getValue();
-      if (value instanceof List<?> list) {
-        value = list.stream().map(String::valueOf).collect(Collectors.joining(","));
-      } else if (value instanceof Duration duration) {
-        value = Durations.text(duration);
-      }
-      if (value != null && !value.equals("") && !value.equals(false) && !option.inherited()) {
-        options.put(option.longestName(), value.toString());
+
+      if (value != null && !text(value).isEmpty() && !value.equals(false) && !option.inherited()) {
+        options.put(option.longestName(), text(value));
       }
     }
     return options;
+  }
+
+  private static String text(Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().map(BenchmarkCommand::text).collect(Collectors.joining(","));
+    }
+    return value instanceof Duration duration ? Durations.text(duration) : value.toString();
   }
 
   private void onInterrupt() {

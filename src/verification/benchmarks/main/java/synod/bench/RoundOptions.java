@@ -28,7 +28,7 @@ class RoundOptions {
       paramLabel = "SECONDS",
       defaultValue = "20",
       description =
-          "Warm-up time of each target; in bench and bench kubernetes, the time of one pass, of which etcd gets a quarter (${DEFAULT-VALUE}).")
+          "Warm-up time of each target; in bench, bench kubernetes and bench network, the time of one pass, of which etcd gets a quarter (${DEFAULT-VALUE}).")
   private double warmUpSeconds;
 
   void check() {

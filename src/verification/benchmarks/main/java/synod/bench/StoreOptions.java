@@ -5,6 +5,7 @@ import static synod.bench.Checks.require;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
+import synod.bench.cluster.DelayRelay;
 import synod.bench.cluster.EtcdServers;
 import synod.bench.cluster.LocalSynodServers;
 import synod.bench.cluster.RunDirectory;
@@ -77,14 +78,21 @@ class StoreOptions {
 
   /** Prepares a new cluster for a target, without starting it. */
   Servers servers(String name, int nodes, RunDirectory directory) {
+    return servers(name, nodes, directory, null);
+  }
+
+  /**
+   * @param relay carries the traffic between the nodes; null for direct connections
+   */
+  Servers servers(String name, int nodes, RunDirectory directory, DelayRelay relay) {
     if (security == null) {
       security = tls ? Security.mutualTls(directory.directory().resolve("certs")) : Security.NONE;
     }
     List<String> flags = heapBytes == null ? List.of() : List.of("-Xmx" + (heapBytes >> 20) + "m");
     return directory.hold(
         name.equals(TargetName.ETCD)
-            ? new EtcdServers(directory.next(), nodes, etcd, security)
+            ? new EtcdServers(directory.next(), nodes, etcd, security, relay)
             : LocalSynodServers.create(
-                directory.next(), nodes, TargetName.of(name), security, flags));
+                directory.next(), nodes, TargetName.of(name), security, flags, relay));
   }
 }

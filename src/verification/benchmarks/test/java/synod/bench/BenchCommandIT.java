@@ -135,6 +135,42 @@ class BenchCommandIT {
   }
 
   @Test
+  void noRequestIsFasterThanTheRoundTripWithAkka() throws Exception {
+    assertDelayed("akka");
+  }
+
+  @Tag("nightly")
+  @Test
+  void noRequestIsFasterThanTheRoundTripWithTheOtherTargets() throws Exception {
+    assumeTrue(EtcdServers.installed().isPresent(), "etcd is not on the PATH");
+    assertDelayed("grpc");
+    assertDelayed("etcd");
+  }
+
+  private void assertDelayed(String target) throws Exception {
+    PackagedNodes.use();
+    int exitCode =
+        run(
+            "network",
+            "--targets=" + target,
+            "--round-trip=50ms",
+            "--rounds=1",
+            "--seconds=0.3",
+            "--warm-up=0",
+            "--dir=" + directory,
+            "--json=" + directory.resolve("r.json"));
+
+    assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
+    assertThat(json().at("/options/--round-trip").asText()).isEqualTo("50ms");
+    // The latencies of the steady loads include unfinished requests, which may be younger.
+    assertThat(json().path("rounds"))
+        .hasSize(6)
+        .filteredOn(round -> !round.path("operation").asText().contains("steady"))
+        .allMatch(round -> round.path("p50Micros").asDouble() >= 50_000);
+    assertThat(leftBehind()).isEmpty();
+  }
+
+  @Test
   void aMissingEtcdIsReported() throws Exception {
     assertThat(run("--targets=etcd", "--etcd=/no/such/etcd", "--dir=" + directory)).isEqualTo(1);
 
@@ -164,6 +200,10 @@ class BenchCommandIT {
         "fleet --rate=0 | --rate",
         "fleet --nodes=1 | --nodes",
         "fleet --targets=synod | --targets",
+        "network --round-trip=20 | with a unit",
+        "network --round-trip=1s | at most 200ms",
+        "network --round-trip=2ms,2ms | twice",
+        "network --nodes=1 | --nodes",
         "--nodes=0 | --nodes",
         "--rounds=0 | --rounds",
         "--seconds=0 | --seconds",

@@ -35,6 +35,13 @@ class PerformancePageIT {
          {"target": "grpc", "resumedWatches": 1800, "resumeSeconds": null, "lostLeases": 100, "restartCpuSeconds": 20, "peakResidentMiB": 400},
          {"target": "etcd", "registeredAgents": 2000, "registrationCpuSeconds": 3},
          {"target": "etcd", "resumedWatches": 2000, "resumeSeconds": 6, "lostLeases": 0, "restartCpuSeconds": 4, "peakResidentMiB": 500}]},
+       "java-10kb": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+         {"target": "synod", "operation": "get", "perSecond": 9000},
+         {"target": "etcd", "operation": "get", "perSecond": 6000}]},
+       "network-3": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+         {"target": "grpc", "operation": "20ms steady put", "p50Micros": 21000, "compilerPercent": 5},
+         {"target": "akka", "operation": "20ms steady put", "p50Micros": 35000, "compilerPercent": 30},
+         {"target": "etcd", "operation": "20ms steady put", "p50Micros": 22000}]},
        "failover": {"build": "a", "scale": 1, "shortfalls": ["etcd has no leader"]}}
       """;
 
@@ -78,6 +85,10 @@ class PerformancePageIT {
             "| 2,000, TLS, 512 MiB | **1,900** (2,000) | **100** (0) | - (6.00) | **9.00** (3.00) | **20.0** (4.00) | 400 (500) |",
             "**The part `fleet` is incomplete:** it was not run",
             "The results are of Synod 1 and etcd 3.5, with one build",
+            "| GET 10 KB ×16, Java client | 9,000 (6,000) | 1.50 (",
+            "| 400 PUTs per second | - / - (-) | 21.0 / **35.0** (22.0) |",
+            "**Synod was not yet warm** for 1 of its 2 figures with 3 nodes",
+            "**The part `network-5` is incomplete:** it was not run",
             "## Tuning");
     assertThat(read("README.md"))
         .contains(

@@ -45,6 +45,7 @@ public final class EtcdServers implements Servers {
   private final Map<String, String> environment;
   private final Security security;
   private final Map<String, Ports> ports = new LinkedHashMap<>();
+  private final Map<String, Integer> listenPeerPorts = new LinkedHashMap<>();
   private final ChildProcesses processes = new ChildProcesses();
   private volatile String version = "etcd";
 
@@ -53,9 +54,14 @@ public final class EtcdServers implements Servers {
    *
    * @param directory the directory to create
    * @param program as for {@link #find}
+   * @param relay carries the traffic between the members; null for direct connections
    */
-  public EtcdServers(Path directory, int members, Path program, Security security) {
+  public EtcdServers(
+      Path directory, int members, Path program, Security security, DelayRelay relay) {
     this(directory, Ports.free(members), program, FLAGS, Map.of(), security);
+    if (relay != null) {
+      listenPeerPorts.replaceAll((name, port) -> relay.intercept(port));
+    }
   }
 
   /**
@@ -77,6 +83,7 @@ public final class EtcdServers implements Servers {
     this.flags = flags;
     this.environment = environment;
     members.forEach(member -> ports.put("m" + (ports.size() + 1), member));
+    ports.forEach((name, member) -> listenPeerPorts.put(name, member.akka()));
   }
 
   /**
@@ -156,7 +163,7 @@ public final class EtcdServers implements Servers {
     command.addAll(List.of("--data-dir", directory.resolve(member.name()).toString()));
     command.addAll(List.of("--listen-client-urls", member.url()));
     command.addAll(List.of("--advertise-client-urls", member.url()));
-    command.addAll(List.of("--listen-peer-urls", peerUrl(member)));
+    command.addAll(List.of("--listen-peer-urls", url(listenPeerPorts.get(member.name()))));
     command.addAll(List.of("--initial-advertise-peer-urls", peerUrl(member)));
     command.addAll(List.of("--initial-cluster", peers, "--initial-cluster-state", "new"));
     command.addAll(List.of("--initial-cluster-token", directory.toString()));
@@ -166,7 +173,11 @@ public final class EtcdServers implements Servers {
   }
 
   private String peerUrl(Member member) {
-    return security.scheme() + LOOPBACK + ":" + ports.get(member.name()).akka();
+    return url(ports.get(member.name()).akka());
+  }
+
+  private String url(int port) {
+    return security.scheme() + LOOPBACK + ":" + port;
   }
 
   @Override

@@ -2,16 +2,23 @@ package synod.bench.cluster;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import synod.bench.cluster.Servers.Member;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Version;
 import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
+import synod.concurrent.Causes;
 import synod.http.live.StatusJson;
+import synod.node.config.FreePorts;
 import synod.node.config.Ports;
 import synod.node.health.AkkaStatus;
 
@@ -20,6 +27,10 @@ public class LocalSynodServers implements Servers {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
   private static final String NO_LEADER = "no node reports itself as leader";
   private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+
+  /** The nodes share their settings, so each node gets its own ports from its environment. */
+  private static final String LISTEN =
+      "synod.listen { peer-port = ${?BENCH_PEER_PORT}, akka-port = ${?BENCH_AKKA_PORT} }\n";
 
   private final LocalCluster cluster;
   private final TargetName target;
@@ -38,16 +49,53 @@ public class LocalSynodServers implements Servers {
    * @param directory the directory to create
    * @param target selects the transport
    * @param jvmFlags flags in addition to the usual ones
+   * @param relay carries the traffic between the nodes; null for direct connections
    */
   public static LocalSynodServers create(
-      Path directory, int nodes, TargetName target, Security security, List<String> jvmFlags) {
+      Path directory,
+      int nodes,
+      TargetName target,
+      Security security,
+      List<String> jvmFlags,
+      DelayRelay relay) {
     String settings = "synod.transport = " + (target.usesAkka() ? "akka" : "direct") + "\n";
     NodeLauncher launcher = new NodeLauncher(NodeLauncher.REAL.mainClass(), jvmFlags);
-    return new LocalSynodServers(
+    LocalCluster cluster =
         LocalCluster.create(
-            directory, Ports.free(nodes), settings + security.synodSettings(), launcher),
-        target,
-        security);
+            directory, Ports.free(nodes), settings + security.synodSettings(), launcher);
+    return new LocalSynodServers(
+        relay == null ? cluster : behind(relay, cluster, launcher), target, security);
+  }
+
+  /**
+   * Reconfigures a new cluster, so that the relay takes the ports that its nodes advertise to each
+   * other.
+   */
+  private static LocalCluster behind(
+      DelayRelay relay, LocalCluster cluster, NodeLauncher launcher) {
+    LocalFiles files = new LocalFiles(cluster.directory());
+    Map<String, List<String>> wrappers = new HashMap<>();
+    try {
+      String members = Files.readString(files.cluster());
+      for (LocalNode node : cluster.nodes()) {
+        int peerPort = node.config().peerPort();
+        int akkaPort = FreePorts.find(1).get(0);
+        String entry = "peer-port = " + peerPort;
+        members = members.replace(entry, entry + ", akka-port = " + akkaPort);
+        wrappers.put(
+            node.name(),
+            List.of(
+                "env",
+                "BENCH_PEER_PORT=" + relay.intercept(peerPort),
+                "BENCH_AKKA_PORT=" + relay.intercept(akkaPort)));
+      }
+      Files.writeString(files.cluster(), members);
+      Files.writeString(files.settings(), LISTEN, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new CommandFailedException("the cluster can't be configured: " + Causes.message(e), e);
+    }
+    return LocalCluster.open(
+        cluster.directory(), new NodeLauncher(launcher.mainClass(), launcher.jvmFlags(), wrappers));
   }
 
   @Override

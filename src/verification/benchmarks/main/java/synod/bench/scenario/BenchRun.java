@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import synod.bench.cluster.Processes;
 import synod.bench.cluster.Servers;
 import synod.bench.cluster.Target;
-import synod.bench.cluster.TargetName;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
 import synod.bench.load.OutcomeCounts;
@@ -98,9 +97,7 @@ public record BenchRun(
    * machines need longer, and each new workload invalidates code that was compiled for the others.
    */
   private void warmUp(Target target, Rounds rounds, int passes) throws InterruptedException {
-    // etcd has no JIT compiler, and its memory grows with every write.
-    int divisor = target.name().equals(TargetName.ETCD) ? 4 : 1;
-    Duration full = rounds.warmUp().dividedBy((long) divisor * loads.size());
+    Duration full = rounds.warmUpOf(target.name()).dividedBy(loads.size());
     Duration check = Collections.min(List.of(full, rounds.window()));
     Set<Load> cold = new HashSet<>(loads);
     try {
@@ -203,7 +200,7 @@ public record BenchRun(
    * Returns the unmeasured ramp-up time before a measurement window: a quarter of the window, up to
    * a maximum.
    */
-  private static Duration rampUp(Duration window) {
+  static Duration rampUp(Duration window) {
     return Collections.min(List.of(window.dividedBy(4), RAMP_UP_MAX));
   }
 

@@ -1,6 +1,7 @@
 package synod.bench.scenario;
 
 import java.time.Duration;
+import synod.bench.cluster.TargetName;
 
 /**
  * The schedule of a run: an optional warm-up, and then the measured rounds.
@@ -12,5 +13,13 @@ public record Rounds(int count, Duration window, Duration warmUp) {
 
   String name(int round) {
     return "round " + round + " of " + count;
+  }
+
+  /**
+   * Returns a target's warm-up time. etcd has no JIT compiler, and its memory grows with every
+   * write.
+   */
+  Duration warmUpOf(String target) {
+    return target.equals(TargetName.ETCD) ? warmUp.dividedBy(4) : warmUp;
   }
 }
