@@ -74,7 +74,7 @@ public final class Reads {
       Operation.Read read,
       Duration timeout,
       Function<ReadView, Slices<HttpResponse>> open) {
-    return awaitView(request, request.principal(), read, timeout)
+    return awaitView(request, read, timeout)
         .thenCompose(
             outcome -> {
               if (!(outcome instanceof Outcome.Answered reached)) {
@@ -100,34 +100,32 @@ public final class Reads {
    * Reads a single key if its value is small. The caller has already reserved memory for a small
    * value.
    *
+   * @param barrier the result of {@link #awaitView} for this query
    * @return empty if the value is large, in which case it has not been read
    */
   CompletionStage<Optional<Outcome>> ifSmall(
-      HttpRequest request, Operation.Read read, Duration timeout) {
-    Query query = read.query();
+      HttpRequest request, Query query, CompletionStage<Outcome> barrier) {
     Function<ReadView, Optional<Outcome>> small =
         view ->
             valueBytes(view, query) > ViewReader.SMALL_BYTES
                 ? Optional.empty()
                 : Optional.of(answer(view, query));
-    return requests
-        .awaitView(request.principal(), read, timeout)
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Answered reached)) {
-                return CompletableFuture.completedFuture(Optional.of(outcome));
-              }
-              LastSliceSink<Optional<Outcome>> found =
-                  new LastSliceSink<>(request.client(), () -> false);
-              return reader
-                  .send(
-                      reached.appliedSlot(),
-                      request.principal(),
-                      query,
-                      view -> Slices.single(0, () -> small.apply(view)),
-                      found)
-                  .thenApply(done -> found.last());
-            });
+    return barrier.thenCompose(
+        outcome -> {
+          if (!(outcome instanceof Outcome.Answered reached)) {
+            return CompletableFuture.completedFuture(Optional.of(outcome));
+          }
+          LastSliceSink<Optional<Outcome>> found =
+              new LastSliceSink<>(request.client(), () -> false);
+          return reader
+              .send(
+                  reached.appliedSlot(),
+                  request.principal(),
+                  query,
+                  view -> Slices.single(0, () -> small.apply(view)),
+                  found)
+              .thenApply(done -> found.last());
+        });
   }
 
   static Outcome answer(ReadView view, Query query) {
@@ -148,9 +146,12 @@ public final class Reads {
     return found.hasNext() ? found.next().valueBytes() : 0;
   }
 
-  /** Waits until the latest view is recent enough for the read. */
-  private CompletionStage<Outcome> awaitView(
-      HttpRequest request, Principal client, Operation.Read read, Duration timeout) {
+  /**
+   * Waits until the latest view is recent enough for the read. The result pins no view, and stays
+   * valid for this read however long its response has to wait.
+   */
+  CompletionStage<Outcome> awaitView(HttpRequest request, Operation.Read read, Duration timeout) {
+    Principal client = request.principal();
     if (!(read instanceof Operation.StaleRead stale)
         || monitor.summary().revision() >= stale.minRevision()) {
       return requests.awaitView(client, read, timeout);
@@ -203,48 +204,45 @@ public final class Reads {
       Query query,
       long bytes,
       Function<Outcome, HttpResponse> answer) {
-    return large(
-        request, options.read(target, query), bytes, options.timeout(request, target), answer);
+    Operation.Read read = options.read(target, query);
+    Duration timeout = options.timeout(request, target);
+    return large(request, query, awaitView(request, read, timeout), bytes, timeout, answer);
   }
 
   /**
    * Builds a response that may be large.
    *
-   * @param read the read, whose query runs once the replica is recent enough
+   * @param barrier the result of {@link #awaitView} for this query
    * @param bytes the most memory that the response and the data that it is built from can need
    * @param answer builds the response, on any thread
    */
   CompletionStage<HttpResponse> large(
       HttpRequest request,
-      Operation read,
+      Query query,
+      CompletionStage<Outcome> barrier,
       long bytes,
       Duration timeout,
       Function<Outcome, HttpResponse> answer) {
-    Query query = ((Operation.Read) read).query();
     Principal client = request.principal();
     Function<ReadView, HttpResponse> whole =
         view -> answer.apply(requests.checked(client, query, answer(view, query)));
-    return awaitView(request, client, (Operation.Read) read, timeout)
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Answered reached)) {
-                return answer.apply(outcome).now();
-              }
-              if (query instanceof Query.Range range) {
-                return collect(request, reached, query, view -> page(view, range, bytes, answer));
-              }
-              return HttpResponse.within(
-                  budget,
-                  request,
-                  bytes,
-                  timeout,
-                  () ->
-                      collect(
-                          request,
-                          reached,
-                          query,
-                          view -> Slices.single(0, () -> whole.apply(view))));
-            });
+    return barrier.thenCompose(
+        outcome -> {
+          if (!(outcome instanceof Outcome.Answered reached)) {
+            return answer.apply(outcome).now();
+          }
+          if (query instanceof Query.Range range) {
+            return collect(request, reached, query, view -> page(view, range, bytes, answer));
+          }
+          return HttpResponse.within(
+              budget,
+              request,
+              bytes,
+              timeout,
+              () ->
+                  collect(
+                      request, reached, query, view -> Slices.single(0, () -> whole.apply(view))));
+        });
   }
 
   /** Plans a page before it reserves memory, because finding its keys may take many steps. */

@@ -13,12 +13,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +103,67 @@ class BatchHttpIT {
           .asString()
           .isEqualTo("value " + i);
     }
+  }
+
+  @Test
+  void aLargeValueNeedsNoSecondConfirmation() throws Exception {
+    byte[] key = {1};
+    get(client.put(key, large(1)));
+    AtomicInteger confirmations = new AtomicInteger();
+    server.gateway.answer =
+        request -> {
+          if (request.operation() instanceof Operation.LinearizableRead) {
+            confirmations.incrementAndGet();
+          }
+          return server.gateway.serve(request);
+        };
+
+    assertThat(get(client.get(key)).entry().orElseThrow().value()).isEqualTo(large(1));
+    assertThat(confirmations).hasValue(1);
+    assertThat(server.get("/v1/kv/%01").bytes()).isEqualTo(large(1));
+    assertThat(confirmations).hasValue(2);
+  }
+
+  @Test
+  void thePagesOfABatchAwaitTheirConfirmationTogether() {
+    server.gateway.silent = true;
+    Operation page =
+        new Operation.LinearizableRead(
+            new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT));
+    byte[] batch =
+        ClientCodec.encodeRequests(Collections.nCopies(5, new Request(1, page, null, 20_000)));
+
+    Background.run(() -> post(batch));
+
+    ServerFixture.await(() -> server.gateway.requests == 5);
+  }
+
+  @Test
+  void aConfirmedReadIsAuthorizedAgainWhenItsTurnComes() {
+    server.put("/v1/kv/a", "v".repeat(10_000));
+    Query key = new Query.Get(new byte[] {'a'});
+    Query page = new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT);
+    AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
+    AccessControl onlyRoot =
+        new AccessControl(
+            1, true, new byte[] {1}, new TreeMap<>(Map.of("root", root)), new TreeMap<>());
+    // The stale page reaches the gateway after the confirmations, but is answered first.
+    server.gateway.answer =
+        request -> {
+          if (request.operation() instanceof Operation.StaleRead) {
+            server.gateway.serve(write(new Command.SetAccess(onlyRoot), null));
+          }
+          return server.gateway.serve(request);
+        };
+
+    List<Outcome> outcomes =
+        outcomes(
+            List.of(
+                new Request(1, new Operation.StaleRead(page, 0), null, 20_000),
+                new Request(2, new Operation.LinearizableRead(page), null, 20_000),
+                new Request(3, new Operation.LinearizableRead(key), null, 20_000)));
+
+    assertThat(outcomes).hasSize(3).hasOnlyElementsOfType(Outcome.Refused.class);
   }
 
   @Test
