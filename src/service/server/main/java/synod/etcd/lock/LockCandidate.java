@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.kv.Conversion;
 import synod.etcd.kv.KvService;
@@ -146,9 +147,11 @@ final class LockCandidate {
         .leaseOf(givenLease, call)
         .thenCompose(id -> putKey(id, value))
         .thenCompose(
-            there -> {
+            written -> {
               leaveIfGone();
-              return awaitFirst();
+              CompletableFuture<ResponseHeader> first = new CompletableFuture<>();
+              awaitFirst(first, () -> findPredecessorAfter(written.getHeader().getRevision()));
+              return first;
             });
   }
 
@@ -168,12 +171,12 @@ final class LockCandidate {
               if (entered.getSucceeded()) {
                 revision = entered.getHeader().getRevision();
                 isWaiting = true;
-                return CompletableFuture.completedFuture(null);
+                return CompletableFuture.completedFuture(entered);
               }
               KeyValue present = entered.getResponses(0).getResponseRange().getKvs(0);
               revision = present.getCreateRevision();
               return value == null || present.getValue().equals(value)
-                  ? CompletableFuture.completedFuture(null)
+                  ? CompletableFuture.completedFuture(entered)
                   : transact(ifCreated(key, revision, put(key, value, lease)));
             });
   }
@@ -207,30 +210,44 @@ final class LockCandidate {
     return keys.transactWhole(request, call).thenApply(ReservedResponse::release);
   }
 
-  private CompletionStage<ResponseHeader> awaitFirst() {
-    CompletableFuture<ResponseHeader> first = new CompletableFuture<>();
-    awaitFirst(first);
-    return first;
-  }
-
   /** Does not chain the rounds, because a chain would grow with every predecessor that leaves. */
-  private void awaitFirst(CompletableFuture<ResponseHeader> first) {
+  private void awaitFirst(
+      CompletableFuture<ResponseHeader> first,
+      Supplier<CompletionStage<ReservedResponse<TxnResponse>>> find) {
     CallHandler.DONE
-        .thenCompose(now -> findPredecessor())
+        .thenCompose(now -> find.get())
         .thenCompose(found -> awaitPredecessor(found, first))
         .whenComplete(
             (gone, failure) -> {
               if (failure != null) {
                 first.completeExceptionally(failure);
               } else if (!first.isDone()) {
-                awaitFirst(first);
+                // The lease may have ended during the wait, which a lagging replica would not show.
+                awaitFirst(first, () -> findPredecessor(false));
               }
             });
   }
 
-  private CompletionStage<ReservedResponse<TxnResponse>> findPredecessor() {
+  /**
+   * Reads the queue right after this call's write. A quorum has just chosen that write, so a
+   * replica that has its revision needs no further confirmation.
+   */
+  private CompletionStage<ReservedResponse<TxnResponse>> findPredecessorAfter(long written) {
+    return findPredecessor(true)
+        .thenCompose(
+            found -> {
+              if (found.message().getHeader().getRevision() >= written) {
+                return CompletableFuture.completedFuture(found);
+              }
+              found.release(); // The replica was reopened, and is catching up.
+              return findPredecessor(false);
+            });
+  }
+
+  private CompletionStage<ReservedResponse<TxnResponse>> findPredecessor(boolean isStale) {
     RangeRequest.Builder before =
         firstOf(name)
+            .setSerializable(isStale)
             .setMaxCreateRevision(revision - 1)
             .setSortOrder(RangeRequest.SortOrder.DESCEND);
     TxnRequest look =
