@@ -26,7 +26,7 @@ final class ReadMutants {
       if (message instanceof Message.ReadIndexRequest request) {
         idOfNonce.put(request.nonce(), request.id());
         latestNonceOfId.put(request.id(), request.nonce());
-      } else if (message instanceof Message.HeartbeatAck ack && ack.isForReads()) {
+      } else if (message instanceof Message.HeartbeatAck ack && ack.confirmsReads()) {
         long same = latestNonceOfId.get(idOfNonce.get(ack.nonce()));
         core.accept(from, new Message.HeartbeatAck(ack.ballot(), same, ack.promised()));
       }
@@ -59,7 +59,7 @@ final class ReadMutants {
     public void deliver(
         SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
       core.accept(from, message);
-      if (message instanceof Message.HeartbeatAck ack && ack.isForReads()) {
+      if (message instanceof Message.HeartbeatAck ack && ack.confirmsReads()) {
         core.accept(from, new Message.HeartbeatAck(ack.ballot(), 0, ack.promised()));
       }
     }
