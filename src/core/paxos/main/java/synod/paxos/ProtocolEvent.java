@@ -98,6 +98,14 @@ public sealed interface ProtocolEvent {
   /** Messages that weren't answered in time were sent again. */
   record MessagesRepeated(int messages) implements ProtocolEvent {}
 
+  /**
+   * A leader dropped its oldest unconfirmed request for a read index, to make room for a new one.
+   *
+   * @param limit the number of requests that the leader keeps
+   * @param isFirst whether the leader has dropped no other request at its ballot
+   */
+  record ReadRoundDropped(int limit, boolean isFirst) implements ProtocolEvent {}
+
   /** A learner asks a peer for chosen values that it lacks. */
   record CatchingUp(long from, String peer) implements ProtocolEvent {}
 }
