@@ -11,6 +11,7 @@ import synod.model.request.Outcome;
 import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.backend.OrderedStore;
 
@@ -90,7 +91,7 @@ class AgreementClusterIT {
   /** Changes the last byte of the value of the key "a". */
   private static void tamper(Path directory) {
     try (DataDirectory opened = DataDirectory.open(directory, "synod", "n3");
-        StateStorage state = opened.openState()) {
+        StateStorage state = opened.openState(DescriptorBudget.ofProcess(100))) {
       byte[] key = {'k', 'a'};
       byte[] value = state.get(key);
       value[value.length - 1]++;

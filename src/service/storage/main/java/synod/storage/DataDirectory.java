@@ -9,6 +9,7 @@ import synod.bytes.CodecException;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DirectorySwap;
 import synod.storage.file.DurableFiles;
@@ -245,10 +246,11 @@ public final class DataDirectory implements AutoCloseable {
    *
    * @throws StorageRefusedException if the state is corrupt or has lost flushed data
    */
-  public StateStorage openState() {
+  public StateStorage openState(DescriptorBudget descriptors) {
     NativeLibrary.load(path);
     finishSwap(path.resolve(StateStorage.DIRECTORY));
-    return StateStorage.openExisting(path.resolve(StateStorage.DIRECTORY), damage::report);
+    return StateStorage.openExisting(
+        path.resolve(StateStorage.DIRECTORY), descriptors, damage::report);
   }
 
   private static void finishSwap(Path directory) {

@@ -2,6 +2,7 @@ package synod.storage;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import synod.storage.file.DescriptorBudget;
 
 /**
  * The part of a node's configuration that its storage needs. {@code application.conf} explains the
@@ -22,4 +23,5 @@ public record StorageSettings(
     long snapshotAfterBytes,
     long snapshotFetchRate,
     long lowSpaceBytes,
-    int bufferBytes) {}
+    int bufferBytes,
+    DescriptorBudget descriptors) {}

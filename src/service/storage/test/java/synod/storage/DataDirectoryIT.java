@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.NodeRecord;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
@@ -167,7 +168,7 @@ class DataDirectoryIT {
   @Test
   void withDatabasesButNoIdentityIsRefused() throws IOException {
     try (DataDirectory directory = open();
-        StateStorage state = directory.openState()) {
+        StateStorage state = directory.openState(DescriptorBudget.ofProcess(100))) {
       state.flush();
     }
     Files.delete(path.resolve(Identity.FILE));
@@ -215,7 +216,7 @@ class DataDirectoryIT {
   @Test
   void ofARunningNodeIsNotOpenedForReading() {
     try (DataDirectory directory = open()) {
-      directory.openState().close();
+      directory.openState(DescriptorBudget.ofProcess(100)).close();
       assertRefused(() -> DataDirectory.openStateReadOnly(path)).hasMessageContaining("in use");
     }
     DataDirectory.openStateReadOnly(path).close();

@@ -22,6 +22,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Snapshot;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorStorage;
 import synod.store.KvStateMachine;
@@ -250,7 +251,8 @@ class DiskStorageTest {
                 snapshotAfterBytes,
                 snapshotFetchRate,
                 lowSpaceBytes,
-                PaxosSettings.FULL_BUFFER_BYTES));
+                PaxosSettings.FULL_BUFFER_BYTES,
+                DescriptorBudget.ofProcess(100)));
     storage.save(TestRecords.formed(storage.membership(), "cluster"));
     return storage;
   }

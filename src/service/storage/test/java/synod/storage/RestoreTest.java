@@ -14,6 +14,7 @@ import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
@@ -48,7 +49,7 @@ class RestoreTest {
     restore();
     try (DataDirectory directory = open();
         AcceptorStorage acceptor = directory.openAcceptor();
-        StateStorage state = directory.openState()) {
+        StateStorage state = directory.openState(DescriptorBudget.ofProcess(100))) {
       assertThat(directory.identity().membership().stage()).isEqualTo(NodeRecord.Stage.EMPTY);
       assertThat(directory.identity().clusterId()).isEmpty();
       assertThat(directory.identity().membership().origin()).isEqualTo(origin);
@@ -97,7 +98,7 @@ class RestoreTest {
           .isInstanceOf(StorageRefusedException.class);
       restore();
       try (DataDirectory directory = open();
-          StateStorage state = directory.openState()) {
+          StateStorage state = directory.openState(DescriptorBudget.ofProcess(100))) {
         assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
       }
     }

@@ -14,6 +14,7 @@ import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.storage.backup.BackupFile;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.Replica;
@@ -44,7 +45,7 @@ class StoppedNodeTest {
     Path scratch = Files.createDirectory(temporary.resolve("scratch"));
     try (DataDirectory directory = DataDirectory.open(data, "synod", "n1");
         AcceptorStorage log = directory.openAcceptor()) {
-      directory.openState().close();
+      directory.openState(DescriptorBudget.ofProcess(100)).close();
       log.write(records);
       assertThatThrownBy(() -> StoppedNode.backUp(data, scratch)).hasMessageContaining("in use");
     }

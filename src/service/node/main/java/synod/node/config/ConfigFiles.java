@@ -104,13 +104,15 @@ public record ConfigFiles(
   /**
    * Returns the resolved configuration of a replica that is embedded in an application. Only the
    * application's settings under {@code synod} are used, because its Akka settings are meant for
-   * its own actor system. The default transport is {@code direct}.
+   * its own actor system. The default transport is {@code direct}, and most file descriptors are
+   * left to the application.
    */
   public static Config embedded(Config settings) {
     try {
       Config own = settings.withOnlyPath("synod");
       return (own.hasPath(CLUSTER) ? alone(own) : own)
           .withFallback(ConfigFactory.parseString(APPLICATION_OWNS_THE_JVM))
+          .withFallback(ConfigFactory.parseString("synod.limits.open-files-percent = 25"))
           .withFallback(ConfigFactory.parseString(DIRECT))
           .withFallback(defaults())
           .resolve();

@@ -119,6 +119,7 @@ class ConfigFilesTest {
             """);
 
     Config config = ConfigFiles.embedded(application);
+    assertThat(config.getInt("synod.limits.open-files-percent")).isLessThan(50);
 
     assertThat(config.getString("akka.actor.provider")).isEqualTo("local");
     assertThat(config.getString("akka.cluster.downing-provider-class")).isEmpty();

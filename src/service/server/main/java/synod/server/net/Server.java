@@ -1,6 +1,5 @@
 package synod.server.net;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -10,7 +9,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
-import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,9 +28,6 @@ import synod.server.MemoryPools;
 public final class Server {
   /** Time that open requests have to complete when the server stops. */
   private static final Duration DRAIN_WITHIN = Duration.ofMillis(1500);
-
-  /** File descriptors reserved for the state, the log, snapshots, peer connections and the JVM. */
-  private static final int RESERVED_DESCRIPTORS = 1024;
 
   /** Maximum size of one read, which bounds the input that waits for a time slice. */
   private static final int MAX_READ_BYTES = 64 << 10;
@@ -67,20 +62,6 @@ public final class Server {
             pools.limits(),
             () -> connections.turns.newcomers() + handshakes.queued(),
             connections::freeDescriptors);
-  }
-
-  /** The number of connections that leave enough file descriptors to the rest of this process. */
-  public static int maxConnections() {
-    return maxConnections(
-        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                && unix.getMaxFileDescriptorCount() > 0
-            ? unix.getMaxFileDescriptorCount()
-            : Integer.MAX_VALUE);
-  }
-
-  static int maxConnections(long descriptors) {
-    long available = descriptors - Math.min(RESERVED_DESCRIPTORS, descriptors / 2);
-    return (int) Math.min(Integer.MAX_VALUE, available);
   }
 
   private static Thread daemon(Runnable task, String name) {

@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -52,6 +51,10 @@ final class Database implements AutoCloseable {
     this.handle = handle;
     this.flushes = flushes;
     this.reclaimer = flushes == null ? null : new SpaceReclaimer(handle, flushes);
+    if (reclaimer != null) {
+      // An earlier run may have left work undone, and an idle store does not flush.
+      reclaimer.afterFlush(0, false, false);
+    }
   }
 
   static void createIfMissing(Path directory) {
@@ -63,12 +66,10 @@ final class Database implements AutoCloseable {
   }
 
   /**
-   * @param compacts false if existing files must not change
-   * @param onDamage called, on any thread, if a corrupt or missing file is found
+   * @param options closed with the database, or if it cannot be opened
    * @throws StorageRefusedException if it is missing, corrupt or has lost flushed writes
    */
-  static Database open(Path directory, boolean compacts, Consumer<String> onDamage) {
-    DatabaseOptions options = new DatabaseOptions(compacts, onDamage);
+  static Database open(Path directory, DatabaseOptions options) {
     AcknowledgedMark mark = null;
     Handle handle = null;
     try {
@@ -90,7 +91,7 @@ final class Database implements AutoCloseable {
 
   /** Makes the same checks as {@link #open}, but changes no file. */
   static Database openReadOnly(Path directory) {
-    DatabaseOptions options = new DatabaseOptions(false, reason -> {});
+    DatabaseOptions options = DatabaseOptions.withoutCompaction(reason -> {});
     Handle handle = null;
     try (AcknowledgedMark mark = AcknowledgedMark.open(directory)) {
       checkManifest(directory, mark);

@@ -81,8 +81,11 @@ final class DatabaseOptions implements AutoCloseable {
   /** The manifest size limit. It is kept small because every checkpoint copies the manifest. */
   private static final long MANIFEST_BYTES = 1 << 20;
 
-  /** Maximum number of open files; enough for all files of a state that takes 32 GiB on disk. */
-  private static final int OPEN_FILES = 4096;
+  /**
+   * Maximum number of open files of a database that is only checked or copied. They come from the
+   * reserve of the {@link synod.storage.file.DescriptorBudget}.
+   */
+  private static final int FEW_OPEN_FILES = 32;
 
   /**
    * Growing files are written to disk in chunks of this size. Syncing a whole file at once would
@@ -111,11 +114,21 @@ final class DatabaseOptions implements AutoCloseable {
   final WriteOptions write = new WriteOptions().setDisableWAL(true);
 
   /**
-   * @param compacts false for a database that is opened only briefly and whose files must not
-   *     change
+   * Returns the options for a database that is in use.
+   *
+   * @param openFiles the number of files that it keeps open
    * @param onDamage called, on any thread, if a corrupt or missing file is found
    */
-  DatabaseOptions(boolean compacts, Consumer<String> onDamage) {
+  static DatabaseOptions withCompaction(int openFiles, Consumer<String> onDamage) {
+    return new DatabaseOptions(true, openFiles, onDamage);
+  }
+
+  /** Returns the options for a database that is opened briefly, and whose files must not change. */
+  static DatabaseOptions withoutCompaction(Consumer<String> onDamage) {
+    return new DatabaseOptions(false, FEW_OPEN_FILES, onDamage);
+  }
+
+  private DatabaseOptions(boolean compacts, int openFiles, Consumer<String> onDamage) {
     this.onDamage = onDamage;
     this.compacts = compacts;
     // Set every option that durability depends on explicitly, even if it matches the default.
@@ -136,7 +149,9 @@ final class DatabaseOptions implements AutoCloseable {
         .setMaxManifestFileSize(MANIFEST_BYTES)
         .setMaxBackgroundJobs(4)
         .setBytesPerSync(WRITE_BACK_BYTES)
-        .setMaxOpenFiles(OPEN_FILES)
+        .setMaxOpenFiles(openFiles)
+        // RocksDB rounds the limit up for each shard of its cache of open files.
+        .setTableCacheNumshardbits(1)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setMaxLogFileSize(LOG_BYTES)
         .setKeepLogFileNum(LOG_FILES)

@@ -3,7 +3,6 @@ package synod.storage.rocksdb;
 import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.RocksDBException;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.TransientStorageFailure;
 
@@ -112,19 +111,14 @@ final class Flushes {
   /** Blocks while too many flushed tables are waiting for compaction. */
   void awaitCompaction() {
     while (handle.options.compacts()
-        && handle.call("read", this::level0Tables) >= MAX_LEVEL0_TABLES
+        && handle.families.stream().anyMatch(this::hasFullLevel0)
         && !handle.hasBackgroundError()) {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
-  private int level0Tables() throws RocksDBException {
-    int most = 0;
-    for (ColumnFamilyHandle family : handle.families) {
-      String tables = handle.rocks.getProperty(family, "rocksdb.num-files-at-level0");
-      most = Math.max(most, Integer.parseInt(tables));
-    }
-    return most;
+  private boolean hasFullLevel0(ColumnFamilyHandle family) {
+    return handle.property(family, "num-files-at-level0") >= MAX_LEVEL0_TABLES;
   }
 
   /** Closes the mark. The handle must already be closed, so that no thread can advance the mark. */

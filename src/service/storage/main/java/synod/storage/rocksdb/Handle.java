@@ -7,8 +7,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactionJobInfo;
+import org.rocksdb.CompactionOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.LevelMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
+import org.rocksdb.Status;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.backend.StoreKeys;
@@ -32,6 +38,11 @@ final class Handle implements AutoCloseable {
   private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
 
   private volatile boolean closed;
+
+  /**
+   * A failed merge stops RocksDB's flushes, but RocksDB does not count it as a background error.
+   */
+  private volatile boolean hasMergeFailed;
 
   /** A native object that must be freed exactly once, before the database is closed. */
   interface Resource {
@@ -136,9 +147,54 @@ final class Handle implements AutoCloseable {
     return call("read", () -> rocks.getAggregatedLongProperty("rocksdb." + name));
   }
 
+  /** A numeric RocksDB property of one column family. */
+  long property(ColumnFamilyHandle family, String name) {
+    // Some numbers are available only as text.
+    return Long.parseLong(call("read", () -> rocks.getProperty(family, "rocksdb." + name)));
+  }
+
+  /** The tables of each level. Except in level 0, they are in the order of their keys. */
+  List<List<SstFileMetaData>> tables(ColumnFamilyHandle family) {
+    return call("read", () -> rocks.getColumnFamilyMetaData(family)).levels().stream()
+        .map(LevelMetaData::files)
+        .toList();
+  }
+
+  /**
+   * Replaces tables atomically by new tables in the given level. Blocks.
+   *
+   * @param tableBytes the size at which a new table is full
+   * @return false if RocksDB's own compaction is using or has replaced one of the tables
+   */
+  boolean merge(
+      ColumnFamilyHandle family, List<SstFileMetaData> tables, int level, long tableBytes) {
+    List<String> names =
+        tables.stream().map(table -> Path.of(table.fileName()).getFileName().toString()).toList();
+    return call(
+        "merge the tables of",
+        () -> {
+          try (CompactionOptions output =
+                  new CompactionOptions()
+                      // This constant selects the codec of the column family.
+                      .setCompression(CompressionType.DISABLE_COMPRESSION_OPTION)
+                      .setOutputFileSizeLimit(tableBytes);
+              CompactionJobInfo unused = new CompactionJobInfo()) {
+            rocks.compactFiles(output, family, names, level, -1, unused);
+            return true;
+          } catch (RocksDBException e) {
+            Status.Code code = e.getStatus() == null ? null : e.getStatus().getCode();
+            if (code == Status.Code.Aborted || code == Status.Code.InvalidArgument) {
+              return false;
+            }
+            hasMergeFailed = true;
+            throw e;
+          }
+        });
+  }
+
   /** Whether a flush or compaction has failed at any time since the database was opened. */
   boolean hasBackgroundError() {
-    return property("background-errors") > 0;
+    return hasMergeFailed || property("background-errors") > 0;
   }
 
   boolean isClosed() {

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.StorageFailure;
 import synod.store.backend.OrderedStore;
@@ -37,8 +38,12 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   /** The size of unflushed changes that triggers a flush. It bounds memory use and replay time. */
   static final long WRITE_BYTES = 16 << 20;
 
-  /** The age of the oldest unflushed change that triggers a flush. */
-  static final Duration WRITE_AGE = Duration.ofSeconds(5);
+  /**
+   * The age of the oldest unflushed change that triggers a flush. The log makes changes durable, so
+   * this only bounds how long deleted data keeps its disk space. Each flush writes new files, which
+   * must be merged later.
+   */
+  static final Duration WRITE_AGE = Duration.ofMinutes(1);
 
   /** How long a flush that is due only to its age waits for {@link #beforeFlush}. */
   private static final long POSTPONE_AFTER_MILLIS = 100;
@@ -84,7 +89,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   /** Opens a state, or creates it if the directory has none. */
   public static StateStorage open(Path directory) {
     Database.createIfMissing(directory);
-    return openExisting(directory, reason -> {});
+    return openExisting(directory, DescriptorBudget.ofProcess(100), reason -> {});
   }
 
   /**
@@ -93,13 +98,16 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
    * @param onDamage called, on any thread, if a read or a compaction finds a corrupt or missing
    *     file
    */
-  public static StateStorage openExisting(Path directory, Consumer<String> onDamage) {
-    return new StateStorage(Database.open(directory, true, onDamage), null, System::nanoTime);
+  public static StateStorage openExisting(
+      Path directory, DescriptorBudget descriptors, Consumer<String> onDamage) {
+    DatabaseOptions options = DatabaseOptions.withCompaction(descriptors.stateFiles(), onDamage);
+    return new StateStorage(Database.open(directory, options), null, System::nanoTime);
   }
 
   /** Opens a state without compaction, so that its existing files do not change. */
   public static StateStorage openBriefly(Path directory) {
-    return new StateStorage(Database.open(directory, false, reason -> {}), null, System::nanoTime);
+    DatabaseOptions options = DatabaseOptions.withoutCompaction(reason -> {});
+    return new StateStorage(Database.open(directory, options), null, System::nanoTime);
   }
 
   /**

@@ -17,6 +17,7 @@ import synod.paxos.DurableRecord.Promised;
 import synod.paxos.Entry;
 import synod.paxos.PaxosSettings;
 import synod.storage.DataDirectory;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.file.StorageFailure;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.backend.OrderedStore.Change;
@@ -54,7 +55,7 @@ class FailingDiskIT {
     Path path = temporary.resolve("n1");
     assertThat(run(StateWriter.class, path)).containsExactly("failed", "failed");
     try (DataDirectory directory = open(path);
-        StateStorage storage = directory.openState()) {
+        StateStorage storage = directory.openState(DescriptorBudget.ofProcess(100))) {
       assertThat(storage.get(key(0))).hasSize(10);
       for (int i = 1; i <= TOO_MUCH; i++) {
         assertThat(storage.get(key(i))).isNull();
@@ -121,7 +122,7 @@ class FailingDiskIT {
 
   static final class StateWriter {
     public static void main(String[] arguments) {
-      StateStorage storage = open(Path.of(arguments[0])).openState();
+      StateStorage storage = open(Path.of(arguments[0])).openState(DescriptorBudget.ofProcess(100));
       storage.commit(List.of(new Change(key(0), new byte[10])));
       storage.flush();
       List<Change> large = new ArrayList<>();

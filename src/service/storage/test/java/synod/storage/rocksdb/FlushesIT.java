@@ -33,7 +33,8 @@ class FlushesIT {
     Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
     StateStorage.open(directory).close();
     try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
-        Handle handle = new Handle(directory, new DatabaseOptions(false, reason -> {}), false)) {
+        Handle handle =
+            new Handle(directory, DatabaseOptions.withoutCompaction(reason -> {}), false)) {
       Flushes flushes = new Flushes(handle, mark);
       flushTwoTables(handle, flushes);
       List<Path> full = fillFutureTables(directory);
@@ -55,7 +56,8 @@ class FlushesIT {
     StateStorage.open(directory).close();
     List<String> damage = new ArrayList<>();
     try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
-        Handle handle = new Handle(directory, new DatabaseOptions(false, damage::add), false)) {
+        Handle handle =
+            new Handle(directory, DatabaseOptions.withoutCompaction(damage::add), false)) {
       flushTwoTables(handle, new Flushes(handle, mark));
       String table = handle.rocks.getLiveFilesMetaData().get(0).fileName();
       Files.write(Path.of(directory + table), new byte[8], StandardOpenOption.WRITE);
@@ -67,6 +69,37 @@ class FlushesIT {
     }
   }
 
+  /** RocksDB runs no flush after a failed merge, so nobody may wait for one. */
+  @EnabledOnOs(OS.LINUX)
+  @Test
+  void aMergeThatFindsTheDiskFullIsABackgroundErrorAndLosesNothing() throws Exception {
+    NativeLibrary.load(temporary);
+    Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
+    StateStorage.open(directory).close();
+    try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
+        Handle handle =
+            new Handle(directory, DatabaseOptions.withoutCompaction(reason -> {}), false)) {
+      Flushes flushes = new Flushes(handle, mark);
+      flushTwoTables(handle, flushes);
+      List<Path> full = fillFutureTables(directory);
+
+      assertThatThrownBy(
+              () ->
+                  handle.merge(
+                      handle.records(), handle.tables(handle.records()).get(0), 1, 1 << 20))
+          .isInstanceOf(TransientStorageFailure.class);
+
+      assertThat(handle.hasBackgroundError()).isTrue();
+      assertThatThrownBy(flushes::awaitStarted).isInstanceOf(TransientStorageFailure.class);
+      for (Path link : full) {
+        Files.deleteIfExists(link);
+      }
+    }
+    try (StateStorage reopened = StateStorage.open(directory)) {
+      assertThat(reopened.get(new byte[] {2})).containsExactly(1);
+    }
+  }
+
   /** An automatic recovery could flush at any moment, even in the middle of a commit. */
   @EnabledOnOs(OS.LINUX)
   @Tag("nightly")
@@ -75,7 +108,8 @@ class FlushesIT {
     NativeLibrary.load(temporary);
     Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
     StateStorage.open(directory).close();
-    try (Handle handle = new Handle(directory, new DatabaseOptions(true, reason -> {}), false);
+    try (Handle handle =
+            new Handle(directory, DatabaseOptions.withCompaction(100, reason -> {}), false);
         FlushOptions flush = new FlushOptions()) {
       handle.rocks.put(handle.options.write, new byte[] {1}, new byte[0]);
       List<Path> full = fillFutureTables(directory);

@@ -17,6 +17,7 @@ import synod.model.internal.FormatVersion;
 import synod.paxos.Snapshot;
 import synod.storage.DataDirectory;
 import synod.storage.TestRecords;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.file.DirectorySize;
 import synod.storage.file.Identity;
 import synod.storage.file.Sha256;
@@ -54,7 +55,7 @@ public final class StateNode implements AutoCloseable {
 
   public void open() {
     directory = DataDirectory.open(path, "synod", "n1");
-    state = directory.openState();
+    state = directory.openState(DescriptorBudget.ofProcess(100));
     Identity identity = directory.identity();
     checkpoints = new Checkpoints(path.resolve("checkpoints"), identity, HOLD, nanos::get);
     incoming = new IncomingSnapshot(path, identity::clusterId, name -> step.accept(name));
@@ -145,7 +146,7 @@ public final class StateNode implements AutoCloseable {
     try {
       incoming.install(snapshot);
     } finally {
-      state = directory.openState();
+      state = directory.openState(DescriptorBudget.ofProcess(100));
     }
   }
 

@@ -29,6 +29,7 @@ import synod.concurrent.Poll;
 import synod.storage.DataDirectory;
 import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.DescriptorBudget;
 import synod.storage.file.DirectorySize;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
@@ -44,7 +45,7 @@ class StateStorageIT {
   @BeforeEach
   void open() {
     directory = DataDirectory.open(path(), "synod", "n1");
-    storage = directory.openState();
+    storage = directory.openState(DescriptorBudget.ofProcess(100));
   }
 
   @AfterEach
@@ -312,7 +313,10 @@ class StateStorageIT {
     AtomicLong nanos = new AtomicLong();
     Database.createIfMissing(copied());
     try (StateStorage timed =
-        new StateStorage(Database.open(copied(), true, reason -> {}), null, nanos::get)) {
+        new StateStorage(
+            Database.open(copied(), DatabaseOptions.withCompaction(100, reason -> {})),
+            null,
+            nanos::get)) {
       timed.commit(List.of(new Change(bytes("a"), bytes("1"))));
       assertThat(timed.wantsWrite()).isFalse();
       nanos.addAndGet(StateStorage.WRITE_AGE.toNanos());
@@ -432,12 +436,15 @@ class StateStorageIT {
         };
     storage.close();
     storage =
-        new StateStorage(Database.open(database(), true, reason -> {}), null, closesMeanwhile);
+        new StateStorage(
+            Database.open(database(), DatabaseOptions.withCompaction(100, reason -> {})),
+            null,
+            closesMeanwhile);
 
     storage.commit(List.of(new Change(bytes("a"), bytes("1"))));
 
     closer.join();
-    storage = directory.openState();
+    storage = directory.openState(DescriptorBudget.ofProcess(100));
     assertThat(get("a")).isEqualTo("1");
   }
 

@@ -1,0 +1,64 @@
+package synod.storage.rocksdb;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * Neighboring tables of one level that are to be rewritten as a single table.
+ *
+ * <p>RocksDB merges only tables whose keys overlap. Values are stored by revision, so a new table
+ * overlaps no older one, and every flush would leave a file forever. Joins keep the number of
+ * tables within {@link #maxTables}.
+ *
+ * <p>The best join is the one whose largest table grows by the highest factor. Of the sizes 900,
+ * 30, 1, 1, 1, it takes the last three. Tables are therefore joined with others of a similar size,
+ * and a value reaches a large table after a few rewrites.
+ *
+ * @param bytes the total size of the tables
+ * @param growth the total size divided by the size of the largest table
+ */
+record TableJoin<T>(int level, List<T> tables, long bytes, double growth) {
+  /** The number of tables that a column family may have, however small it is. */
+  static final int SPARE_TABLES = 32;
+
+  /** Maximum size of a join, which bounds its duration and the disk space that it needs. */
+  static final long MAX_BYTES = 4 * DatabaseOptions.FILE_BYTES;
+
+  /** Maximum number of tables in a join. RocksDB holds its lock while it looks them up. */
+  static final int MAX_TABLES = 1024;
+
+  /** The number of tables that a column family of this size on disk may have. */
+  static long maxTables(long bytes) {
+    return SPARE_TABLES + bytes / DatabaseOptions.FILE_BYTES;
+  }
+
+  /**
+   * Chooses the best join. There is always one if the levels have more than {@link #maxTables},
+   * because some pair of neighbors is then small enough.
+   *
+   * @param levels the tables of each level, in the order of their keys. Level 0 is ignored, because
+   *     RocksDB limits the number of its tables.
+   */
+  static <T> Optional<TableJoin<T>> best(List<List<T>> levels, ToLongFunction<T> size) {
+    TableJoin<T> best = null;
+    for (int level = 1; level < levels.size(); level++) {
+      List<T> tables = levels.get(level);
+      long[] sizes = tables.stream().mapToLong(size).toArray();
+      for (int first = 0; first < sizes.length; first++) {
+        long bytes = sizes[first];
+        long largest = bytes;
+        int end = Math.min(sizes.length, first + MAX_TABLES);
+        for (int last = first + 1; last < end && bytes + sizes[last] <= MAX_BYTES; last++) {
+          bytes += sizes[last];
+          largest = Math.max(largest, sizes[last]);
+          double growth = (double) bytes / largest;
+          if (best == null || growth > best.growth) {
+            best = new TableJoin<>(level, tables.subList(first, last + 1), bytes, growth);
+          }
+        }
+      }
+    }
+    return Optional.ofNullable(best);
+  }
+}
