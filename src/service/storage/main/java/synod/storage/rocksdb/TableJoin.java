@@ -26,7 +26,13 @@ record TableJoin<T>(int level, List<T> tables, long bytes, double growth) {
   static final long MAX_BYTES = 4 * DatabaseOptions.FILE_BYTES;
 
   /** Maximum number of tables in a join. RocksDB holds its lock while it looks them up. */
-  static final int MAX_TABLES = 1024;
+  static final int MAX_TABLES = 2048;
+
+  /**
+   * The growth at which the search ends. Among thousands of tiny tables, a better join would gain
+   * little, and RocksDB finds the first tables of a level much faster than the last ones.
+   */
+  private static final int AMPLE_GROWTH = 64;
 
   /** The number of tables that a column family of this size on disk may have. */
   static long maxTables(long bytes) {
@@ -56,6 +62,9 @@ record TableJoin<T>(int level, List<T> tables, long bytes, double growth) {
           if (best == null || growth > best.growth) {
             best = new TableJoin<>(level, tables.subList(first, last + 1), bytes, growth);
           }
+        }
+        if (best != null && best.growth >= AMPLE_GROWTH) {
+          return Optional.of(best);
         }
       }
     }
