@@ -97,6 +97,15 @@ groups:
           description: "Delete keys, or raise synod.storage.quota with a rolling restart. Reads and deletes still work."
           runbook_url: docs/alerts.md#synodquotaexceeded
 
+      - alert: SynodMaintenanceFails
+        expr: synod_maintenance_failing == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "the maintenance task {{ $labels.task }} keeps failing on {{ $labels.instance }}"
+          description: "Run synod health for the reason. Check the node's disk and its limit on open files."
+          runbook_url: docs/alerts.md#synodmaintenancefails
+
       - alert: SynodBackupFails
         expr: synod_backup_failing == 1
         labels: { severity: warning }

@@ -7,6 +7,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import synod.membership.Address;
 import synod.node.peer.channel.PeerTraffic;
+import synod.storage.task.MaintenanceTask;
 
 /**
  * Measures the parts of a real process that are not actors, and so cannot publish while they are
@@ -18,10 +19,11 @@ import synod.node.peer.channel.PeerTraffic;
 record ProcessProbes(
     Supplier<Optional<String>> whyStuck,
     Supplier<List<String>> hangingFiles,
+    Supplier<Map<MaintenanceTask, String>> failingTasks,
     IntSupplier writesQueued,
     Map<String, PeerTraffic> peers,
     Map<Address, String> refusals) {
   /** The probes of a node that has not started, or that runs in a simulation. */
   static final ProcessProbes NONE =
-      new ProcessProbes(Optional::empty, List::of, () -> 0, Map.of(), Map.of());
+      new ProcessProbes(Optional::empty, List::of, Map::of, () -> 0, Map.of(), Map.of());
 }

@@ -26,6 +26,7 @@ import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ReplicaSize;
 import synod.node.state.ReplicaView;
+import synod.storage.task.MaintenanceTask;
 
 /** Reads the facts of a {@link NodeWiring}. */
 record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) implements NodeMonitor {
@@ -148,5 +149,10 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
   @Override
   public List<String> hangingFiles() {
     return wiring.probes.get().hangingFiles().get();
+  }
+
+  @Override
+  public Map<MaintenanceTask, String> failingTasks() {
+    return wiring.probes.get().failingTasks().get();
   }
 }

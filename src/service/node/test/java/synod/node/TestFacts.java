@@ -80,6 +80,7 @@ public final class TestFacts {
                 new ProcessProbes(
                     real.whyStuck(),
                     real.hangingFiles(),
+                    real.failingTasks(),
                     real.writesQueued(),
                     peers,
                     real.refusals()));

@@ -22,6 +22,7 @@ import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.Checkpoints;
 import synod.storage.snapshot.IncomingSnapshot;
+import synod.storage.task.TaskFailures;
 import synod.store.StoredPosition;
 
 /**
@@ -59,6 +60,7 @@ public final class DataDirectory implements AutoCloseable {
   private final DirectoryLock lock;
   private final Identity identity;
   private final FoundDamage damage;
+  private final TaskFailures failures = new TaskFailures();
 
   private DataDirectory(Path path, DirectoryLock lock, Identity identity) {
     this.path = path;
@@ -192,7 +194,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws StorageRefusedException if the log or the state is missing, corrupt or has lost writes
    */
   public AcceptorStorage openAcceptor() {
-    AcceptorStorage log = AcceptorStorage.read(path.resolve(ACCEPTOR), damage::report);
+    AcceptorStorage log = AcceptorStorage.read(path.resolve(ACCEPTOR), damage::report, failures);
     try {
       requireStateAt(log, path, appliedSlot());
     } catch (RuntimeException e) {
@@ -250,7 +252,11 @@ public final class DataDirectory implements AutoCloseable {
     NativeLibrary.load(path);
     finishSwap(path.resolve(StateStorage.DIRECTORY));
     return StateStorage.openExisting(
-        path.resolve(StateStorage.DIRECTORY), descriptors, damage::report);
+        path.resolve(StateStorage.DIRECTORY), descriptors, damage::report, failures);
+  }
+
+  TaskFailures failures() {
+    return failures;
   }
 
   private static void finishSwap(Path directory) {
@@ -274,7 +280,7 @@ public final class DataDirectory implements AutoCloseable {
    */
   public Checkpoints openCheckpoints(Duration hold) {
     NativeLibrary.load(path);
-    return new Checkpoints(path.resolve(CHECKPOINTS), identity, hold, System::nanoTime);
+    return new Checkpoints(path.resolve(CHECKPOINTS), identity, hold, System::nanoTime, failures);
   }
 
   /** Opens the storage for a snapshot fetched from this node's cluster, once per process. */

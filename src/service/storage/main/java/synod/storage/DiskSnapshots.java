@@ -128,6 +128,10 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
                 onFailed));
   }
 
+  void retryCleanup() {
+    worker.execute(checkpoints::retryCleanup);
+  }
+
   @Override
   public boolean isTaking() {
     return taking;

@@ -12,6 +12,7 @@ import synod.storage.file.DiskUse;
 import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.ImmediateSnapshotStore;
 import synod.storage.snapshot.SnapshotStore;
+import synod.storage.task.TaskFailures;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
@@ -22,6 +23,7 @@ import synod.store.backend.OrderedStore;
 public class MemoryStorage implements NodeStorage {
   private final MemoryAcceptorLog log = new MemoryAcceptorLog();
   private final MemoryStore state = new MemoryStore();
+  private final TaskFailures failures = new TaskFailures();
   private final SnapshotStore snapshots = new ImmediateSnapshotStore(state);
   private final Executor completions;
   private final LearnerLog learnerLog;
@@ -92,6 +94,11 @@ public class MemoryStorage implements NodeStorage {
   @Override
   public SnapshotStore snapshots() {
     return snapshots;
+  }
+
+  @Override
+  public TaskFailures failures() {
+    return failures;
   }
 
   @Override

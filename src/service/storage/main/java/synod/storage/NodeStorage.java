@@ -8,6 +8,7 @@ import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.file.DiskUse;
 import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
+import synod.storage.task.TaskFailures;
 import synod.store.backend.OrderedStore;
 
 /** A node's disk, as its actors see it. Opened once per process; outlives the restarts of roles. */
@@ -60,6 +61,15 @@ public interface NodeStorage {
 
   /** The snapshots of {@link #state}. To be used by the learner's actor only. */
   SnapshotStore snapshots();
+
+  /** The failures of the node's maintenance, to which the actors add their own. */
+  TaskFailures failures();
+
+  /**
+   * Starts another attempt at each failed task that the storage runs by itself, if it has such
+   * tasks. To be used by the learner's actor only, between commits. May block.
+   */
+  default void retryFailedTasks() {}
 
   /** Measures the free disk space and the space that this node uses. Blocks. */
   DiskUse diskUse();

@@ -19,6 +19,7 @@ import synod.storage.file.StorageRefusedException;
 import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateStorage;
+import synod.storage.task.TaskFailures;
 import synod.store.DamageMark;
 import synod.store.KvStateMachine;
 import synod.store.ReadView;
@@ -55,7 +56,8 @@ public final class StoppedNode {
       }
       try (StateStorage state = StateStorage.open(copyOfState(data, scratch));
           AcceptorStorage log =
-              AcceptorStorage.read(data.resolve(DataDirectory.ACCEPTOR), reason -> {});
+              AcceptorStorage.read(
+                  data.resolve(DataDirectory.ACCEPTOR), reason -> {}, new TaskFailures());
           ReadViews views = new ReadViews()) {
         DataDirectory.requireStateAt(log, data, StoredPosition.read(state).applied());
         Optional<String> cluster = Identity.read(data).clusterId();

@@ -15,9 +15,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.concurrent.Poll;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.PaxosSettings;
@@ -25,6 +27,7 @@ import synod.paxos.Snapshot;
 import synod.storage.file.DescriptorBudget;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorStorage;
+import synod.storage.task.MaintenanceTask;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore.Change;
@@ -190,9 +193,48 @@ class DiskStorageTest {
     storage.close();
   }
 
+  @Test
+  void aFailedMergeIsReportedAndRepeatedWithoutAnotherWrite() throws Exception {
+    DiskStorage storage = opened("a");
+    try {
+      new KvStateMachine(storage.state()).apply(1, noOps(3));
+      storage.state().flush();
+      List<Path> inTheWay = blockNewTables();
+      storage.snapshots().dropDeleted();
+      await(() -> storage.failures().hasFailed(MaintenanceTask.MERGE));
+      for (Path file : inTheWay) {
+        Files.deleteIfExists(file);
+      }
+
+      // The exception restarts the learner, which then opens the state again.
+      assertThatThrownBy(storage::retryFailedTasks).isInstanceOf(TransientStorageFailure.class);
+      KvStateMachine machine = new KvStateMachine(storage.state());
+
+      await(() -> !storage.failures().hasAnyFailed());
+      machine.apply(4, noOps(1));
+      storage.state().flush();
+    } finally {
+      storage.close();
+    }
+  }
+
+  private static void await(BooleanSupplier condition) {
+    assertThat(Poll.until(Duration.ofSeconds(10), condition::getAsBoolean)).isTrue();
+  }
+
   /** Makes a flush fail by occupying the file names that the next SST files would use. */
   private void failForWantOfAFile(DiskStorage storage) throws IOException {
     storage.state().commit(List.of(new Change(new byte[] {0}, new byte[0])));
+    List<Path> inTheWay = blockNewTables();
+    assertThatThrownBy(() -> storage.state().flush())
+        .isInstanceOf(TransientStorageFailure.class)
+        .hasMessageFindingMatch("open a file|create a NewWritableFile");
+    for (Path file : inTheWay) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private List<Path> blockNewTables() throws IOException {
     Path state = directory.resolve("a/n1/state");
     List<Path> inTheWay = new ArrayList<>();
     for (int number = 1; number < 300; number++) {
@@ -201,12 +243,7 @@ class DiskStorageTest {
         inTheWay.add(Files.createDirectory(file));
       }
     }
-    assertThatThrownBy(() -> storage.state().flush())
-        .isInstanceOf(TransientStorageFailure.class)
-        .hasMessageFindingMatch("open a file|create a NewWritableFile");
-    for (Path file : inTheWay) {
-      Files.deleteIfExists(file);
-    }
+    return inTheWay;
   }
 
   private static void copy(Path from, Path to) throws IOException {

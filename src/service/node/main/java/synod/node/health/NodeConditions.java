@@ -56,7 +56,13 @@ public final class NodeConditions {
         monitor.limits().lasting().stream()
             .map(limit -> new NodeCondition.Refusing(limit.label(), limit.remedy()))
             .toList(),
-        monitor.hangingFiles());
+        monitor.hangingFiles(),
+        monitor.failingTasks().entrySet().stream()
+            .map(
+                each ->
+                    new NodeCondition.Failing(
+                        each.getKey().work(), each.getValue(), each.getKey().remedy()))
+            .toList());
   }
 
   private static NodeCondition.Backup backup(

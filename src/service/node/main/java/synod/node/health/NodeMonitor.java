@@ -23,6 +23,7 @@ import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ReplicaSize;
 import synod.node.state.ReplicaView;
+import synod.storage.task.MaintenanceTask;
 
 /**
  * Reads a running node's facts, and waits for them. It cannot change a fact. The server and the
@@ -86,6 +87,9 @@ public interface NodeMonitor {
   int writesQueued();
 
   BackupStatus backups();
+
+  /** Returns the maintenance tasks that keep failing, each with its latest reason. */
+  Map<MaintenanceTask, String> failingTasks();
 
   // The process
 

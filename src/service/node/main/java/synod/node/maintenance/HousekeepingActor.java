@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import synod.log.Log;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -28,6 +29,7 @@ import synod.node.state.NodeSummary;
 import synod.node.state.Publisher;
 import synod.node.state.ReplicaView;
 import synod.paxos.Role;
+import synod.storage.task.MaintenanceTask;
 
 /**
  * Performs periodic maintenance. Lost messages are retried, and all actions are idempotent.
@@ -65,7 +67,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private record StateReported(Command.ReportState report, long revision) implements Message {}
 
-  private record CommandEnded(long id, Outcome outcome) implements Message {}
+  private record CommandEnded(long id, boolean compacts, Outcome outcome) implements Message {}
 
   private enum Internal implements Message {
     LOOK,
@@ -198,8 +200,12 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     boolean isCoordinator = isCoordinator();
     space.followRetention(replica);
     space.checkQuota(replica);
-    if (isCoordinator && !isBusy) {
-      space.compaction(replica).ifPresent(this::send);
+    Optional<Command> compaction = isCoordinator ? space.compaction(replica) : Optional.empty();
+    if (compaction.isEmpty()) {
+      // An attempt with an unknown outcome may have succeeded, or another node has taken over.
+      node.storage().failures().succeeded(MaintenanceTask.COMPACTION);
+    } else if (!isBusy) {
+      sendCompaction(compaction.get());
     }
     if (space.reclaimIfDue(replica) && node.config().has(Role.GATEWAY) && node.now() >= busyUntil) {
       send(new Command.Tick());
@@ -229,7 +235,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onSweep() {
     if (isCoordinator() && node.now() >= busyUntil) {
-      space.sweep(monitor.replica()).ifPresent(this::send);
+      space.sweep(monitor.replica()).ifPresent(this::sendCompaction);
     }
     return this;
   }
@@ -285,18 +291,29 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     return this;
   }
 
+  private void sendCompaction(Command command) {
+    submit(command, true);
+  }
+
   private void send(Command command) {
+    submit(command, false);
+  }
+
+  private void submit(Command command, boolean compacts) {
     sentAt = node.now();
     busyUntil = sentAt + TIMEOUT.toNanos();
     long id = ++lastId;
     ActorRef<Message> self = getContext().getSelf();
     requests
         .submitAsNode(new Operation.Write(command), null, TIMEOUT)
-        .thenAccept(outcome -> self.tell(new CommandEnded(id, outcome)));
+        .thenAccept(outcome -> self.tell(new CommandEnded(id, compacts, outcome)));
   }
 
   private Behavior<Message> onCommandEnded(CommandEnded ended) {
     LOG.debug("housekeeping command {}: {}", ended.id(), ended.outcome());
+    if (ended.compacts()) {
+      space.compactionEnded(ended.outcome());
+    }
     if (ended.id() == lastId) {
       busyUntil = node.now();
       if (ended.outcome() instanceof Outcome.Written && monitor.replica().needsCleanup()) {

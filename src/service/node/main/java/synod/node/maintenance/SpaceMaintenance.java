@@ -2,6 +2,8 @@ package synod.node.maintenance;
 
 import java.util.Optional;
 import synod.model.internal.Command;
+import synod.model.internal.Result;
+import synod.model.request.Outcome;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeMonitor;
 import synod.node.message.LearnerMessage;
@@ -12,6 +14,8 @@ import synod.node.state.ReplicaView;
 import synod.storage.DataDirectory;
 import synod.storage.file.DiskUse;
 import synod.storage.rocksdb.StateStorage;
+import synod.storage.task.MaintenanceTask;
+import synod.storage.task.TaskFailures;
 
 /**
  * Limits disk usage: makes the gateway refuse puts while space is low, reclaims the space of
@@ -114,5 +118,21 @@ final class SpaceMaintenance {
   /** Returns a command that deletes more compacted changes and obsolete results, if any remain. */
   Optional<Command> sweep(ReplicaView replica) {
     return replica.needsCleanup() ? Optional.of(new Command.Tick()) : Optional.empty();
+  }
+
+  /** Records the outcome of a command from {@link #compaction} or {@link #sweep}. */
+  void compactionEnded(Outcome outcome) {
+    TaskFailures failures = node.storage().failures();
+    if (outcome instanceof Outcome.Written written
+        && (written.result() instanceof Result.Compacted
+            || written.result() instanceof Result.Done)) {
+      failures.succeeded(MaintenanceTask.COMPACTION);
+    } else if (outcome instanceof Outcome.Refused refused) {
+      failures.failed(MaintenanceTask.COMPACTION, refused.detail());
+    } else if (outcome instanceof Outcome.Unknown unknown) {
+      failures.failed(MaintenanceTask.COMPACTION, unknown.detail());
+    } else {
+      failures.failed(MaintenanceTask.COMPACTION, "the store answered " + outcome);
+    }
   }
 }

@@ -1,8 +1,8 @@
 package synod.node.replica;
 
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
+import synod.concurrent.Causes;
 import synod.node.health.NodeEvent;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
@@ -10,8 +10,11 @@ import synod.node.runtime.RoleRef;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Snapshot;
+import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
+import synod.storage.task.MaintenanceTask;
+import synod.storage.task.TaskFailures;
 import synod.store.KvStateMachine;
 
 /**
@@ -29,15 +32,18 @@ final class LearnerSnapshots {
   private final RoleRef<LearnerMessage> learner;
   private final SnapshotStore store;
   private final LearnerLog log;
+  private final TaskFailures failures;
 
-  /** When the latest snapshot failed; empty if it has not. The snapshot thread sets it. */
-  private volatile OptionalLong failedAt = OptionalLong.empty();
+  /** When the latest snapshot was started or has failed. The snapshot thread sets it too. */
+  private volatile long attemptedAt;
 
   LearnerSnapshots(NodeContext node, RoleRef<LearnerMessage> learner) {
     this.node = node;
     this.learner = learner;
     this.store = node.storage().snapshots();
     this.log = node.storage().learnerLog();
+    this.failures = node.storage().failures();
+    this.attemptedAt = node.now();
   }
 
   /**
@@ -55,13 +61,24 @@ final class LearnerSnapshots {
 
   /** Takes a snapshot. Blocks until the state is durable. */
   void take() {
-    failedAt = OptionalLong.empty();
-    store.take(
-        snapshot -> learner.send(new LearnerMessage.SnapshotTaken(snapshot)),
-        problem -> {
-          failedAt = OptionalLong.of(node.now());
-          node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem));
-        });
+    attemptedAt = node.now();
+    try {
+      store.take(
+          snapshot -> {
+            failures.succeeded(MaintenanceTask.SNAPSHOT);
+            learner.send(new LearnerMessage.SnapshotTaken(snapshot));
+          },
+          this::failed);
+    } catch (TransientStorageFailure e) {
+      failed(Causes.message(e));
+      throw e;
+    }
+  }
+
+  private void failed(String problem) {
+    attemptedAt = node.now();
+    failures.failed(MaintenanceTask.SNAPSHOT, problem);
+    node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem));
   }
 
   /**
@@ -70,7 +87,9 @@ final class LearnerSnapshots {
    */
   boolean isRetryDue(long now) {
     long delay = RETRY_TIMEOUTS * node.config().timing().electionTimeoutMax().toNanos();
-    return now - failedAt.orElse(now) >= delay;
+    return failures.hasFailed(MaintenanceTask.SNAPSHOT)
+        && !store.isTaking()
+        && now - attemptedAt >= delay;
   }
 
   /**

@@ -20,6 +20,7 @@ import synod.membership.PeerReport;
  * @param akka null if the node does not use the Akka cluster
  * @param refusing the limits that have been refusing clients for some time
  * @param hangingFiles the files outside the data directory that do not answer
+ * @param failing the maintenance tasks that keep failing
  */
 public record NodeCondition(
     String failure,
@@ -33,7 +34,8 @@ public record NodeCondition(
     @Nullable Backup backup,
     @Nullable Akka akka,
     List<Refusing> refusing,
-    List<String> hangingFiles) {
+    List<String> hangingFiles,
+    List<Failing> failing) {
 
   /** How long before its expiry a certificate should be renewed. */
   public static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
@@ -103,6 +105,14 @@ public record NodeCondition(
   /** The name of a limit that refuses clients, and a sentence that says what to do about it. */
   public record Refusing(String limit, String remedy) {}
 
+  /**
+   * A task that keeps failing. It is sent as text, so that a node can show tasks that only a later
+   * release knows.
+   *
+   * @param work the words that complete "The node fails to"
+   */
+  public record Failing(String work, String reason, String remedy) {}
+
   public byte[] encode() {
     ByteWriter to = new ByteWriter().string(failure).string(trouble.text());
     to.bool(space.nearlyFull)
@@ -134,7 +144,10 @@ public record NodeCondition(
                         each.nomination, (end, own) -> end.varint(own.rank).string(own.founder)))
         .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
         .list(hangingFiles, ByteWriter::string);
-    return trouble.writeCause(to).toBytes();
+    return trouble
+        .writeCause(to)
+        .list(failing, (out, each) -> out.string(each.work).string(each.reason).string(each.remedy))
+        .toBytes();
   }
 
   /**
@@ -159,9 +172,15 @@ public record NodeCondition(
             in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
     List<Refusing> refusing = from.list(in -> new Refusing(in.string(), in.string()));
     List<String> hangingFiles = from.list(ByteReader::string);
+    Trouble withCause = Trouble.readCause(trouble, from);
+    // The conditions of releases before 2.2 have no further fields.
+    List<Failing> failing =
+        from.remaining() == 0
+            ? List.of()
+            : from.list(in -> new Failing(in.string(), in.string(), in.string()));
     return new NodeCondition(
         failure,
-        Trouble.readCause(trouble, from),
+        withCause,
         space,
         memory,
         software,
@@ -171,7 +190,8 @@ public record NodeCondition(
         backup,
         akka,
         refusing,
-        hangingFiles);
+        hangingFiles,
+        failing);
   }
 
   private static @Nullable Nomination nomination(ByteReader from) {

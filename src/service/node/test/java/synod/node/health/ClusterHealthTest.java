@@ -58,6 +58,7 @@ class ClusterHealthTest {
     Backup backup;
     NodeCondition.Akka akka;
     List<NodeCondition.Refusing> refusing = List.of();
+    List<NodeCondition.Failing> failing = List.of();
 
     PeerReport report(Member self) {
       NodeCondition condition =
@@ -73,7 +74,8 @@ class ClusterHealthTest {
               backup,
               akka,
               refusing,
-              List.of());
+              List.of(),
+              failing);
       RoleProgress progress =
           new RoleProgress(
               0, applied, applied, applied, Ballot.NONE, leads, true, accepts, true, null);
@@ -183,6 +185,17 @@ class ClusterHealthTest {
 
     assertThat(findings()).containsExactly("refused n5");
     assertThat(health().findings().get(0).problem()).isEqualTo("n5 refuses connections: too old.");
+  }
+
+  @Test
+  void maintenanceThatKeepsFailingIsAFinding() {
+    node("n2").failing = List.of(new NodeCondition.Failing("trim its log", "no access", "Fix it."));
+
+    assertThat(health().verdict()).isEqualTo(Verdict.DEGRADED);
+    assertThat(health().findings())
+        .containsExactly(
+            new ClusterHealth.Finding(
+                "maintenance", "n2", "n2 keeps failing to trim its log: no access.", "Fix it."));
   }
 
   @Test

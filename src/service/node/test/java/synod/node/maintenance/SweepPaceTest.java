@@ -19,26 +19,18 @@ import synod.node.role.SingleNode;
 import synod.node.state.ReplicaView;
 import synod.node.state.RequestQueue;
 import synod.paxos.Ballot;
+import synod.storage.task.MaintenanceTask;
+import synod.storage.task.TaskFailures;
 
 /** Tests the pace at which compacted history is deleted. The test plays the gateway. */
 class SweepPaceTest {
   @RegisterExtension final SingleNode node = new SingleNode();
+  private final TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
+  private final RequestQueue queue = node.facts.queue;
 
   @Test
   void theNextStepFollowsAfterThreeTimesTheDurationOfTheLastStep() {
-    TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
-    RequestQueue queue = node.facts.queue;
-    queue.open(() -> node.roles.gateway().send(new GatewayMessage.RequestsQueued()));
-    int version = node.context.formatVersion();
-    node.facts.update(view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
-    node.facts.confirmByRead(true);
-    node.facts
-        .learner
-        .replica()
-        .publish(new ReplicaView(version, version, 1, 0, 0, true, 0, false, Set.of()));
-    node.kit.spawn(
-        node.facts.wiring.housekeepingActor(node.env, node.facts.requests()),
-        DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
+    startSweeping();
     gateway.expectMessageClass(GatewayMessage.RequestsQueued.class);
     RequestQueue.Call first = queue.take().remove();
 
@@ -53,5 +45,53 @@ class SweepPaceTest {
 
     assertThat(((Operation.Write) next.operation()).command().bare())
         .isInstanceOf(Command.Tick.class);
+  }
+
+  @Test
+  void failedStepsAreRetriedAndReportedUntilOneSucceeds() {
+    startSweeping();
+    failRepeatedly();
+
+    queue.take().remove().caller().accept(new Outcome.Written(new Result.Done(), 1));
+
+    assertThat(node.disk.failures().repeated()).isEmpty();
+  }
+
+  @Test
+  void failuresEndWhenNothingIsLeftToDo() {
+    startSweeping();
+    failRepeatedly();
+
+    int version = node.context.formatVersion();
+    node.facts
+        .learner
+        .replica()
+        .publish(new ReplicaView(version, version, 1, 0, 0, false, 0, false, Set.of()));
+    node.pass(HousekeepingActor.INTERVAL);
+
+    assertThat(node.disk.failures().repeated()).isEmpty();
+  }
+
+  private void failRepeatedly() {
+    for (int i = 0; i < TaskFailures.REPEATED; i++) {
+      assertThat(node.disk.failures().repeated()).isEmpty();
+      queue.take().remove().caller().accept(new Outcome.Unknown("timed out"));
+      node.pass(HousekeepingActor.INTERVAL);
+    }
+    assertThat(node.disk.failures().repeated()).containsOnlyKeys(MaintenanceTask.COMPACTION);
+  }
+
+  private void startSweeping() {
+    queue.open(() -> node.roles.gateway().send(new GatewayMessage.RequestsQueued()));
+    int version = node.context.formatVersion();
+    node.facts.update(view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
+    node.facts.confirmByRead(true);
+    node.facts
+        .learner
+        .replica()
+        .publish(new ReplicaView(version, version, 1, 0, 0, true, 0, false, Set.of()));
+    node.kit.spawn(
+        node.facts.wiring.housekeepingActor(node.env, node.facts.requests()),
+        DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
   }
 }

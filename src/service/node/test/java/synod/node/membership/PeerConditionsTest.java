@@ -100,6 +100,7 @@ class PeerConditionsTest {
             null,
             null,
             List.of(),
+            List.of(),
             List.of()));
   }
 }

@@ -38,10 +38,14 @@ class NodeConditionTest {
           new NodeCondition.Akka(
               11, false, true, "fallback", new NodeCondition.Nomination(2, "n1")),
           List.of(new NodeCondition.Refusing("limit", "remedy")),
-          List.of("cluster.conf"));
+          List.of("cluster.conf"),
+          List.of(new NodeCondition.Failing("a", "b", "c")));
 
-  /** The size of the cause at the end of {@link #FULL}: three flags and two strings. */
-  private static final int CAUSE_BYTES = 17;
+  /** The bytes of {@link #FULL} that release 2.1.0 lacks: a count and three strings. */
+  private static final int SINCE_210 = 7;
+
+  /** Release 2.0.0 also lacks the cause: three flags and two strings. */
+  private static final int SINCE_200 = SINCE_210 + 17;
 
   private static final NodeCondition BARE =
       new NodeCondition(
@@ -55,6 +59,7 @@ class NodeConditionTest {
           null,
           null,
           null,
+          List.of(),
           List.of(),
           List.of());
 
@@ -74,18 +79,28 @@ class NodeConditionTest {
   void aConditionOfRelease200HasATextButNoCause() {
     byte[] whole = FULL.encode();
 
-    NodeCondition old = decode(Arrays.copyOf(whole, whole.length - CAUSE_BYTES));
+    NodeCondition old = decode(Arrays.copyOf(whole, whole.length - SINCE_200));
 
     assertThat(old.trouble()).isEqualTo(Trouble.of("trouble"));
-    assertThat(old).usingRecursiveComparison().ignoringFields("trouble").isEqualTo(FULL);
+    assertThat(old).usingRecursiveComparison().ignoringFields("trouble", "failing").isEqualTo(FULL);
+  }
+
+  @Test
+  void aConditionOfRelease210HasNoFailingTasks() {
+    byte[] whole = FULL.encode();
+
+    NodeCondition old = decode(Arrays.copyOf(whole, whole.length - SINCE_210));
+
+    assertThat(old.failing()).isEmpty();
+    assertThat(old).usingRecursiveComparison().ignoringFields("failing").isEqualTo(FULL);
   }
 
   @Test
   void aTruncatedConditionIsRefused() {
     byte[] whole = FULL.encode();
     for (int length = 0; length < whole.length; length++) {
-      if (length == whole.length - CAUSE_BYTES) {
-        continue; // This is a whole condition of release 2.0.0.
+      if (length == whole.length - SINCE_200 || length == whole.length - SINCE_210) {
+        continue; // This is a whole condition of an earlier release.
       }
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);

@@ -29,6 +29,9 @@ import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
+import synod.storage.task.MaintenanceTask;
+import synod.storage.task.PendingDeletions;
+import synod.storage.task.TaskFailures;
 
 /**
  * A node's only log. It stores the acceptor's promise and accepted entries, which slots the learner
@@ -57,6 +60,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private final int segmentBytes;
   private final AcknowledgedMark mark;
   private final SpareFiles spares;
+  private final PendingDeletions trimmed;
   private final Consumer<String> onDamage;
 
   /** The last file's contents until {@link #resume} is called; null if there is no file. */
@@ -76,12 +80,14 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   /** Why the last write failed; null if it didn't. */
   private @Nullable Exception failure;
 
-  private AcceptorStorage(Path directory, int segmentBytes, Consumer<String> onDamage)
+  private AcceptorStorage(
+      Path directory, int segmentBytes, Consumer<String> onDamage, TaskFailures failures)
       throws IOException {
     this.directory = directory;
     this.segmentBytes = segmentBytes;
     this.onDamage = onDamage;
     spares = new SpareFiles(directory);
+    trimmed = new PendingDeletions(MaintenanceTask.TRIM, failures, spares::recycle);
     mark = AcknowledgedMark.open(directory);
     stateSlot = new AtomicLong(mark.extent());
     try {
@@ -101,8 +107,9 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
    * @param onDamage called by the reading thread if a later read finds damage
    * @throws StorageRefusedException if the log is missing, corrupt or has lost acknowledged writes
    */
-  public static AcceptorStorage read(Path directory, Consumer<String> onDamage) {
-    return opening(directory, () -> new AcceptorStorage(directory, SEGMENT, onDamage));
+  public static AcceptorStorage read(
+      Path directory, Consumer<String> onDamage, TaskFailures failures) {
+    return opening(directory, () -> new AcceptorStorage(directory, SEGMENT, onDamage, failures));
   }
 
   /**
@@ -120,7 +127,8 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
         directory,
         () -> {
           AcknowledgedMark.createIfMissing(directory);
-          return new AcceptorStorage(directory, segmentBytes, reason -> {}).resume();
+          return new AcceptorStorage(directory, segmentBytes, reason -> {}, new TaskFailures())
+              .resume();
         });
   }
 
@@ -347,7 +355,12 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
       // Otherwise a power failure could leave a mark that still requires the deleted files.
       mark.sync();
     }
-    held.subList(0, needed).forEach(trimmed -> spares.recycle(trimmed.file()));
+    trimmed.delete(held.subList(0, needed).stream().map(LogSegment::file).toList());
+  }
+
+  /** Removes the files that a trim could not remove. Only the writing thread may call this. */
+  public void retryTrim() {
+    trimmed.retry();
   }
 
   @Override

@@ -3,8 +3,6 @@ package synod.storage.log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import synod.concurrent.Causes;
-import synod.log.Log;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -12,8 +10,6 @@ import synod.storage.file.DurableFiles;
  * only data. Their content is never read, and losing them is harmless. Not thread-safe.
  */
 final class SpareFiles {
-  private static final Log LOG = Log.of(SpareFiles.class);
-
   /** The maximum number of spare files. */
   static final int MAX = 4;
 
@@ -24,21 +20,14 @@ final class SpareFiles {
   }
 
   /** Keeps a file that the log no longer needs, or deletes it if there are enough spare files. */
-  void recycle(Path file) {
-    try {
-      for (int i = 0; i < MAX; i++) {
-        if (!Files.exists(spare(i))) {
-          DurableFiles.rename(file, spare(i));
-          return;
-        }
+  void recycle(Path file) throws IOException {
+    for (int i = 0; i < MAX; i++) {
+      if (!Files.exists(spare(i))) {
+        DurableFiles.rename(file, spare(i));
+        return;
       }
-      DurableFiles.delete(file);
-    } catch (IOException e) {
-      LOG.warn(
-          "{} is no longer needed and can't be deleted, so its disk space stays in use: {}",
-          file,
-          Causes.message(e));
     }
+    DurableFiles.delete(file);
   }
 
   /** Renames a spare file to the target, if there is a spare file. */

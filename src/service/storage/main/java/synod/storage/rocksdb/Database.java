@@ -20,6 +20,7 @@ import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
+import synod.storage.task.TaskFailures;
 import synod.store.backend.OrderedStore.Change;
 import synod.store.backend.OrderedStore.Snapshot;
 import synod.store.backend.StoreReader.Cursor;
@@ -47,14 +48,10 @@ final class Database implements AutoCloseable {
   /** Why the last write failed; null if it didn't. */
   private volatile @Nullable RuntimeException failure;
 
-  private Database(Handle handle, @Nullable Flushes flushes) {
+  private Database(Handle handle, @Nullable Flushes flushes, @Nullable SpaceReclaimer reclaimer) {
     this.handle = handle;
     this.flushes = flushes;
-    this.reclaimer = flushes == null ? null : new SpaceReclaimer(handle, flushes);
-    if (reclaimer != null) {
-      // An earlier run may have left work undone, and an idle store does not flush.
-      reclaimer.afterFlush(0, false, false);
-    }
+    this.reclaimer = reclaimer;
   }
 
   static void createIfMissing(Path directory) {
@@ -67,9 +64,10 @@ final class Database implements AutoCloseable {
 
   /**
    * @param options closed with the database, or if it cannot be opened
+   * @param failures records the results of background merges
    * @throws StorageRefusedException if it is missing, corrupt or has lost flushed writes
    */
-  static Database open(Path directory, DatabaseOptions options) {
+  static Database open(Path directory, DatabaseOptions options, TaskFailures failures) {
     AcknowledgedMark mark = null;
     Handle handle = null;
     try {
@@ -82,7 +80,11 @@ final class Database implements AutoCloseable {
       handle.rocks.disableFileDeletions();
       requireAllData(handle, mark);
       handle.rocks.enableFileDeletions();
-      return new Database(handle, new Flushes(handle, mark));
+      Flushes flushes = new Flushes(handle, mark);
+      SpaceReclaimer reclaimer = new SpaceReclaimer(handle, flushes, failures);
+      // An earlier run may have left work undone, and an idle store does not flush.
+      reclaimer.afterFlush(0, false, false);
+      return new Database(handle, flushes, reclaimer);
     } catch (RocksDBException | IOException | RuntimeException e) {
       StartupCleanup.close(e, handle, options, mark);
       throw refused(directory, e);
@@ -97,7 +99,7 @@ final class Database implements AutoCloseable {
       checkManifest(directory, mark);
       handle = new Handle(directory, options, true);
       requireAllData(handle, mark);
-      return new Database(handle, null);
+      return new Database(handle, null, null);
     } catch (RocksDBException | IOException | RuntimeException e) {
       StartupCleanup.close(e, handle, options);
       throw refused(directory, e);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import synod.storage.file.DescriptorBudget;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.StorageFailure;
+import synod.storage.task.TaskFailures;
 import synod.store.backend.OrderedStore;
 
 /**
@@ -89,7 +90,8 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   /** Opens a state, or creates it if the directory has none. */
   public static StateStorage open(Path directory) {
     Database.createIfMissing(directory);
-    return openExisting(directory, DescriptorBudget.ofProcess(100), reason -> {});
+    return openExisting(
+        directory, DescriptorBudget.ofProcess(100), reason -> {}, new TaskFailures());
   }
 
   /**
@@ -99,15 +101,19 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
    *     file
    */
   public static StateStorage openExisting(
-      Path directory, DescriptorBudget descriptors, Consumer<String> onDamage) {
+      Path directory,
+      DescriptorBudget descriptors,
+      Consumer<String> onDamage,
+      TaskFailures failures) {
     DatabaseOptions options = DatabaseOptions.withCompaction(descriptors.stateFiles(), onDamage);
-    return new StateStorage(Database.open(directory, options), null, System::nanoTime);
+    return new StateStorage(Database.open(directory, options, failures), null, System::nanoTime);
   }
 
   /** Opens a state without compaction, so that its existing files do not change. */
   public static StateStorage openBriefly(Path directory) {
     DatabaseOptions options = DatabaseOptions.withoutCompaction(reason -> {});
-    return new StateStorage(Database.open(directory, options), null, System::nanoTime);
+    return new StateStorage(
+        Database.open(directory, options, new TaskFailures()), null, System::nanoTime);
   }
 
   /**

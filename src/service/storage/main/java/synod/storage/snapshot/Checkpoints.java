@@ -26,6 +26,9 @@ import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateStorage;
+import synod.storage.task.MaintenanceTask;
+import synod.storage.task.PendingDeletions;
+import synod.storage.task.TaskFailures;
 import synod.store.DamageMark;
 import synod.store.StoredPosition;
 
@@ -72,6 +75,11 @@ public final class Checkpoints {
   private final Duration hold;
   private final LongSupplier nanoTime;
 
+  /**
+   * A new checkpoint is valid even if an old one can't be deleted, as on Windows if it is in use.
+   */
+  private final PendingDeletions obsolete;
+
   /** The checkpoints by slot. Guarded by {@code this}. */
   private final TreeMap<Long, Checkpoint> checkpoints = new TreeMap<>();
 
@@ -97,11 +105,18 @@ public final class Checkpoints {
    *
    * @param hold how long a checkpoint is kept after its last read
    */
-  public Checkpoints(Path directory, Identity identity, Duration hold, LongSupplier nanoTime) {
+  public Checkpoints(
+      Path directory,
+      Identity identity,
+      Duration hold,
+      LongSupplier nanoTime,
+      TaskFailures failures) {
     this.directory = directory;
     this.identity = identity;
     this.hold = hold;
     this.nanoTime = nanoTime;
+    obsolete =
+        new PendingDeletions(MaintenanceTask.SNAPSHOT_CLEANUP, failures, DurableFiles::deleteTree);
     try {
       if (Files.exists(directory)) {
         find();
@@ -209,22 +224,16 @@ public final class Checkpoints {
     DurableFiles.rename(unfinished, path);
     DurableFiles.syncDirectory(directory);
     Checkpoint made = new Checkpoint(path, contents);
-    replaceBy(made).forEach(Checkpoints::deleteObsolete);
+    obsolete.delete(replaceBy(made).stream().map(old -> old.path).toList());
     return made.snapshot;
   }
 
   /**
-   * The new checkpoint is valid even if an old one can't be deleted, as on Windows if it is in use.
+   * Deletes the obsolete checkpoints that remain. Must be called by the thread that creates
+   * checkpoints.
    */
-  private static void deleteObsolete(Checkpoint old) {
-    try {
-      DurableFiles.deleteTree(old.path);
-    } catch (IOException e) {
-      LOG.warn(
-          "{} can't be deleted, and takes disk space until a restart: {}",
-          old.path,
-          Causes.message(e));
-    }
+  public void retryCleanup() {
+    obsolete.retry();
   }
 
   /**

@@ -19,6 +19,7 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import synod.concurrent.Poll;
+import synod.storage.task.TaskFailures;
 import synod.store.backend.OrderedStore.Change;
 import synod.store.backend.StoreKeys;
 
@@ -116,7 +117,8 @@ class StateAgeTest {
 
   private void open() {
     DatabaseOptions options = DatabaseOptions.withCompaction(OPEN_FILES, reason -> {});
-    state = new StateStorage(Database.open(directory, options), null, () -> nanos);
+    state =
+        new StateStorage(Database.open(directory, options, new TaskFailures()), null, () -> nanos);
   }
 
   /** Closes the state, and writes to its database without a {@link SpaceReclaimer}. */

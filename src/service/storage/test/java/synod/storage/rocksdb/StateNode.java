@@ -23,6 +23,7 @@ import synod.storage.file.Identity;
 import synod.storage.file.Sha256;
 import synod.storage.snapshot.Checkpoints;
 import synod.storage.snapshot.IncomingSnapshot;
+import synod.storage.task.TaskFailures;
 import synod.store.KvStateMachine;
 import synod.store.ReadViews;
 import synod.store.StoredPosition;
@@ -57,7 +58,9 @@ public final class StateNode implements AutoCloseable {
     directory = DataDirectory.open(path, "synod", "n1");
     state = directory.openState(DescriptorBudget.ofProcess(100));
     Identity identity = directory.identity();
-    checkpoints = new Checkpoints(path.resolve("checkpoints"), identity, HOLD, nanos::get);
+    checkpoints =
+        new Checkpoints(
+            path.resolve("checkpoints"), identity, HOLD, nanos::get, new TaskFailures());
     incoming = new IncomingSnapshot(path, identity::clusterId, name -> step.accept(name));
   }
 

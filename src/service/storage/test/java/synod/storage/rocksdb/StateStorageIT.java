@@ -33,6 +33,7 @@ import synod.storage.file.DescriptorBudget;
 import synod.storage.file.DirectorySize;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
+import synod.storage.task.TaskFailures;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.OrderedStore.Change;
 import synod.store.backend.StoreReader.Cursor;
@@ -314,7 +315,8 @@ class StateStorageIT {
     Database.createIfMissing(copied());
     try (StateStorage timed =
         new StateStorage(
-            Database.open(copied(), DatabaseOptions.withCompaction(100, reason -> {})),
+            Database.open(
+                copied(), DatabaseOptions.withCompaction(100, reason -> {}), new TaskFailures()),
             null,
             nanos::get)) {
       timed.commit(List.of(new Change(bytes("a"), bytes("1"))));
@@ -437,7 +439,8 @@ class StateStorageIT {
     storage.close();
     storage =
         new StateStorage(
-            Database.open(database(), DatabaseOptions.withCompaction(100, reason -> {})),
+            Database.open(
+                database(), DatabaseOptions.withCompaction(100, reason -> {}), new TaskFailures()),
             null,
             closesMeanwhile);
 

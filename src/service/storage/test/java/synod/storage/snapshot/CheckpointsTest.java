@@ -209,6 +209,8 @@ class CheckpointsTest {
     } finally {
       Files.move(outer.resolve("inner"), temporary.resolve("inner"));
     }
+    node.checkpoints.retryCleanup();
+    assertThat(checkpointFiles()).containsExactly("2", "3");
   }
 
   @Test
