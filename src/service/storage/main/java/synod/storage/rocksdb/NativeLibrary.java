@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLConnection;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,6 +15,7 @@ import java.util.zip.CheckedInputStream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.StorageRefusedException;
 
@@ -138,18 +140,33 @@ public final class NativeLibrary {
           directory.resolve(library.getFileName() + "." + ProcessHandle.current().pid() + ".tmp");
       try (InputStream in = resource.getInputStream()) {
         Files.copy(in, temporary, StandardCopyOption.REPLACE_EXISTING);
-      }
-      try {
         DurableFiles.rename(temporary, library);
       } catch (IOException e) {
-        // Windows cannot replace a copy that another node has just unpacked and loaded.
+        // Another node may have finished first, and deleted this file. Windows also cannot replace
+        // the copy that such a node has loaded.
         Files.deleteIfExists(temporary);
         if (!isIntact(library, crc)) {
           throw e;
         }
       }
     }
+    deletePartialCopies(directory);
     return directory;
+  }
+
+  /** A process that is killed while it unpacks the library leaves its temporary file behind. */
+  private static void deletePartialCopies(Path directory) {
+    try (DirectoryStream<Path> copies = Files.newDirectoryStream(directory, "*.tmp")) {
+      for (Path copy : copies) {
+        Files.deleteIfExists(copy);
+      }
+    } catch (IOException e) {
+      Log.of(NativeLibrary.class)
+          .warn(
+              "the files *.tmp in {} are not needed, but can't be deleted: {}",
+              directory,
+              Causes.message(e));
+    }
   }
 
   /** After a power failure, a partly written file may have the right size but contain zeros. */

@@ -32,6 +32,15 @@ class NativeLibraryIT {
   }
 
   @Test
+  void thePartialCopyOfAKilledProcessIsDeleted() throws Exception {
+    Path partial = Files.createFile(Path.of(unpacked() + ".1.tmp"));
+
+    unpacked();
+
+    assertThat(partial).doesNotExist();
+  }
+
+  @Test
   void aWholeCopyIsLeftAlone() throws Exception {
     Path library = unpacked();
     Object written = Files.getAttribute(library, "unix:ino");
