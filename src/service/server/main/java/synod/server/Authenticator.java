@@ -128,6 +128,7 @@ public final class Authenticator {
     if (!before.isEnabled()) {
       return CompletableFuture.completedFuture(Login.failed(Login.Result.NO_USERS));
     }
+    passwords.limitCacheTo(before.users().keySet());
     AccessControl.User user = before.users().get(name);
     Principal claimed = new Principal(name, user == null ? -1 : user.since());
     return passwords

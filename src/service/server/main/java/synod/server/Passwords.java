@@ -180,6 +180,15 @@ public final class Passwords {
     return enqueue(client, claimed.user(), onAbandon, () -> check(bytes, claimed, hash));
   }
 
+  /**
+   * Forgets the passwords of deleted users, once the cache has more entries than there are users.
+   */
+  void limitCacheTo(Set<String> users) {
+    if (correct.size() > users.size()) {
+      correct.keySet().retainAll(users);
+    }
+  }
+
   private CompletionStage<Boolean> check(byte[] password, Principal user, String hash) {
     byte[] quickHash = quickHash(password);
     Correct last = correct.get(user.user());

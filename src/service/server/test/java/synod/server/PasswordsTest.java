@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -67,6 +68,17 @@ class PasswordsTest {
 
   private static <T> T get(CompletableFuture<T> result) {
     return result.orTimeout(20, TimeUnit.SECONDS).join();
+  }
+
+  @Test
+  void onlyExistingUsersStayInTheCache() {
+    assertThat(matches("annpw", QUICK)).hasValue(true);
+
+    // Without a stored hash, only the cache can confirm a password.
+    loop.execute(() -> passwords.limitCacheTo(Set.of("ann")));
+    assertThat(matches("annpw", "")).hasValue(true);
+    loop.execute(() -> passwords.limitCacheTo(Set.of()));
+    assertThat(matches("annpw", "")).hasValue(false);
   }
 
   @Test
