@@ -3,7 +3,6 @@ package synod.io;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -12,10 +11,6 @@ import java.util.List;
  * @param chain the certificate, followed by its intermediate CAs
  */
 public record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key) {
-  public Instant expires() {
-    return chain.get(0).getNotAfter().toInstant();
-  }
-
   @Override
   public String toString() {
     return file.toString();

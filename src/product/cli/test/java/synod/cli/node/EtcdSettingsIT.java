@@ -26,6 +26,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
+import synod.node.security.Expiry;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings;
 import synod.server.net.Listener;
@@ -221,8 +222,8 @@ class EtcdSettingsIT {
                 "--peer-trusted-ca-file=" + lab.ca()));
     NodeConfig node = ConfigReader.read(settings.config(), "default");
     Tls tls = node.security().tls().orElseThrow();
-    assertThat(tls.certificates().map(OwnCertificate::file))
-        .containsExactly(lab.certificate("a"), lab.certificate("b"));
+    assertThat(tls.expiries().map(Expiry::file))
+        .containsExactly(lab.certificate("a"), lab.ca(), lab.certificate("b"), lab.ca());
     assertThat(tls)
         .extracting("settings.peers", "settings.names.commonNames")
         .containsExactly(TlsSettings.Peers.CA, List.of("a", "b"));

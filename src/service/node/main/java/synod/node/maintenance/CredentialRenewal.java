@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
-import synod.io.OwnCertificate;
 import synod.log.Log;
 import synod.node.config.NodeConfig;
+import synod.node.security.Expiry;
 import synod.node.state.NodeCondition;
 
 /**
  * Reloads certificates, CAs, revocation lists and tokens while the node runs. If a file is invalid,
  * its previous contents stay in use and each distinct error is logged once. A warning is logged
- * once a day for a certificate that expires soon.
+ * once a day for a certificate or CA that expires soon.
  */
 public final class CredentialRenewal {
   /** A certificate that expires within this time is due for renewal. */
@@ -102,15 +102,14 @@ public final class CredentialRenewal {
     @Override
     public void run() {
       Instant now = clock.instant();
-      OwnCertificate own = security.firstToExpire().orElseThrow();
-      if (isDue(own.expires(), now) && now.isAfter(remindedAt.plus(REMIND_EVERY))) {
+      Expiry first = security.firstToExpire().orElseThrow();
+      if (isDue(first.time(), now) && now.isAfter(remindedAt.plus(REMIND_EVERY))) {
         remindedAt = now;
         LOG.warn(
-            "the certificate in {} {} at {}, and new connections fail from then on: renew it (docs/security.md shows how); a restart isn't"
-                + " needed",
-            own,
-            now.isAfter(own.expires()) ? "expired" : "expires",
-            own.expires());
+            "a certificate in {} {} at {}, and new connections fail from then on: renew it (docs/security.md shows how). Only a certificate of auto-TLS needs a restart, which renews it.",
+            first.file(),
+            now.isAfter(first.time()) ? "expired" : "expires",
+            first.time());
       }
     }
   }

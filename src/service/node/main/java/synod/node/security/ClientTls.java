@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import synod.io.OwnCertificate;
@@ -37,6 +38,7 @@ public final class ClientTls implements X509TrustManager {
 
   private final List<Reloadable<?>> files = new ArrayList<>();
   private final Policy policy;
+  private final Optional<Path> caFile;
   private final Supplier<OwnCertificate> own;
   private final Supplier<List<X509Certificate>> cas;
   private final Supplier<List<X509CRL>> revocations;
@@ -54,6 +56,7 @@ public final class ClientTls implements X509TrustManager {
    */
   public ClientTls(Optional<Tls> node, Sources from, Policy policy) throws IOException {
     this.policy = policy;
+    caFile = Optional.ofNullable(from.ca);
     Tls shared = from.certificate == null ? node.orElseThrow() : null;
     own =
         shared != null
@@ -82,6 +85,12 @@ public final class ClientTls implements X509TrustManager {
 
   public OwnCertificate own() {
     return own.get();
+  }
+
+  /** When the certificate expires, and when the clients' CAs do if they have their own file. */
+  public Stream<Expiry> expiries() {
+    return Stream.concat(
+        Stream.of(Expiry.of(own())), caFile.map(file -> Expiry.ofCas(file, cas.get())).stream());
   }
 
   public Policy policy() {

@@ -10,6 +10,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +58,7 @@ public final class Tls implements Encryption {
       OwnCertificate own,
       OwnCertificate client,
       List<X509Certificate> cas,
+      List<Expiry> expiries,
       List<X509CRL> revocations) {}
 
   private record Contexts(Contents source, SSLContext server, SSLContext client) {}
@@ -131,16 +133,23 @@ public final class Tls implements Encryption {
     OwnCertificate own = load(from.own(), from);
     OwnCertificate client = from.client().isPresent() ? load(from.client().get(), from) : own;
     List<X509Certificate> cas = CredentialFiles.cas(from.ca());
+    List<Expiry> expiries = new ArrayList<>();
     for (OwnCertificate each : List.of(own, client)) {
-      if (each.chain().stream()
-          .noneMatch(link -> cas.stream().anyMatch(by -> isIssued(link, by)))) {
+      List<X509Certificate> issuers =
+          cas.stream()
+              .filter(ca -> each.chain().stream().anyMatch(link -> isIssued(link, ca)))
+              .toList();
+      if (issuers.isEmpty()) {
         throw new IOException(each + ": was not issued by a CA in " + from.ca());
       }
+      expiries.add(Expiry.of(each));
+      expiries.add(Expiry.ofCas(from.ca(), issuers));
     }
     return new Contents(
         own,
         client,
         cas,
+        expiries,
         from.crl().isPresent() ? CredentialFiles.revocationLists(from.crl().get()) : List.of());
   }
 
@@ -280,10 +289,9 @@ public final class Tls implements Encryption {
     }
   }
 
-  /** The certificates that this node presents to its peers. */
-  public Stream<OwnCertificate> certificates() {
-    Contents now = contents.get();
-    return Stream.of(now.own(), now.client());
+  /** When the certificates that this node presents to its peers expire, and when their CAs do. */
+  public Stream<Expiry> expiries() {
+    return contents.get().expiries().stream();
   }
 
   public OwnCertificate own() {

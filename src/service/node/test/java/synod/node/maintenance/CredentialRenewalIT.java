@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -147,13 +148,59 @@ class CredentialRenewalIT {
   }
 
   @Test
-  void aCertificateThatExpiresSoonIsLoggedOnceADay() throws IOException {
+  void aCaThatExpiresSoonIsReportedUntilItIsExtended() throws IOException {
+    Certificates lab = Certificates.make(directory.resolve("lab"), "n1=127.0.0.1");
+    String unrelated =
+        Files.readString(Certificates.make(directory.resolve("other"), "n1=127.0.0.1").ca());
+    String expiring = reissuedCa(lab, 10);
+    String extended = reissuedCa(lab, 3650);
+    Files.writeString(lab.ca(), expiring + unrelated);
+    NodeConfig.Security security = securityOf(lab);
+    checks = CredentialRenewal.checks(security, () -> now);
+
+    look(Instant.now());
+    assertThat(said(Level.WARN)).singleElement().asString().contains("ca.crt expires at");
+
+    Files.writeString(lab.ca(), expiring + extended);
+    look(Instant.now());
+    assertThat(security.firstToExpire().orElseThrow().file()).isEqualTo(lab.certificate("n1"));
+  }
+
+  @Test
+  void aCaInTheChainCanExpireBeforeTheCertificate() throws IOException {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    NodeConfig.Security security =
-        ConfigReader.read(
-                ConfigFactory.parseString(lab.settings()).withFallback(ConfigFiles.DEFAULT.load()),
-                "n1")
-            .security();
+    Files.writeString(lab.certificate("n1"), reissuedCa(lab, 10), StandardOpenOption.APPEND);
+
+    assertThat(securityOf(lab).certificateExpiry().orElseThrow())
+        .isBefore(Instant.now().plus(Duration.ofDays(11)));
+  }
+
+  /** Runs the command of docs/security.md. */
+  private String reissuedCa(Certificates lab, int days) throws IOException {
+    Path out = directory.resolve("reissued");
+    Certificates.openssl(
+        "x509",
+        "-in",
+        lab.ca().toString(),
+        "-signkey",
+        lab.key("ca").toString(),
+        "-days",
+        Integer.toString(days),
+        "-out",
+        out.toString());
+    return Files.readString(out);
+  }
+
+  private static NodeConfig.Security securityOf(Certificates lab) {
+    return ConfigReader.read(
+            ConfigFactory.parseString(lab.settings()).withFallback(ConfigFiles.DEFAULT.load()),
+            "n1")
+        .security();
+  }
+
+  @Test
+  void aCertificateThatExpiresSoonIsLoggedOnceADay() throws IOException {
+    NodeConfig.Security security = securityOf(Certificates.make(directory, "n1=127.0.0.1"));
     checks = CredentialRenewal.checks(security, () -> now);
     Instant early = security.certificateExpiry().orElseThrow().minus(Duration.ofDays(31));
 
