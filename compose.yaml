@@ -19,6 +19,8 @@ x-node: &node
   restart: unless-stopped
   # Longer than a node takes to stop.
   stop_grace_period: 25s
+  # By default, Docker keeps a container's whole output.
+  logging: { driver: json-file, options: { max-size: 16m, max-file: "4" } }
   configs:
     - { source: cluster, target: /etc/synod/cluster.conf }
     - { source: node, target: /etc/synod/node.conf }

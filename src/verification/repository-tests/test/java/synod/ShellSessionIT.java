@@ -45,6 +45,16 @@ class ShellSessionIT {
   }
 
   @Test
+  void aNodeRotatesItsLogAndTheLogsCommandReadsAllParts() throws Exception {
+    shell("scripts/cluster start --nodes 1 --free-ports");
+    shell("printf '%01023d\\n' {1..16384} >>.synod-cluster/logs/n1.log && scripts/cluster stop");
+
+    assertThat(Files.size(directory.resolve(".synod-cluster/logs/n1.log"))).isLessThan(1 << 20);
+    assertThat(shell("scripts/cluster logs --all | grep -v ^0"))
+        .containsSubsequence("n1 is starting", "n1 has stopped");
+  }
+
+  @Test
   void theClientFindsANodeInATerminalAfterALocalClusterHasStopped() throws Exception {
     shell(
         "scripts/cluster start --nodes 1 --free-ports --chaos && scripts/cluster stop && cp .synod-cluster/cluster.conf .");

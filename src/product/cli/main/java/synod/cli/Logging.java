@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.Appender;
@@ -22,6 +23,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import synod.cli.io.Launcher;
 import synod.cli.io.Timestamps;
+import synod.cli.logs.LogRotation;
 import synod.log.Log;
 import synod.log.LogQueue;
 import synod.storage.file.ExternalFiles;
@@ -43,7 +46,8 @@ import synod.storage.file.ExternalFiles;
  * <p>System properties: {@code synod.log.level} (INFO), {@code synod.log.akka} for Akka's loggers
  * (WARN), {@code synod.log.format} (console or json), and {@code synod.log.target} (a
  * comma-separated list of System.out, System.err and files). {@code logback.configurationFile}
- * replaces this configuration, except for the {@link RateLimit}.
+ * replaces this configuration, except for the {@link RateLimit}. If a launcher has redirected the
+ * output to a file, {@link LogRotation} limits that file.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
   /**
@@ -109,7 +113,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
     encoder.start();
     OutputStreamAppender<ILoggingEvent> appender;
     if (isConsole(target)) {
-      ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+      String output = System.getenv(LogRotation.VARIABLE);
+      ConsoleAppender<ILoggingEvent> console =
+          output == null ? new ConsoleAppender<>() : new RotatingConsole(Path.of(output));
       console.setTarget(target);
       appender = console;
     } else {
@@ -135,6 +141,27 @@ public final class Logging extends ContextAwareBase implements Configurator {
   static String message(ILoggingEvent event, Launcher launcher) {
     String text = String.valueOf(event.getFormattedMessage());
     return Log.quotesClients(event.getLoggerName()) ? text : launcher.adapt(text);
+  }
+
+  /** A console that a launcher has redirected to a file. */
+  private static final class RotatingConsole extends ConsoleAppender<ILoggingEvent> {
+    private final LogRotation rotation;
+
+    RotatingConsole(Path file) {
+      rotation = new LogRotation(file, LogRotation.PART_BYTES);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+      rotation.rotateIfFull(reason -> super.append(warning(reason)));
+      super.append(event);
+    }
+
+    /** Logback would drop a line that an appender passes to a logger. */
+    private ILoggingEvent warning(String text) {
+      Logger logger = ((LoggerContext) getContext()).getLogger(LogRotation.class);
+      return new LoggingEvent(Logger.FQCN, logger, Level.WARN, text, null, null);
+    }
   }
 
   /** Applies the limit of {@link Log} to the lines of Akka, Netty and all other libraries. */

@@ -28,7 +28,7 @@ import synod.storage.file.DurableFiles;
  * cluster.conf       the nodes and their ports
  * application.conf   settings that differ from the defaults
  * data/NODE/         the node's durable state
- * logs/NODE.log      the node's output
+ * logs/NODE.log      the node's output; older output is in logs/NODE.log.part-N
  * run/NODE.pid       the node's process id
  * run/NODE.pid.stop  asks the node to stop, on a system without signals
  * run/NODE.host      the machine on which that process id is valid, since others may see the directory

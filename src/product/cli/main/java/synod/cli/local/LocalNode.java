@@ -111,7 +111,7 @@ public final class LocalNode implements HttpNode {
     return config.url(access.ca().isPresent());
   }
 
-  /** Log file with the output of all the node's processes, oldest first. */
+  /** Log file with the latest output of the node's processes, oldest first. */
   public Path log() {
     return files.log(name());
   }

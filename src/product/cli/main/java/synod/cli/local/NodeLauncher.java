@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import synod.cli.io.CommandFailedException;
+import synod.cli.logs.LogRotation;
 import synod.concurrent.Causes;
 
 /**
@@ -23,14 +24,20 @@ import synod.concurrent.Causes;
  * @param jvmFlags additional JVM flags
  * @param wrappers a command prefix for each node name. The prefix must exec the command, as env and
  *     nsenter do
+ * @param rotatesLogs whether the nodes delete old lines. A check that examines the logs needs all
+ *     lines
  */
 public record NodeLauncher(
-    String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers) {
+    String mainClass,
+    List<String> jvmFlags,
+    Map<String, List<String>> wrappers,
+    boolean rotatesLogs) {
   /** A launcher that starts nodes in the same way as {@code scripts/synod node}. */
   public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 
   /** A launcher for nodes that share one machine. */
-  public static final NodeLauncher BESIDE_OTHERS = new NodeLauncher(REAL.mainClass(), small(512));
+  public static final NodeLauncher BESIDE_OTHERS =
+      new NodeLauncher(REAL.mainClass(), small(512), Map.of(), true);
 
   /** The variables with the user's JVM flags. Java itself reads all but the first. */
   private static final List<String> USER_VARIABLES =
@@ -42,6 +49,10 @@ public record NodeLauncher(
   public NodeLauncher {
     jvmFlags = List.copyOf(jvmFlags);
     wrappers = Map.copyOf(wrappers);
+  }
+
+  public NodeLauncher(String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers) {
+    this(mainClass, jvmFlags, wrappers, false);
   }
 
   public NodeLauncher(String mainClass, List<String> jvmFlags) {
@@ -72,6 +83,9 @@ public record NodeLauncher(
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command(node, arguments));
     builder.environment().putAll(environment);
+    if (rotatesLogs) {
+      builder.environment().put(LogRotation.VARIABLE, log.toString());
+    }
     return builder
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .redirectErrorStream(true)

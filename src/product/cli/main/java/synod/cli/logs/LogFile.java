@@ -2,17 +2,14 @@ package synod.cli.logs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,58 +28,48 @@ final class LogFile implements Closeable {
   private final Path path;
   private final boolean isGrowing;
   private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
-  private InputStream in;
-  private long position;
+  private final RotatedInput in;
+  private boolean hasLines;
+  private boolean hasEnded;
   private Instant time = Instant.MIN;
   private @Nullable Line next;
 
   /**
    * @param isGrowing whether a last line without a line break will still be completed
+   * @param say receives remarks about missing lines
    */
-  LogFile(Path path, boolean isGrowing) throws IOException {
+  LogFile(Path path, boolean isGrowing, Consumer<String> say) throws IOException {
     this.path = path;
     this.isGrowing = isGrowing;
-    in = open(path);
-  }
-
-  private static InputStream open(Path path) throws IOException {
-    return new BufferedInputStream(new FileInputStream(path.toFile()));
+    in = new RotatedInput(path, say);
   }
 
   /** Returns the next line, and keeps it until {@link #skip}; null if there is none now. */
   @Nullable Line peek() throws IOException {
-    while (next == null) {
+    while (next == null && !hasEnded) {
       int read = in.read();
-      if (read == '\n' || (read < 0 && !isGrowing && partial.size() > 0)) {
+      if (read == RotatedInput.GAP) {
+        partial.reset();
+      } else if (read == '\n' || (read < 0 && !isGrowing && partial.size() > 0)) {
         next = parse(partial.toString(UTF_8).stripTrailing());
+        hasLines = true;
         partial.reset();
       } else if (read >= 0) {
         partial.write(read);
-      } else if (!isGrowing && position > 0 && time.equals(Instant.MIN)) {
+      } else if (!isGrowing && hasLines && time.equals(Instant.MIN)) {
         throw new CommandFailedException(
             path
                 + " has no line with a timestamp. Name a node's log in UTF-8, or read that file directly.");
       } else {
-        reopenIfTruncated();
+        hasEnded = !isGrowing;
         return null;
       }
-      position++;
     }
     return next;
   }
 
   void skip() {
     next = null;
-  }
-
-  /** A node that is restarted in a terminal may begin its file again. */
-  private void reopenIfTruncated() throws IOException {
-    if (isGrowing && Files.isRegularFile(path) && Files.size(path) < position) {
-      in.close();
-      in = open(path);
-      position = 0;
-      partial.reset();
-    }
   }
 
   private Line parse(String text) {

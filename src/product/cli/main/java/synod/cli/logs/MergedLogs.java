@@ -62,7 +62,7 @@ public final class MergedLogs {
     try {
       try {
         for (Path path : given.isEmpty() ? ofCluster.get() : given) {
-          files.add(new LogFile(path, follows));
+          files.add(new LogFile(path, follows, say));
         }
         if (given.size() > 1) {
           say.accept(

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import synod.cli.logs.LogRotation;
 import synod.concurrent.Causes;
 import synod.log.Log;
 
@@ -45,6 +46,8 @@ final class CdsArchiver {
     ProcessBuilder builder = new ProcessBuilder(script, "--background").redirectErrorStream(true);
     // A build would replace the jars of this process.
     builder.environment().put("SYNOD_BUILD", "never");
+    // Only this process may rotate its log.
+    builder.environment().remove(LogRotation.VARIABLE);
     try {
       Process process = builder.start();
       String said = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
