@@ -206,8 +206,16 @@ class DiskStorageTest {
         Files.deleteIfExists(file);
       }
 
-      // The exception restarts the learner, which then opens the state again.
-      assertThatThrownBy(storage::retryFailedTasks).isInstanceOf(TransientStorageFailure.class);
+      // The exception restarts the learner, which then opens the state again. A retry is
+      // skipped while the log is busy.
+      assertThatThrownBy(
+              () ->
+                  await(
+                      () -> {
+                        storage.retryFailedTasks();
+                        return false;
+                      }))
+          .isInstanceOf(TransientStorageFailure.class);
       KvStateMachine machine = new KvStateMachine(storage.state());
 
       await(() -> !storage.failures().hasAnyFailed());
