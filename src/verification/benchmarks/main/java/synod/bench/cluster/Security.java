@@ -77,7 +77,7 @@ public final class Security {
   }
 
   /** The TLS context for Synod's Java client; empty without TLS. */
-  Optional<SSLContext> context() {
+  public Optional<SSLContext> context() {
     return Optional.ofNullable(jdk);
   }
 
