@@ -40,9 +40,9 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   static final long WRITE_BYTES = 16 << 20;
 
   /**
-   * The age of the oldest unflushed change that triggers a flush. The log makes changes durable, so
-   * this only bounds how long deleted data keeps its disk space. Each flush writes new files, which
-   * must be merged later.
+   * The age of the oldest unflushed change that triggers a flush. The log makes changes durable,
+   * but the disk space of deleted data can be freed only after a flush. Each flush writes new
+   * files, which must be merged later.
    */
   static final Duration WRITE_AGE = Duration.ofMinutes(1);
 
