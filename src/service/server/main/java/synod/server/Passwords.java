@@ -52,8 +52,11 @@ public final class Passwords {
   /** The bcrypt cost, the same as etcd's default. */
   private static final int COST = 10;
 
-  /** Dummy hash for unknown users, so that response time does not reveal which users exist. */
-  private static final String DUMMY_HASH = "$2a$10$" + ".".repeat(53);
+  /**
+   * A hash that no password matches. It is also checked for unknown users, so that response time
+   * does not reveal which users exist.
+   */
+  public static final String DUMMY_HASH = "$2a$10$" + ".".repeat(53);
 
   private final Executor loop;
   private final ThreadPoolExecutor thread =
@@ -164,7 +167,8 @@ public final class Passwords {
   }
 
   /**
-   * Checks a user's password.
+   * Checks a user's password. The empty password never matches, although etcd or an earlier release
+   * may have stored its hash.
    *
    * @param hash the stored hash; empty if no password can match
    * @param onAbandon registers a task to run when the client stops waiting
@@ -177,7 +181,13 @@ public final class Passwords {
     byte[] bytes = Arrays.copyOf(all, Math.min(all.length, MAX_BYTES));
     Principal claimed =
         user.user().length() > AccessControl.MAX_NAME_LENGTH ? Principal.NOBODY : user;
-    return enqueue(client, claimed.user(), onAbandon, () -> check(bytes, claimed, hash));
+    String expected = isEmpty(password) ? "" : hash;
+    return enqueue(client, claimed.user(), onAbandon, () -> check(bytes, claimed, expected));
+  }
+
+  /** Whether a password is empty to bcrypt, which gives any run of NUL bytes the same hash. */
+  public static boolean isEmpty(String password) {
+    return password.chars().limit(MAX_BYTES).allMatch(each -> each == 0);
   }
 
   /**

@@ -71,6 +71,15 @@ class PasswordsTest {
   }
 
   @Test
+  void aStoredHashOfTheEmptyPasswordMatchesNothing() {
+    String stored = BCrypt.hashpw("", BCrypt.gensalt(4));
+    for (String password : List.of("", "\0", "\0".repeat(Passwords.MAX_BYTES) + "x")) {
+      assertThat(BCrypt.checkpw(password, stored)).isTrue();
+      assertThat(matches(password, stored)).hasValue(false);
+    }
+  }
+
+  @Test
   void onlyExistingUsersStayInTheCache() {
     assertThat(matches("annpw", QUICK)).hasValue(true);
 

@@ -119,6 +119,12 @@ final class AuthDraft {
 
   void setPassword(String name, String passwordHash) {
     summary = "changed the password of user " + quoted(name);
+    if (user(name).passwordHash().isEmpty()) {
+      throw EtcdError.of(
+          FAILED_PRECONDITION,
+          "the user was added with no_password. Delete the user and add it with a password"
+              + (isEnabled && name.equals(ROOT) ? ", while authentication is disabled" : ""));
+    }
     users.put(name, new User(passwordHash, nextRevision(), user(name).roles()));
   }
 

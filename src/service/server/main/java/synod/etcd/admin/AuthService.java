@@ -251,7 +251,11 @@ public final class AuthService {
    *     base64 form that etcd expects
    */
   private CompletionStage<String> hash(String password, String given, RpcResponder<?> call) {
-    if (!password.isEmpty() || given.isEmpty()) {
+    if (isMissing(password, given)) {
+      // Members of earlier releases would accept a login with the hash of the empty password.
+      return CompletableFuture.completedFuture(Passwords.DUMMY_HASH);
+    }
+    if (!Passwords.isEmpty(password)) {
       if (password.getBytes(UTF_8).length > Passwords.MAX_BYTES) {
         throw EtcdError.of(
             EtcdError.Code.INVALID_ARGUMENT,
@@ -268,6 +272,10 @@ public final class AuthService {
           "hashedPassword is not a bcrypt hash with a cost of 4 to 14");
     }
     return CompletableFuture.completedFuture(hash);
+  }
+
+  private static boolean isMissing(String password, String hash) {
+    return Passwords.isEmpty(password) && hash.isEmpty();
   }
 
   private static String decoded(String base64) {
@@ -289,6 +297,11 @@ public final class AuthService {
 
   CompletionStage<ResponseHeader> setPassword(
       AuthUserChangePasswordRequest request, RpcResponder<?> call) {
+    if (isMissing(request.getPassword(), request.getHashedPassword())) {
+      throw EtcdError.of(
+          EtcdError.Code.INVALID_ARGUMENT,
+          "the new password is empty. Give a password or a hashedPassword");
+    }
     return hash(request.getPassword(), request.getHashedPassword(), call)
         .thenCompose(hash -> change(call, draft -> draft.setPassword(request.getName(), hash)));
   }
