@@ -47,6 +47,7 @@ public final class ReadView implements AutoCloseable {
       AccessControl access,
       MemberAttributes attributes,
       Restores restores,
+      Epoch epoch,
       Pins pins) {}
 
   ReadView(Shared shared) {
@@ -77,6 +78,7 @@ public final class ReadView implements AutoCloseable {
             access(),
             attributes(),
             shared.restores(),
+            epoch(),
             new Pins()));
   }
 
@@ -91,6 +93,7 @@ public final class ReadView implements AutoCloseable {
             access(),
             attributes(),
             shared.restores(),
+            epoch(),
             shared.pins()));
   }
 
@@ -122,6 +125,11 @@ public final class ReadView implements AutoCloseable {
   public long heapBeyond(ReadView later) {
     boolean sharesAccess = access().revision() == later.access().revision();
     return keys().heapBeyond(later.keys()) + (sharesAccess ? 0 : access().heapBytes());
+  }
+
+  /** The epoch whose members decide the next slot. */
+  public Epoch epoch() {
+    return shared.epoch();
   }
 
   public MemberAttributes attributes() {

@@ -123,6 +123,12 @@ public final class MaintenanceService {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
     }
+    if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED) {
+      throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, "unknown action of an alarm request");
+    }
+    if (request.getAlarm() != AlarmType.NONE && request.getAlarm() != AlarmType.NOSPACE) {
+      return completedFuture(alarms(List.of())); // No other type of alarm is ever raised.
+    }
     List<String> raised = List.copyOf(nodeApi.monitor().admission().overQuota());
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
       return completedFuture(alarms(raised));
