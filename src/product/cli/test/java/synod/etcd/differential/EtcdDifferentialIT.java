@@ -159,14 +159,24 @@ class EtcdDifferentialIT {
           "leader { name: 'lock' key: '%s' lease: %d rev: %d }"
               .formatted(key, lease, random.pick(created, created, created - 1));
       switch (random.pick(CAMPAIGN, LOCK, PROCLAIM, RESIGN, LEADER, UNLOCK)) {
-        case CAMPAIGN -> servers.call(CAMPAIGN, "name: 'lock' lease: %d value: 'x'", lease);
-        case LOCK -> servers.call(LOCK, "name: 'lock' lease: %d", lease);
+        case CAMPAIGN -> enterAgain(CAMPAIGN, lease);
+        case LOCK -> enterAgain(LOCK, lease);
         case PROCLAIM -> servers.call(PROCLAIM, "%s value: 'y'", leader);
         case RESIGN -> servers.call(RESIGN, leader);
         default -> send(random.pick(LEADER, LEADER, PROCLAIM, RESIGN, UNLOCK));
       }
     }
     servers.call(UNLOCK, "key: '%s'", key);
+  }
+
+  /** Known difference "lock-retry": etcd gets a put where only Synod would write the key again. */
+  private void enterAgain(Rpc rpc, long lease) {
+    String value = rpc == CAMPAIGN ? "value: 'x'" : "";
+    String condition = rpc == CAMPAIGN ? "target: VALUE " + value : "result: GREATER version: 0";
+    String put = "request_put { key: 'lock/%d' lease: %1$d ignore_value: true }".formatted(lease);
+    servers.etcd.call(
+        TXN, TXN.request("compare { key: 'lock/%d' %s } success { %s }", lease, condition, put));
+    servers.call(rpc, "name: 'lock' lease: %d %s", lease, value);
   }
 
   /**

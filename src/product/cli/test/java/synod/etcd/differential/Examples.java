@@ -51,6 +51,8 @@ final class Examples {
         "/header/revision",
         "6",
         "7");
+    differs("lock-retry", call(LOCK, "name: 'lock' lease: 1"), "/header/revision", "7", "8");
+    servers.etcd.call(PUT, PUT.request("key: 'lock/1' lease: 1 ignore_value: true"));
     servers.call(UNLOCK, "key: 'lock/1'");
 
     differs("auth-revision", call(AUTH_STATUS, ""), "/authRevision", "1", "");

@@ -1,6 +1,5 @@
 package synod.etcd.lock;
 
-import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.etcd.kv.KvService;
@@ -89,7 +88,7 @@ public final class ElectionService {
 
   public CompletionStage<ReservedResponse<LeaderResponse>> leader(
       LeaderRequest request, RpcResponder<?> call) {
-    return first(request.getName(), call)
+    return keys.rangeWhole(LockCandidate.firstOf(request.getName()).build(), call)
         .thenApply(
             found -> {
               if (found.message().getKvsCount() == 0) {
@@ -100,21 +99,16 @@ public final class ElectionService {
             });
   }
 
-  /** Reads the first key in an election's queue, if there is one. */
-  CompletionStage<ReservedResponse<RangeResponse>> first(ByteString name, RpcResponder<?> call) {
-    return keys.rangeWhole(LockCandidate.firstOf(name).build(), call);
-  }
-
   /** Builds the response. The leader's value may be large, so the memory reservation is kept. */
-  static ReservedResponse<LeaderResponse> response(ReservedResponse<RangeResponse> found) {
+  private static ReservedResponse<LeaderResponse> response(ReservedResponse<RangeResponse> found) {
     RangeResponse range = found.message();
     return new ReservedResponse<>(
         LeaderResponse.newBuilder().setHeader(range.getHeader()).setKv(range.getKvs(0)).build(),
         found.memory());
   }
 
-  /** Streams the current leader, and then every change of leader. */
+  /** Streams the current leader, and then every proclamation and change of leader. */
   public CallHandler<LeaderRequest> observe(RpcResponder<LeaderResponse> answers) {
-    return new Observer(this, locks, answers);
+    return new Observer(locks, answers);
   }
 }

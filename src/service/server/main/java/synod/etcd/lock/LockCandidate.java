@@ -12,7 +12,6 @@ import synod.etcd.kv.Conversion;
 import synod.etcd.kv.KvService;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.DeleteRangeRequest;
-import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.LeaderKey;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
@@ -33,6 +32,12 @@ import synod.model.KeyRange;
  * lock's name, in creation order. The owner of the first key holds the lock or is the leader.
  * Client libraries also implement this queue themselves, so the keys use the same format as theirs.
  * Confined to the event loop.
+ *
+ * <p>Calls with the same lease share a key, and the cleanup of an abandoned call may be applied
+ * much later. Invariant: a cleanup never deletes a key with which any call has been granted the
+ * lock. A cleanup deletes only the version that its own call wrote, and a call succeeds only if its
+ * own version was current while the key was first. A call that writes the key after that finds no
+ * predecessor, and so never cleans up.
  */
 final class LockCandidate {
   private final KvService keys;
@@ -45,6 +50,12 @@ final class LockCandidate {
 
   /** The revision that created the key; 0 until the key exists. */
   private long revision;
+
+  /** The revision at which this call last wrote the key. */
+  private long ownWrite;
+
+  /** Whether the key has been changed or deleted since this call joined the queue. */
+  private boolean isSuperseded;
 
   /**
    * Whether this call should delete its queue key if the client disconnects. False while an earlier
@@ -170,14 +181,40 @@ final class LockCandidate {
             entered -> {
               if (entered.getSucceeded()) {
                 revision = entered.getHeader().getRevision();
+                ownWrite = revision;
                 isWaiting = true;
                 return CompletableFuture.completedFuture(entered);
               }
-              KeyValue present = entered.getResponses(0).getResponseRange().getKvs(0);
-              revision = present.getCreateRevision();
-              return value == null || present.getValue().equals(value)
-                  ? CompletableFuture.completedFuture(entered)
-                  : transact(ifCreated(key, revision, put(key, value, lease)));
+              revision = entered.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
+              // If an earlier call's cleanup deletes the key first, this call joins the queue
+              // again.
+              return rewrite(value)
+                  .thenCompose(
+                      adopted ->
+                          adopted.getSucceeded()
+                              ? CompletableFuture.completedFuture(adopted)
+                              : putKey(lease, value));
+            });
+  }
+
+  /**
+   * Writes the key again if it is still in the queue, so that the pending cleanups of other calls
+   * have no effect.
+   *
+   * @param value null to keep the value
+   */
+  private CompletionStage<TxnResponse> rewrite(@Nullable ByteString value) {
+    if (isGone) {
+      // An abandoned call must not take the key over from its own retry.
+      return CompletableFuture.failedFuture(EtcdError.STOPPED);
+    }
+    return transact(ifCreated(key, revision, put(key, value, lease)))
+        .thenApply(
+            response -> {
+              if (response.getSucceeded()) {
+                ownWrite = response.getHeader().getRevision();
+              }
+              return response;
             });
   }
 
@@ -186,15 +223,35 @@ final class LockCandidate {
     return TxnRequest.newBuilder().addCompare(created(key, revision)).addSuccess(operation).build();
   }
 
-  static RequestOp put(ByteString key, ByteString value, long lease) {
+  /**
+   * @param value null to keep the value
+   */
+  static RequestOp put(ByteString key, @Nullable ByteString value, long lease) {
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setLease(lease);
     return RequestOp.newBuilder()
-        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
+        .setRequestPut(value == null ? put.setIgnoreValue(true) : put.setValue(value))
         .build();
   }
 
   static TxnRequest deleteIfCreated(ByteString key, long revision) {
-    DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(key).build();
-    return ifCreated(key, revision, RequestOp.newBuilder().setRequestDeleteRange(delete).build());
+    return ifCreated(key, revision, delete(key));
+  }
+
+  private static RequestOp delete(ByteString key) {
+    return RequestOp.newBuilder()
+        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+        .build();
+  }
+
+  /** A transaction that runs the operation only if the key is still as this call wrote it. */
+  private TxnRequest ifUnchanged(RequestOp operation) {
+    Compare.Builder unchanged =
+        Compare.newBuilder()
+            .setKey(key)
+            .setTarget(Compare.CompareTarget.MOD)
+            .setResult(Compare.CompareResult.EQUAL)
+            .setModRevision(ownWrite);
+    return TxnRequest.newBuilder().addCompare(unchanged).addSuccess(operation).build();
   }
 
   private static Compare created(ByteString key, long revision) {
@@ -250,8 +307,8 @@ final class LockCandidate {
             .setSerializable(isStale)
             .setMaxCreateRevision(revision - 1)
             .setSortOrder(RangeRequest.SortOrder.DESCEND);
-    TxnRequest look =
-        ifCreated(key, revision, RequestOp.newBuilder().setRequestRange(before).build());
+    RequestOp read = RequestOp.newBuilder().setRequestRange(before).build();
+    TxnRequest look = isSuperseded ? ifCreated(key, revision, read) : ifUnchanged(read);
     return keys.transactWhole(look, call, () -> hasLeft);
   }
 
@@ -261,12 +318,24 @@ final class LockCandidate {
     TxnResponse seen = found.message();
     if (!seen.getSucceeded()) {
       found.release();
-      throw expired;
+      if (isSuperseded) {
+        throw expired;
+      }
+      isSuperseded = true; // The next round shows whether the key is still in the queue.
+      return CallHandler.DONE;
     }
     if (seen.getResponses(0).getResponseRange().getKvsCount() == 0) {
       isWaiting = false;
-      first.complete(found.release().getHeader());
-      return CallHandler.DONE;
+      found.release();
+      CompletionStage<TxnResponse> owned =
+          isSuperseded ? rewrite(null) : CompletableFuture.completedFuture(seen);
+      return owned.thenAccept(
+          response -> {
+            if (!response.getSucceeded()) {
+              throw expired;
+            }
+            first.complete(response.getHeader());
+          });
     }
     isWaiting = true;
     leaveIfGone();
@@ -291,7 +360,14 @@ final class LockCandidate {
     awaited = deleted;
     QueueWatch watch =
         new QueueWatch(
-            locks, call, response -> deleted.complete(null), deleted::completeExceptionally);
+            locks,
+            call,
+            (response, memory) -> {
+              QueueWatch.release(memory);
+              deleted.complete(null);
+              return CallHandler.DONE;
+            },
+            deleted::completeExceptionally);
     watch
         .start(
             WatchCreateRequest.newBuilder()
@@ -312,7 +388,7 @@ final class LockCandidate {
     if (isGone && isWaiting) {
       isWaiting = false;
       hasLeft = true;
-      leaving = keys.transactAlone(deleteIfCreated(key, revision));
+      leaving = keys.transactAlone(ifUnchanged(delete(key)));
     }
   }
 }

@@ -1,105 +1,183 @@
 package synod.etcd.lock;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import synod.etcd.messages.Event;
+import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.LeaderResponse;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
+import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.rpc.RpcResponder;
+import synod.server.MemoryBudget;
 
 /**
- * Streams the leader of an election to a client. Reads the leader again whenever the queue changes,
- * but only after the previous response has been sent. Confined to the event loop.
+ * Streams every leader of an election, and each of its proclamations, to a client. The observer
+ * reads the leader and watches its key. When that key is deleted, it reads the successor at the
+ * revision of the deletion. A slow client falls behind as it does with any watch. Confined to the
+ * event loop.
  */
 final class Observer implements CallHandler<LeaderRequest> {
-  private final ElectionService elections;
-  private final QueueWatch watch;
+  private static final long CURRENT_REVISION = 0;
+
+  private final LockService locks;
   private final RpcResponder<LeaderResponse> answers;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
-  private @Nullable LeaderRequest election;
+  private ByteString name = ByteString.EMPTY;
 
   /** The latest read of the election's leader. */
   private CompletionStage<Void> reading = DONE;
 
-  private boolean isLooking;
-  private boolean hasChanged;
+  /** Completes when all responses so far have been written. */
+  private CompletionStage<Void> sent = DONE;
 
-  /** The mod revision of the most recently sent leader key; 0 before the first response. */
-  private long lastSent;
+  /** Null while the leader is being read, and after the call. */
+  private @Nullable Term term;
 
-  Observer(ElectionService elections, LockService locks, RpcResponder<LeaderResponse> answers) {
-    this.elections = elections;
+  Observer(LockService locks, RpcResponder<LeaderResponse> answers) {
+    this.locks = locks;
     this.answers = answers;
-    watch = new QueueWatch(locks, answers, this::onChange, answers::fail);
   }
 
   /** Completes only after the call and its last read, so that the name counts until then. */
   @Override
   public CompletionStage<Void> take(LeaderRequest request) {
-    election = request;
-    RangeRequest.Builder queue = LockCandidate.firstOf(request.getName());
-    return watch
-        .start(
-            WatchCreateRequest.newBuilder().setKey(queue.getKey()).setRangeEnd(queue.getRangeEnd()))
-        .thenRun(this::look)
-        .thenCompose(looking -> closed)
-        .thenCompose(over -> reading);
+    name = request.getName();
+    beginTerm(CURRENT_REVISION);
+    return closed.thenCompose(over -> reading);
   }
 
   @Override
   public void close() {
-    watch.close();
+    endTerm();
     closed.complete(null);
   }
 
-  private void look() {
-    if (answers.isOver()) {
-      return;
+  private void endTerm() {
+    if (term != null) {
+      term.watch.close();
+      term = null;
     }
-    if (isLooking) {
-      hasChanged = true;
-      return;
-    }
-    isLooking = true;
-    reading =
-        elections.first(requireNonNull(election).getName(), answers).thenCompose(this::sendLeader);
-    reading.whenComplete(
-        (sent, failure) -> {
-          isLooking = false;
-          if (failure != null) {
-            answers.fail(failure);
-          } else if (hasChanged) {
-            hasChanged = false;
-            look();
-          }
+  }
+
+  private void beginTerm(long revision) {
+    endTerm();
+    reading = sent.thenCompose(written -> answers.isOver() ? DONE : readLeader(revision));
+    reading.exceptionally(
+        failure -> {
+          answers.fail(failure);
+          return null;
         });
   }
 
-  private CompletionStage<Void> sendLeader(ReservedResponse<RangeResponse> found) {
-    RangeResponse queue = found.message();
-    if (queue.getKvsCount() == 0 || queue.getKvs(0).getModRevision() == lastSent) {
-      found.release();
-      return DONE;
-    }
-    lastSent = queue.getKvs(0).getModRevision();
-    ReservedResponse<LeaderResponse> answer = ElectionService.response(found);
-    return answers.send(answer.message(), answer.memory());
+  private CompletionStage<Void> readLeader(long revision) {
+    return locks
+        .keys()
+        .rangeWhole(LockCandidate.firstOf(name).setRevision(revision).build(), answers)
+        .thenCompose(
+            found -> {
+              if (answers.isOver()) {
+                found.release();
+                return DONE;
+              }
+              long start =
+                  revision == CURRENT_REVISION
+                      ? found.message().getHeader().getRevision()
+                      : revision;
+              Term next = new Term(found, start);
+              term = next;
+              return next.watch
+                  .start(changesAfter(found.message(), start))
+                  .whenComplete((begun, failure) -> next.announce());
+            });
   }
 
-  private void onChange(WatchResponse response) {
-    if (response.getEventsCount() > 0 || !response.getCancelReason().isEmpty()) {
-      look(); // The read fails if the client has lost its read permission.
-    } else {
-      answers.fail(EtcdError.COMPACTED);
+  /** Selects the leader's key, or the whole queue if there is no leader. */
+  private WatchCreateRequest.Builder changesAfter(RangeResponse first, long revision) {
+    WatchCreateRequest.Builder changes =
+        WatchCreateRequest.newBuilder().setStartRevision(revision + 1);
+    if (first.getKvsCount() > 0) {
+      return changes.setKey(first.getKvs(0).getKey());
+    }
+    RangeRequest.Builder queue = LockCandidate.firstOf(name);
+    return changes.setKey(queue.getKey()).setRangeEnd(queue.getRangeEnd());
+  }
+
+  /** Sends versions of the leader's key. Their memory is released with the last response. */
+  private void send(
+      List<KeyValue> versions,
+      ResponseHeader header,
+      long termStart,
+      MemoryBudget.@Nullable Reservation memory) {
+    if (versions.isEmpty()) {
+      QueueWatch.release(memory);
+    }
+    for (int i = 0; i < versions.size(); i++) {
+      KeyValue version = versions.get(i);
+      long revision = Math.max(termStart, version.getModRevision());
+      LeaderResponse response =
+          LeaderResponse.newBuilder()
+              .setHeader(header.toBuilder().setRevision(revision))
+              .setKv(version)
+              .build();
+      sent = answers.send(response, i == versions.size() - 1 ? memory : null);
+    }
+  }
+
+  /** A period in which the election has one leader, or none. */
+  private final class Term {
+    private final QueueWatch watch;
+    private final boolean hasLeader;
+    private final long start;
+
+    /** The leader's key may be long, so it keeps its memory until the watch has counted it. */
+    private @Nullable ReservedResponse<RangeResponse> unannounced;
+
+    Term(ReservedResponse<RangeResponse> first, long start) {
+      this.start = start;
+      unannounced = first;
+      hasLeader = first.message().getKvsCount() > 0;
+      watch = new QueueWatch(locks, answers, this::onChange, answers::fail);
+    }
+
+    void announce() {
+      ReservedResponse<RangeResponse> first = unannounced;
+      if (first != null) {
+        unannounced = null;
+        send(first.message().getKvsList(), first.message().getHeader(), start, first.memory());
+      }
+    }
+
+    private CompletionStage<Void> onChange(
+        WatchResponse response, MemoryBudget.@Nullable Reservation memory) {
+      if (term != this) {
+        QueueWatch.release(memory);
+        return DONE;
+      }
+      announce();
+      List<KeyValue> proclaimed =
+          response.getEventsList().stream()
+              .takeWhile(event -> hasLeader && event.getType() == Event.EventType.PUT)
+              .map(Event::getKv)
+              .toList();
+      send(proclaimed, response.getHeader(), start, memory);
+      if (proclaimed.size() < response.getEventsCount()) {
+        beginTerm(response.getEvents(proclaimed.size()).getKv().getModRevision());
+      } else if (!response.getCancelReason().isEmpty()) {
+        beginTerm(CURRENT_REVISION); // The read fails if the client has lost its read permission.
+      } else if (response.getCanceled()) {
+        answers.fail(EtcdError.COMPACTED);
+      }
+      return sent;
     }
   }
 }

@@ -19,8 +19,13 @@ import synod.server.MemoryBudget;
  * loop.
  */
 final class QueueWatch implements RpcResponder<WatchResponse> {
+  /** Takes over a response and its memory, as {@link RpcResponder#send} does. */
+  interface Listener {
+    CompletionStage<Void> take(WatchResponse response, MemoryBudget.@Nullable Reservation memory);
+  }
+
   private final RpcResponder<?> call;
-  private final Consumer<WatchResponse> onChange;
+  private final Listener onChange;
   private final Consumer<Throwable> onFailure;
   private final CallHandler<WatchRequest> watch;
 
@@ -28,10 +33,7 @@ final class QueueWatch implements RpcResponder<WatchResponse> {
    * @param onChange receives each response that has events or cancels the watch
    */
   QueueWatch(
-      LockService locks,
-      RpcResponder<?> call,
-      Consumer<WatchResponse> onChange,
-      Consumer<Throwable> onFailure) {
+      LockService locks, RpcResponder<?> call, Listener onChange, Consumer<Throwable> onFailure) {
     this.call = call;
     this.onChange = onChange;
     this.onFailure = onFailure;
@@ -52,15 +54,29 @@ final class QueueWatch implements RpcResponder<WatchResponse> {
   @Override
   public CompletionStage<Void> send(
       WatchResponse answer, MemoryBudget.@Nullable Reservation memory) {
-    if (memory != null) {
-      memory.release();
-    }
     if (answer.getCancelReason().equals(EtcdError.TOO_MANY_REQUESTS.getMessage())) {
       fail(EtcdError.TOO_MANY_REQUESTS);
     } else if (answer.getEventsCount() > 0 || answer.getCanceled()) {
-      onChange.accept(answer);
+      return onChange.take(answer, memory);
     }
+    release(memory);
     return CallHandler.DONE;
+  }
+
+  static void release(MemoryBudget.@Nullable Reservation memory) {
+    if (memory != null) {
+      memory.release();
+    }
+  }
+
+  @Override
+  public long memoryFor(long bytes) {
+    return call.memoryFor(bytes);
+  }
+
+  @Override
+  public boolean isStalledFor(Duration time) {
+    return call.isStalledFor(time);
   }
 
   @Override
