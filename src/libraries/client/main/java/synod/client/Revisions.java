@@ -81,11 +81,7 @@ final class Revisions {
   private void askLater() {
     long rest;
     synchronized (this) {
-      if (isAsking) {
-        return;
-      }
-      waiters.removeIf(waiter -> waiter.end().isDone());
-      if (waiters.isEmpty()) {
+      if (isAsking || !hasWaiters()) {
         return;
       }
       isAsking = true;
@@ -98,10 +94,19 @@ final class Revisions {
     }
   }
 
+  private synchronized boolean hasWaiters() {
+    waiters.removeIf(waiter -> waiter.end().isDone());
+    return !waiters.isEmpty();
+  }
+
   private void ask() {
     Waiter first;
     long next;
     synchronized (this) {
+      if (!hasWaiters()) {
+        isAsking = false; // The waiters have left since this poll was scheduled.
+        return;
+      }
       askedAt = client.scheduler().nanoTime();
       first = waiters.get(0);
       next = known + 1;
