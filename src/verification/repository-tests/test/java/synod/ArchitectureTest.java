@@ -207,6 +207,24 @@ class ArchitectureTest {
               DescribedPredicate.describe(
                   "a stage runs in the common pool", ArchitectureTest::usesDefaultExecutor));
 
+  /** Akka's own stages run all their dependents in the common pool. */
+  @ArchTest
+  static final ArchRule aNodeUsesAkkasStagesInOnePlace =
+      noClasses()
+          .that()
+          .resideInAPackage("synod.node..")
+          .and()
+          .doNotHaveSimpleName("AkkaStages")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "Akka asks an actor or reports its termination",
+                  access ->
+                      access
+                          .getTarget()
+                          .getFullName()
+                          .matches("akka\\..*(AskPattern\\.|Patterns\\.|getWhenTerminated).*")));
+
   @ArchTest
   static final ArchRule storageUsesNoActor =
       usesOnly(

@@ -2,7 +2,6 @@ package synod.node;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -132,6 +131,8 @@ public record ActorAdmin(
 
   private <M, T> CompletionStage<T> ask(
       ActorRef<M> actor, Duration timeout, Function<ActorRef<T>, M> question) {
-    return AskPattern.ask(actor, question::apply, timeout, system.scheduler());
+    // The caller's work must not run inside the actor that replies.
+    return AkkaStages.ask(actor, question, timeout, system.scheduler())
+        .whenCompleteAsync((answer, failure) -> {}, system.executionContext());
   }
 }

@@ -2,7 +2,6 @@ package synod.node;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Scheduler;
-import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,11 +67,9 @@ final class ClusterQueries implements Requests.ClusterAnswers {
   private synchronized CompletableFuture<Outcome> poll() {
     if (latest.isDone()) {
       latest =
-          AskPattern.<MembersMessage, PollResult>ask(
+          AkkaStages.<MembersMessage, PollResult>ask(
                   membership, MembersMessage.Poll::new, POLL_TIMEOUT, scheduler)
-              // Without an executor, Scala's future may start a thread for each callback.
-              .handleAsync(
-                  (seen, failure) -> failure == null ? health(seen) : TIMED_OUT, Runnable::run)
+              .handle((seen, failure) -> failure == null ? health(seen) : TIMED_OUT)
               .toCompletableFuture();
     }
     return latest;

@@ -61,6 +61,6 @@ public final class NodeThreads {
         });
     shutdown.addTask(
         CoordinatedShutdown.PhaseServiceRequestsDone(), "finish client requests", () -> drained);
-    system.getWhenTerminated().whenComplete((done, cause) -> close.run());
+    AkkaStages.afterTermination(system, close);
   }
 }
