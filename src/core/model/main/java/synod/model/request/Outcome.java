@@ -50,5 +50,9 @@ public sealed interface Outcome {
   record Refused(Reason reason, String detail) implements Outcome {}
 
   /** The write may have been applied, or may still be applied later. */
-  record Unknown(String detail) implements Outcome {}
+  record Unknown(String detail) implements Outcome {
+    /** Another node may have the previous value, but no retry returns it after a compaction. */
+    public static final Unknown PREVIOUS_LOST =
+        new Unknown("the write was applied, but this node could not read its previous value");
+  }
 }

@@ -422,6 +422,19 @@ class ClientCoreTest {
   }
 
   @Test
+  void aWriteWhosePreviousValueIsLostEndsAtItsDeadline() {
+    cluster.client("n1");
+    execute(put("a"), ofMillis(100));
+    cluster.openSession("n1");
+    cluster.reply(new Reply(cluster.receive("n1").only().id(), Outcome.Unknown.PREVIOUS_LOST));
+    cluster.pass(ofMillis(100));
+    assertThat(outcome())
+        .isInstanceOfSatisfying(
+            Outcome.Unknown.class,
+            unknown -> assertThat(unknown.detail()).contains("previous value"));
+  }
+
+  @Test
   void readsAndUnsentWritesAreRefusedAtTheirDeadline() {
     cluster.client("n1");
     execute(put("a"), ofMillis(100));

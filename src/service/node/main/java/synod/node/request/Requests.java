@@ -347,7 +347,7 @@ public final class Requests {
     }
     return whole.isPresent()
         ? new Outcome.Written(whole.get(), written.slot())
-        : new Outcome.Unknown("the write was applied, but this node lacks its previous value");
+        : Outcome.Unknown.PREVIOUS_LOST;
   }
 
   /**

@@ -36,9 +36,6 @@ public final class Writes {
   /** Covers a previous value, its encoding, and a copy of the encoding. */
   private static final int COPIES_OF_A_VALUE = 3;
 
-  private static final Outcome PREVIOUS_LOST =
-      new Outcome.Unknown("the write was applied, but this node could not read its previous value");
-
   private final Requests requests;
   private final ReadViews views;
   private final ViewReader reader;
@@ -139,13 +136,13 @@ public final class Writes {
     }
     ReadView pinned = reservation.pin(written.slot());
     if (pinned == null) {
-      return respond.apply(PREVIOUS_LOST).now();
+      return respond.apply(Outcome.Unknown.PREVIOUS_LOST).now();
     }
     Function<ReadView, Outcome> read =
         view ->
             view.withPrevious(applied)
                 .<Outcome>map(whole -> new Outcome.Written(whole, written.slot()))
-                .orElse(PREVIOUS_LOST);
+                .orElse(Outcome.Unknown.PREVIOUS_LOST);
     return reader
         .send(
             pinned,
@@ -157,7 +154,7 @@ public final class Writes {
         .exceptionallyCompose(
             failure ->
                 Causes.unwrap(failure) instanceof ViewLostException
-                    ? respond.apply(PREVIOUS_LOST).now()
+                    ? respond.apply(Outcome.Unknown.PREVIOUS_LOST).now()
                     : CompletableFuture.failedFuture(failure));
   }
 

@@ -260,6 +260,10 @@ public final class Client {
     } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Reason.INVALID) {
 
       throw new SimulationFailure("valid requests are taken", "%s", refused.detail());
+    } else if (outcome.equals(Outcome.Unknown.PREVIOUS_LOST) && call.attempts >= maxAttempts) {
+      // Even a healed cluster cannot return a value that it has compacted.
+      call.mayTakeEffect = true;
+      giveUp();
     } else if (request == lastRequest) {
       call.mayTakeEffect |= outcome instanceof Outcome.Unknown;
       retryOrGiveUp();
