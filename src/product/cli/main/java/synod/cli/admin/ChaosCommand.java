@@ -16,6 +16,7 @@ import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
+import synod.cli.remote.PresentMembers.Target;
 import synod.concurrent.Poll;
 import synod.http.admin.ChaosOrder.Schedule;
 import synod.http.admin.LocalChaos;
@@ -53,7 +54,13 @@ public final class ChaosCommand {
     }
 
     final HttpAddress member(String name) {
-      return HttpAddress.named(name, PresentMembers.addresses(access()));
+      List<Target> nodes = PresentMembers.targets(access(), timeout());
+      for (Target node : nodes) {
+        if (node.address().name().equals(name) && node.problem().isPresent()) {
+          throw new CommandFailedException(name + ": " + node.problem().get());
+        }
+      }
+      return HttpAddress.named(name, nodes.stream().map(Target::address).toList());
     }
 
     final List<NodeAnswer<LocalChaos.Done>> order(

@@ -1,12 +1,15 @@
 package synod.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
+import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
+import synod.cli.remote.PresentMembers.Target;
 import synod.cli.remote.StoreCommand;
 
 /** Base class of the commands that send the same request to several nodes. */
@@ -19,14 +22,16 @@ abstract class EveryNodeCommand extends StoreCommand {
    */
   final <T extends Record> List<NodeAnswer<T>> askAll(
       String method, String target, @Nullable JsonNode body, Class<T> type) {
-    return NodeAnswers.ask(
-        access().nodes(),
-        PresentMembers.addresses(access()),
-        timeout(),
-        method,
-        target,
-        body,
-        type);
+    List<Target> nodes = PresentMembers.targets(access(), timeout());
+    List<HttpAddress> usable =
+        nodes.stream().filter(node -> node.problem().isEmpty()).map(Target::address).toList();
+    List<NodeAnswer<T>> answers =
+        new ArrayList<>(
+            NodeAnswers.ask(access().nodes(), usable, timeout(), method, target, body, type));
+    for (Target node : nodes) {
+      node.problem().ifPresent(why -> answers.add(new NodeAnswer<>(node.address(), why)));
+    }
+    return answers;
   }
 
   /** Prints a line for each node that failed, and returns the exit code. */

@@ -32,7 +32,7 @@ public final class NodeAnswers {
    */
   public record NodeAnswer<T>(
       HttpAddress node, Optional<T> body, JsonNode json, @Nullable String problem) {
-    NodeAnswer(HttpAddress node, String problem) {
+    public NodeAnswer(HttpAddress node, String problem) {
       this(node, Optional.empty(), NullNode.getInstance(), problem);
     }
 
@@ -57,7 +57,7 @@ public final class NodeAnswers {
       String target,
       @Nullable JsonNode body,
       Class<T> type) {
-    ExecutorService threads = Executors.newFixedThreadPool(nodes.size());
+    ExecutorService threads = Executors.newCachedThreadPool();
     try {
       List<CompletableFuture<NodeAnswer<T>>> asked = new ArrayList<>();
       for (HttpAddress node : nodes) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.http.live.StatusJson;
@@ -12,7 +13,8 @@ import synod.http.live.StatusJson.NodeJson;
 /**
  * Finds the current members, for commands that address all nodes. The cluster file may predate a
  * membership change or be the built-in default, so the nodes that it lists are queried for the
- * current members.
+ * current members. An address that only the cluster has named is used only if the same cluster
+ * answers there, because an address such as {@code localhost} may lead elsewhere from this machine.
  */
 public final class PresentMembers {
   /**
@@ -22,28 +24,52 @@ public final class PresentMembers {
 
   private PresentMembers() {}
 
-  /** Returns the addresses of the nodes that the user selected, or of all members by default. */
-  public static List<HttpAddress> addresses(ClusterAccess access) {
-    return access.isWholeCluster()
-        ? statuses(access, TIMEOUT).stream().map(NodeAnswer::node).toList()
-        : access.nodes().addresses();
+  /**
+   * A node that a command addresses.
+   *
+   * @param problem why the command must send nothing to the address
+   */
+  public record Target(HttpAddress address, Optional<String> problem) {}
+
+  /**
+   * Returns the nodes that the user selected, or all members by default.
+   *
+   * @param timeout how long to wait for a member whose address must be confirmed
+   */
+  public static List<Target> targets(ClusterAccess access, Duration timeout) {
+    List<HttpAddress> given = access.nodes().addresses();
+    if (!access.isWholeCluster()) {
+      return given.stream().map(node -> new Target(node, Optional.empty())).toList();
+    }
+    return members(access, ask(access, given, TIMEOUT), timeout).stream()
+        .map(
+            answer ->
+                new Target(
+                    answer.node(),
+                    given.contains(answer.node())
+                        ? Optional.empty()
+                        : Optional.ofNullable(answer.problem())))
+        .toList();
   }
 
-  /** Fetches the status of each node that {@link #addresses} returns. */
+  /** Fetches the status of each node that {@link #targets} returns. */
   public static List<NodeAnswer<StatusJson>> statuses(ClusterAccess access, Duration timeout) {
-    List<NodeAnswer<StatusJson>> answers = ask(access, access.nodes().addresses(), timeout);
-    Optional<StatusJson.Config> latest =
+    return members(access, ask(access, access.nodes().addresses(), timeout), timeout);
+  }
+
+  private static List<NodeAnswer<StatusJson>> members(
+      ClusterAccess access, List<NodeAnswer<StatusJson>> answers, Duration timeout) {
+    Optional<StatusJson> latest =
         answers.stream()
             .flatMap(answer -> answer.body().stream())
-            .map(StatusJson::config)
-            .filter(config -> !config.nodes().isEmpty())
-            .max(Comparator.comparingLong(StatusJson.Config::epoch));
+            .filter(status -> !status.config().nodes().isEmpty())
+            .max(Comparator.comparingLong(status -> status.config().epoch()));
     if (latest.isEmpty() || !access.isWholeCluster()) {
       return answers;
     }
     boolean tls = answers.get(0).node().tls();
     List<NodeAnswer<StatusJson>> present = new ArrayList<>();
-    for (NodeJson member : latest.get().nodes()) {
+    for (NodeJson member : latest.get().config().nodes()) {
       HttpAddress at =
           new HttpAddress(member.name(), member.host(), member.clientPort(), tls, true);
       present.add(
@@ -51,9 +77,24 @@ public final class PresentMembers {
               .filter(answer -> answer.node().name().equals(at.name()))
               .filter(answer -> answer.isOk() || answer.node().url().equals(at.url()))
               .findFirst()
-              .orElseGet(() -> ask(access, List.of(at), timeout).get(0)));
+              .orElseGet(() -> confirm(access, at, latest.get().cluster(), timeout)));
     }
     return present;
+  }
+
+  private static NodeAnswer<StatusJson> confirm(
+      ClusterAccess access, HttpAddress at, StatusJson.Cluster own, Duration timeout) {
+    NodeAnswer<StatusJson> answer = ask(access, List.of(at), timeout).get(0);
+    if (answer
+        .body()
+        .filter(status -> !Objects.equals(status.cluster().id(), own.id()))
+        .isEmpty()) {
+      return answer;
+    }
+    return new NodeAnswer<>(
+        at,
+        "the node at %s belongs to another cluster, or has not joined yet. Name the member's address with --http"
+            .formatted(at.url()));
   }
 
   private static List<NodeAnswer<StatusJson>> ask(
