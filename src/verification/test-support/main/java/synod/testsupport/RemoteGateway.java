@@ -8,8 +8,11 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,6 +34,14 @@ public final class RemoteGateway implements AutoCloseable {
 
   /** The ID of the cluster that the responses name. */
   public volatile String cluster = "fake";
+
+  /** Further headers of the responses. */
+  public volatile Map<String, String> headers = Map.of();
+
+  /** Replaces the responses after their requests have been executed; empty to send the replies. */
+  public volatile Optional<ErrorPage> error = Optional.empty();
+
+  public record ErrorPage(int status, String body) {}
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -94,6 +105,14 @@ public final class RemoteGateway implements AutoCloseable {
         replies.add(new Reply(request.id(), outcome));
       }
     }
+    Optional<ErrorPage> page = error;
+    if (page.isPresent()) {
+      exchange.sendResponseHeaders(page.get().status(), 0);
+      exchange.getResponseBody().write(page.get().body().getBytes(StandardCharsets.UTF_8));
+      exchange.close();
+      return;
+    }
+    headers.forEach(exchange.getResponseHeaders()::set);
     exchange.getResponseHeaders().set("Synod-Cluster", cluster);
     exchange.sendResponseHeaders(200, 0);
     OutputStream body = exchange.getResponseBody();

@@ -30,6 +30,11 @@ public final class Batch {
     whenUnserved.run();
   }
 
+  /** Records an error that is not a node's refusal, and so leaves the writes' outcomes unknown. */
+  void mayBeApplied() {
+    attempts.forEach(attempt -> attempt.call().mayBeApplied());
+  }
+
   void add(Call.Attempt attempt) {
     attempts.add(attempt);
   }

@@ -203,6 +203,14 @@ final class Call {
     return ended(attempt);
   }
 
+  /**
+   * Keeps this call from being reported as refused. A call that manages the session is exempt: an
+   * unused session expires, and the writes that wait for it have certainly not been sent.
+   */
+  void mayBeApplied() {
+    unknown |= !managesSession();
+  }
+
   private boolean ended(Attempt attempt) {
     if (attempt != current) {
       return false;

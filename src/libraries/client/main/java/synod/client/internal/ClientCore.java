@@ -250,7 +250,7 @@ public final class ClientCore {
    */
   void foreign(Batch batch, Node node, String why) {
     if (targets.areAllForeign(node)) {
-      rejected(batch, Reason.INVALID, "the server at " + node.name() + " " + why);
+      rejected(batch, node, Reason.INVALID, "the server at " + node.name() + " " + why);
     } else {
       finished(batch, true, "it " + why);
     }
@@ -259,7 +259,8 @@ public final class ClientCore {
   /**
    * Finishes a batch when no more replies will arrive. Called once per batch.
    *
-   * @param isRefused whether the unanswered requests were definitely not executed
+   * @param isRefused whether the unanswered requests were not executed, unless {@link
+   *     Batch#mayBeApplied} was called
    * @param why the reason for the missing replies
    */
   public void finished(Batch batch, boolean isRefused, String why) {
@@ -269,10 +270,11 @@ public final class ClientCore {
 
   /**
    * Like {@link #finished(Batch, boolean, String)}, for a batch that every node would refuse until
-   * the client's settings are corrected.
+   * the client's settings are corrected. A rejection names no cluster, so the client tries another
+   * node if the address may belong to an unrelated server.
    */
-  public void rejected(Batch batch, Reason reason, String why) {
-    finished(batch, new Outcome.Refused(reason, why));
+  void rejected(Batch batch, Node node, Reason reason, String why) {
+    finished(batch, new Outcome.Refused(targets.isKnown(node) ? reason : Reason.UNAVAILABLE, why));
   }
 
   private void finished(Batch batch, Outcome outcome) {

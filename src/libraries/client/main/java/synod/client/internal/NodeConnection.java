@@ -43,6 +43,7 @@ import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
 import synod.concurrent.Causes;
 import synod.model.Reason;
+import synod.model.request.HttpRefusals;
 
 /**
  * A connection to a node's HTTP server, which carries one batch at a time. Confined to the client's
@@ -256,21 +257,16 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       text = new StringBuilder();
       String cluster = head.headers().get(CLUSTER);
       if (cluster != null) {
-        if (!isAddressConfirmed && !worker.cluster().orElse(cluster).equals(cluster)) {
-          throw new IOException("another cluster answers at the last known address of its name");
-        }
-        worker.run(() -> worker.answeredBy(cluster));
-      }
-      String nodes = head.headers().get(NODES);
-      if (nodes != null && sent != null) {
-        ClientCore asked = sent.core();
-        worker.run(() -> asked.nodes(nodes(nodes)));
+        acceptCluster(cluster, head.headers().get(NODES));
       }
     }
     if (part instanceof HttpContent content && sent != null) {
       take(sent.core(), content.content());
     }
     if (part instanceof LastHttpContent) {
+      if (sent != null && !isLoggingIn && status != OK && !HttpRefusals.isRefusal(status, text)) {
+        sent.batch().mayBeApplied();
+      }
       boolean isUnsent = sent != null && (isLoggingIn ? hasToken() : isTokenRefused());
       if (isUnsent && !isLast) {
         write();
@@ -285,6 +281,26 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       if (answered != null) {
         worker.run(() -> answered(answered.core(), answered.batch(), isUnsent));
       }
+    }
+  }
+
+  /**
+   * Records the cluster that has answered, and its nodes. A new ID means a restored store only at
+   * an address that the application gave. An advertised address, such as {@code localhost}, may
+   * lead to an unrelated cluster from this machine.
+   */
+  private void acceptCluster(String cluster, @Nullable String nodes) throws IOException {
+    if (!worker.cluster().orElse(cluster).equals(cluster)) {
+      if (settings.nodes().stream().noneMatch(node::hasAddressOf)) {
+        throw new IOException("another cluster answers at its advertised address");
+      } else if (!isAddressConfirmed) {
+        throw new IOException("another cluster answers at the last known address of its name");
+      }
+    }
+    worker.run(() -> worker.answeredBy(cluster));
+    if (nodes != null && sent != null) {
+      ClientCore asked = sent.core();
+      worker.run(() -> asked.nodes(nodes(nodes)));
     }
   }
 
@@ -346,10 +362,16 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     } else if (isLoggingIn && status < SERVER_ERROR) {
       String user = login.get().user().name();
       asked.rejected(
-          answered, reason(), "node " + node.name() + " refuses user " + user + ": " + problem());
+          answered,
+          node,
+          reason(),
+          "node " + node.name() + " refuses user " + user + ": " + problem());
     } else if (REJECTIONS.contains(status)) {
       asked.rejected(
-          answered, reason(), "node " + node.name() + " answered " + status + ": " + problem());
+          answered,
+          node,
+          reason(),
+          "node " + node.name() + " answered " + status + ": " + problem());
     } else {
       asked.finished(answered, true, "it answered " + status + ": " + problem());
     }

@@ -132,6 +132,11 @@ final class NodeSelector {
     return heardAt.isEmpty() && foreign.containsAll(nodes);
   }
 
+  /** Whether the application gave a node's address, or the cluster has replied from it. */
+  boolean isKnown(Node node) {
+    return heardAt.containsKey(node) || given.stream().anyMatch(node::hasAddressOf);
+  }
+
   /** Whether a node has answered since this time. */
   boolean isHeardSince(Node node, long time) {
     Long last = heardAt.get(node);

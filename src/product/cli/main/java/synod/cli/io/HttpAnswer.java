@@ -12,10 +12,10 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.concurrent.Causes;
 import synod.http.io.ProblemJson;
 import synod.model.Reason;
+import synod.model.request.HttpRefusals;
 
 /** A complete HTTP response, with any status. */
 public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) {
-  private static final int OUTCOME_UNKNOWN = 504;
   private static final int QUOTA_EXCEEDED = 507;
 
   public boolean isOk() {
@@ -106,18 +106,26 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
   }
 
   /**
+   * Checks that the response to a write is either a success or a node's own refusal.
+   *
+   * @throws UnknownOutcomeException for any other response, such as a proxy's error
+   */
+  public void expectKnownOutcome() {
+    if (!isOk() && !HttpRefusals.isRefusal(status, text())) {
+      throw new UnknownOutcomeException("the write may or may not be applied: " + problem());
+    }
+  }
+
+  /**
    * Checks the response to a write, and returns its body if the write succeeded.
    *
    * @throws RefusedException if the write was definitely not applied
    * @throws UnknownOutcomeException if the write may have been applied
    */
   public <T extends Record> T expectWritten(Class<T> type) {
-    if (status == OUTCOME_UNKNOWN) {
-      throw new UnknownOutcomeException(problem());
-    } else if (status == QUOTA_EXCEEDED) {
+    expectKnownOutcome();
+    if (status == QUOTA_EXCEEDED) {
       throw new RefusedException(Reason.QUOTA_EXCEEDED, problem());
-    } else if (status >= 500) {
-      throw new UnknownOutcomeException("the write may or may not be applied: " + problem());
     }
     try {
       return expectOk().read(type);

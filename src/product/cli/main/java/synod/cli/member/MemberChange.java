@@ -13,7 +13,6 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.UsageException;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
-import synod.client.exception.UnknownOutcomeException;
 import synod.http.admin.MembersHandler.MembersJson;
 import synod.http.live.StatusJson.QuorumsJson;
 import synod.model.Reason;
@@ -22,7 +21,6 @@ import synod.model.Reason;
 abstract class MemberChange extends StoreCommand {
   private static final int CONFLICT = 409;
   private static final int LIST_HAS_CHANGED = 412;
-  private static final int UNKNOWN = 504;
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   @Option(
@@ -78,10 +76,8 @@ abstract class MemberChange extends StoreCommand {
           put(
               new MembersJson(
                   members.body().cluster(), members.epoch(), quorums, request.members()));
-      if (answer.status() == UNKNOWN) {
-        throw new UnknownOutcomeException(answer.problem());
-      } else if (answer.status() != CONFLICT && answer.status() != LIST_HAS_CHANGED) {
-        return MemberList.of(answer);
+      if (answer.status() != CONFLICT && answer.status() != LIST_HAS_CHANGED) {
+        return new MemberList(answer.expectWritten(MembersJson.class), answer.json());
       }
       waitBecause(answer.problem());
     }

@@ -20,10 +20,7 @@ record MemberList(MembersJson body, JsonNode json) {
   static final String TARGET = "/v1/members";
 
   static MemberList read(HttpNodes nodes, Duration timeout) {
-    return of(nodes.sendAny("GET", TARGET, timeout));
-  }
-
-  static MemberList of(HttpAnswer answer) {
+    HttpAnswer answer = nodes.sendAny("GET", TARGET, timeout);
     return new MemberList(answer.expect(MembersJson.class), answer.json());
   }
 

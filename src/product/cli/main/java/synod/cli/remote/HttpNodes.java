@@ -103,7 +103,8 @@ public final class HttpNodes {
    * @param target the path and optional query, to which the timeout is appended
    * @param request builds the request for a URL
    * @throws RefusedException if no node served the request in time
-   * @throws UnknownOutcomeException if a node may have received a write but didn't respond
+   * @throws UnknownOutcomeException if a node may have received a write, and has neither confirmed
+   *     nor refused it
    */
   public HttpAnswer askAny(
       boolean isWrite,
@@ -145,6 +146,9 @@ public final class HttpNodes {
             isWrite || turns.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
         try {
           HttpAnswer answer = ask(request.apply(node, limit), limit);
+          if (isWrite) {
+            answer.expectKnownOutcome();
+          }
           if (answer.status() != SERVICE_UNAVAILABLE) {
             return answer;
           }
@@ -192,7 +196,8 @@ public final class HttpNodes {
    *
    * @param target the path and optional query, to which the timeout is appended
    * @throws RefusedException if no node served the request in time
-   * @throws UnknownOutcomeException if a node may have received the write but didn't respond
+   * @throws UnknownOutcomeException if a node may have received the write, and has neither
+   *     confirmed nor refused it
    */
   public HttpAnswer write(String method, String target, Duration timeout) {
     return askAny(true, target, timeout, url -> Http.request(method, url, null));

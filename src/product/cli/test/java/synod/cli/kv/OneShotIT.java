@@ -276,6 +276,22 @@ class OneShotIT {
     assertThat(node.received).hasSize(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"408", "502", "503", "507"})
+  void aProxysErrorLeavesAWriteUnknownAndUnrepeated(int status) {
+    Reply members =
+        Reply.of(
+            MembersJson.class,
+            "{\"members\":[{\"name\":\"a\",\"kind\":\"voter\"},{\"name\":\"b\",\"kind\":\"voter\"}]}");
+    Reply error = Reply.json(status, "{\"detail\":\"no upstream\"}");
+    FakeNode proxy = node(request -> request.method().equals("GET") ? members : error);
+
+    assertThat(run("delete", "--prefix", "k")).isEqualTo(5);
+    assertThat(run("member", "add", "c", "--host", "c")).isEqualTo(5);
+
+    assertThat(proxy.received).extracting(Received::method).containsOnlyOnce("DELETE", "PUT");
+  }
+
   @Test
   void aFailedConditionNamesTheRevision() {
     gateway(written(new Result.ConditionFailed(9)));
@@ -781,6 +797,34 @@ class OneShotIT {
     assertThat(printed())
         .containsPattern("voter +fenced")
         .contains(": it is claimed", "1 of 2 acceptors vote", "\"synod health\" says what to do");
+  }
+
+  @Test
+  void clusterWideCommandsSpareAnotherClusterAtAMembersAddress() throws IOException {
+    FakeNode other =
+        node(Reply.of(StatusJson.class, "{\"ready\":true,\"cluster\":{\"id\":\"other\"}}"));
+    String status =
+        """
+        {"cluster":{"id":"own"},"config":{"nodes":[{"name":"n4","host":"127.0.0.1","clientPort":%d}]}}
+        """;
+    FakeNode own = node(Reply.of(StatusJson.class, status.formatted(other.port())));
+    String conf =
+        """
+        synod.cluster {
+          name = synod, acceptors = [n1], seed-nodes = [n1], quorum { phase1 = 1, phase2 = 1 }
+          nodes = [{ name = n1, host = 127.0.0.1, peer-port = 1, client-port = %d,
+            roles = [acceptor, proposer, learner, gateway] }]
+        }
+        """;
+    String file =
+        Files.writeString(directory.resolve("own.conf"), conf.formatted(own.port())).toString();
+
+    assertThat(runAsIs("status", "--cluster", file)).isOne();
+    assertThat(runAsIs("chaos", "off", "--cluster", file)).isOne();
+    assertThat(runAsIs("chaos", "restart", "acceptor", "on", "n4", "--cluster", file)).isOne();
+
+    assertThat(complaint()).contains("belongs to another cluster");
+    assertThat(other.received).extracting(Received::target).containsOnly("/v1/status");
   }
 
   @Test
