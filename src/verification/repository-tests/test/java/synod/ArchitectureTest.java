@@ -235,6 +235,7 @@ class ArchitectureTest {
           "synod.model..",
           "synod.membership..",
           "synod.concurrent..",
+          "com.sun.management",
           "org.rocksdb..",
           "com.google.protobuf..",
           "synod.etcd.messages..",
