@@ -42,7 +42,10 @@ public final class StateBuilder {
     keys = new KeyLoader(records, history, Leases.load(records, logTime));
   }
 
-  /** Adds a put or delete. Changes must be added in the order of their revisions. */
+  /**
+   * Adds a put or delete. Changes must be added in the order of their revisions, and an uncompacted
+   * revision should change each key only once.
+   */
   public void add(KeyChange change) {
     keys.add(change);
     commitIfLarge();

@@ -221,7 +221,10 @@ public final class Keys {
   /** Removes a tombstone, unless the key has since been recreated. */
   private void dropTombstone(KeyVersion tombstone) {
     byte[] key = tombstone.key();
-    if (requireNonNull(index.get(key)).modRevision() == tombstone.modRevision()) {
+    KeyVersion latest = requireNonNull(index.get(key));
+    // A history that release 2.1 or earlier imported may change a key twice in one revision.
+    if (latest.modRevision() == tombstone.modRevision()
+        && latest.position() == tombstone.position()) {
       byte[] encoded = tombstone.encode();
       records.delete(StoreKeys.key(key), encoded);
       index = index.remove(key);

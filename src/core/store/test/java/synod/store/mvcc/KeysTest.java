@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import synod.model.KeyChange;
 import synod.model.KeyRange;
+import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.KvLimits;
@@ -20,6 +22,8 @@ import synod.model.internal.Result;
 import synod.model.internal.Selection.Content;
 import synod.model.internal.SessionId;
 import synod.store.Replica;
+import synod.store.StateBuilder;
+import synod.store.backend.MemoryStore;
 
 class KeysTest {
   private static final int MIB = 1024 * 1024;
@@ -28,6 +32,44 @@ class KeysTest {
 
   private final Replica replica = new Replica();
   private final Replica.Client client = replica.client();
+
+  @Test
+  void aKeyThatAnImportedRevisionDeletesAndPutsSurvivesCompaction() {
+    MemoryStore store = new MemoryStore();
+    StateBuilder imported = new StateBuilder(store, 0, 0);
+    imported.add(new KeyChange(2, bytes("a"), bytes("old"), 2, 1, 0));
+    imported.add(KeyChange.deletion(3, bytes("a")));
+    imported.add(new KeyChange(3, bytes("a"), bytes("new"), 3, 1, 0));
+    imported.finish(1, 3, AccessControl.NONE);
+    Replica restored = new Replica(store);
+
+    restored.client().put("b", "1");
+    restored.client().apply(new Command.Compact(4));
+    restored.client().put("b", "2");
+
+    assertThat(restored.get("a")).isEqualTo(keyValue("a", "new", 3, 3, 1));
+    assertThat(restored.isSound(MIB)).isTrue();
+  }
+
+  @Test
+  void importedKeysMayLackTheirLeasesAndTheirEarlierVersions() {
+    MemoryStore store = new MemoryStore();
+    StateBuilder imported = new StateBuilder(store, 0, 0);
+    imported.add(KeyChange.deletion(2, bytes("absent")));
+    imported.add(new KeyChange(3, bytes("a"), bytes("1"), 2, 5, 7));
+    imported.add(new KeyChange(4, bytes("b"), bytes("1"), 4, 1, -7));
+    imported.finish(1, 4, AccessControl.NONE);
+    Replica restored = new Replica(store);
+    assertThat(restored.changes("", 2, 10)).hasSize(3);
+
+    restored.client().put("a", "2");
+    restored.client().delete("b");
+    restored.client().apply(new Command.Compact(6));
+    restored.client().delete("absent");
+
+    assertThat(restored.keys()).containsExactly(keyValue("a", "2", 2, 5, 6));
+    assertThat(restored.isSound(MIB)).isTrue();
+  }
 
   @Test
   void anIndexOfAnySizeIsBuiltFromItsKeysInOrder() {

@@ -5,9 +5,12 @@ import static java.util.Objects.requireNonNull;
 import static synod.storage.backup.BoltReader.require;
 
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import synod.log.Log;
 import synod.model.KeyChange;
 import synod.model.internal.AccessControl;
 import synod.storage.file.Sha256;
@@ -20,8 +23,27 @@ import synod.store.expiry.SessionRecords;
 /**
  * The result of reading and checking every record of a backup. The same code checks a backup and
  * loads it, so a backup that passes the check can be loaded.
+ *
+ * <p>A backup bypasses admission, so the import must ensure what the state machine assumes:
+ *
+ * <ul>
+ *   <li>The history has no gaps, and changes a key at most once per revision. Otherwise it is
+ *       compacted.
+ *   <li>Positions within a revision are consecutive, and each lease lists its keys. Both are
+ *       rebuilt.
+ *   <li>Keys are not empty. A keyless record only advances the revision.
+ *   <li>Records are ordered and bounded in size, revisions and versions are in range, and lease IDs
+ *       are positive and unique. Otherwise the file is refused.
+ *   <li>The TTLs of leases are within their limits. They are clamped.
+ *   <li>Users, roles and sessions are valid: see {@link EtcdAccess} and {@link SessionRecords}.
+ * </ul>
+ *
+ * <p>The state machine does not assume that a key's lease exists, or that a deleted key has an
+ * earlier version.
  */
 final class BackupContents {
+  private static final Log LOG = Log.of(BackupContents.class);
+
   private final BoltReader database;
   private final MessageDigest digest = Sha256.digest();
   private final String fingerprint;
@@ -40,6 +62,12 @@ final class BackupContents {
   private long changes;
   private long leases;
 
+  /** The hashes of the keys that the latest revision changes. A collision only costs history. */
+  private LongStream.Builder changedKeys = LongStream.builder();
+
+  /** The latest revision that changes a key more than once; 0 if there is none. */
+  private long lastRepeating;
+
   /**
    * Reads a backup.
    *
@@ -53,6 +81,8 @@ final class BackupContents {
     require(database.scan(EtcdSchema.META, this::readMeta), "it has no bucket meta");
     SchemaCheck.require(database, storageVersion);
     require(scan(EtcdSchema.KEYS, this::readChange), "it has no bucket key");
+    endRevision();
+    compactRepeatedChanges();
     scan(EtcdSchema.LEASES, this::readLease);
     // etcd preserves Synod's bucket but does not update it, so the bucket is stale once etcd has
     // used the file.
@@ -93,6 +123,9 @@ final class BackupContents {
 
   private void readChange(byte[] key, byte[] value) {
     long next = EtcdSchema.revision(key);
+    if (next > revision) {
+      endRevision();
+    }
     if (next > revision + 1) {
       // Treat a gap in the revisions as compacted, so that a watch cannot silently skip it.
       compacted = Math.max(compacted, next - 1);
@@ -102,8 +135,36 @@ final class BackupContents {
     if (change != null) {
       require(next > 1, "a key has a revision below 2");
       changes++;
+      changedKeys.add(RecordHash.of(change.key(), new byte[0]));
       if (state != null) {
         state.add(change);
+      }
+    }
+  }
+
+  private void endRevision() {
+    long[] hashes = changedKeys.build().toArray();
+    changedKeys = LongStream.builder();
+    Arrays.sort(hashes);
+    for (int i = 1; i < hashes.length; i++) {
+      if (hashes[i] == hashes[i - 1]) {
+        lastRepeating = revision;
+      }
+    }
+  }
+
+  /**
+   * etcd can delete and put a key in one revision. Watchers expect one change, and a compaction by
+   * release 2.1 would delete the key. The history therefore starts after such a revision, so that a
+   * watch fails instead of silently missing a change.
+   */
+  private void compactRepeatedChanges() {
+    if (lastRepeating > compacted) {
+      compacted = lastRepeating;
+      if (state == null) {
+        LOG.warn(
+            "revision {} of the backup changes a key twice, so a restore compacts the history up to that revision; all current keys are kept",
+            compacted);
       }
     }
   }

@@ -20,8 +20,8 @@ import synod.store.backend.OrderedStore;
 /**
  * A verified backup: a snapshot file written by Synod or by etcd 3.4 or later. An instance is
  * created only after the checksum and every record have been checked, so an invalid file never
- * causes a write. The file is read in bounded memory and is not kept open. Thread-safe; reading
- * blocks on disk I/O.
+ * causes a write. The file is read with memory only for the key hashes of one revision, and is not
+ * kept open. Thread-safe; reading blocks on disk I/O.
  */
 public final class BackupFile {
   /**

@@ -35,6 +35,7 @@ import synod.storage.snapshot.SnapshotException;
 import synod.store.Renumbering;
 import synod.store.Renumbering.Revisions;
 import synod.store.Replica;
+import synod.store.StateBuilder;
 import synod.store.backend.MemoryStore;
 
 /** A store that is restored from a backup has the backup's contents, and bad files are refused. */
@@ -88,6 +89,27 @@ class BackupTest {
       all.addAll(replica.changes("", from + all.size(), 100));
     }
     return all;
+  }
+
+  @Test
+  void theHistoryStartsAfterTheLastRevisionThatChangesAKeyTwice() throws IOException {
+    MemoryStore store = new MemoryStore();
+    StateBuilder old = new StateBuilder(store, 0, 0);
+    byte[] key = {'a'};
+    KeyChange recreated = new KeyChange(3, key, new byte[] {2}, 3, 1, 0);
+    KeyChange later = new KeyChange(4, new byte[] {'b'}, new byte[] {3}, 4, 1, 0);
+    old.add(new KeyChange(2, key, new byte[] {1}, 2, 1, 0));
+    old.add(KeyChange.deletion(3, key));
+    old.add(recreated);
+    old.add(later);
+    old.finish(1, 4, AccessControl.NONE);
+
+    Replica restored = restore(TestBackups.of(store));
+
+    assertThat(restored.machine.compacted()).isEqualTo(3);
+    assertThat(history(restored)).containsExactly(later);
+    assertThat(recreated.entry()).contains(restored.get("a"));
+    assertThat(restored.isSound(1 << 20)).isTrue();
   }
 
   @Test
