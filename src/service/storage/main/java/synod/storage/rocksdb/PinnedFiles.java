@@ -45,8 +45,19 @@ public final class PinnedFiles implements AutoCloseable {
   /**
    * Creates a separate database in an empty directory, by hard-linking the data files and copying
    * the manifest. The copy is durable only after it has been opened.
+   *
+   * @throws StorageFailure if the database was closed meanwhile. That ends the pin, and an
+   *     installed snapshot may have replaced the files, so a missing file is then not damage
    */
   public void copyTo(Path target) throws IOException {
+    try {
+      copyFilesTo(target);
+    } finally {
+      handle.run("copy", () -> {});
+    }
+  }
+
+  private void copyFilesTo(Path target) throws IOException {
     for (Path file : files.data()) {
       Files.createLink(target.resolve(file.getFileName()), file);
     }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.paxos.Snapshot;
 import synod.storage.Directories;
+import synod.storage.file.StorageFailure;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateNode;
 import synod.store.DamageMark;
@@ -104,6 +105,22 @@ class CheckpointsTest {
 
     assertThatThrownBy(() -> node.checkpoints.create(pinned)).isInstanceOf(SnapshotException.class);
     assertThat(node.checkpoints.newest()).isEmpty();
+  }
+
+  @Test
+  void filesThatAnInstalledSnapshotHasReplacedAreNotDamage() {
+    node.apply("a", "1");
+    PinnedFiles pinned = node.state.pin().get();
+    try (StateNode other = new StateNode(temporary.resolve("n2"), "id-1")) {
+      other.apply("b", "1");
+      Snapshot snapshot = other.checkpoint();
+      node.fetch(other.checkpoints, snapshot, 1000, Long.MAX_VALUE);
+      node.install(snapshot);
+    }
+
+    assertThatThrownBy(() -> node.checkpoints.create(pinned))
+        .isInstanceOf(SnapshotException.class)
+        .matches(failure -> !StorageFailure.isDamage(failure), "is not damage");
   }
 
   @Test
