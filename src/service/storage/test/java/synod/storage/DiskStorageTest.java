@@ -36,6 +36,31 @@ class DiskStorageTest {
   @TempDir Path directory;
 
   @Test
+  void aFailureToCloseOnePartStillReleasesTheDirectory() throws Exception {
+    DiskStorage source = opened("a");
+    new KvStateMachine(source.state()).apply(1, noOps(3));
+    Snapshot snapshot = taken(source);
+    byte[] part = source.snapshots().read(snapshot, 0, (int) snapshot.bytes() - 1).orElseThrow();
+    source.close();
+    DiskStorage target = opened("b");
+    CompletableFuture<Boolean> kept = new CompletableFuture<>();
+    target
+        .snapshots()
+        .keep(snapshot, 0, part, bytes -> kept.complete(true), reason -> kept.complete(false));
+    assertThat(kept.get(10, TimeUnit.SECONDS)).isTrue();
+
+    // An interrupted thread cannot sync the incomplete file.
+    Thread.currentThread().interrupt();
+    try {
+      assertThatThrownBy(target::close).hasMessageContaining("can't close");
+    } finally {
+      Thread.interrupted();
+    }
+
+    opened("b").close();
+  }
+
+  @Test
   void aSnapshotIncludesBufferedWritesAndReplacesAnOlderState() throws Exception {
     DiskStorage source = opened("a");
     DiskStorage target = opened("b");
