@@ -60,7 +60,7 @@ backup:
 restore:
   # The backup's path on its volume, such as synod-0/20260131T030000Z-CLUSTER.db.
   file: ""
-  # The claim with the file, if it is not the backup volume. Every member must be able to mount it.
+  # The claim with the file, if it is not the backup volume. Every member must be able to mount it and write to it.
   claim: ""
 
 # Needs the Prometheus Operator.

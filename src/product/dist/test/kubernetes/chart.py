@@ -5,6 +5,7 @@ The class Node stands in for the scheduler, the kubelet, the volume provisioner 
 import base64
 import json
 import os
+import re
 import shutil
 import subprocess
 import threading
@@ -103,6 +104,28 @@ class Node:
             pod.stop(kill=True)
 
 
+def check_restore_runs_once():
+    """Runs the init container's script on local directories, with `echo` in place of Synod."""
+    root = SCRATCH / "restore-once"
+
+    def install():
+        rendered = run("helm", "template", "synod", CHART, "--set=restore.file=a.db,restore.claim=old,tls.enabled=false")
+        script, installation = re.search(r'initContainers:.*?- \|\n(.*?) env:.*?INSTALLATION, value: "(\w+)"', rendered, re.S).groups()
+        script = re.sub(r"/(data|restore)\b", r"./\1", script).replace("exec synod", "echo")
+        variables = {**os.environ, "INSTALLATION": installation, "POD_NAME": "synod-0", "FILE": "a.db"}
+        return lambda: subprocess.run(["bash", "-c", script], cwd=root, env=variables, capture_output=True, text=True, check=False)
+
+    for volume in "data", "restore":
+        (root / volume).mkdir(parents=True)
+    start = install()
+    check("a.db" in start().stdout and "a.db" in start().stdout, "an interrupted restore is not repeated")
+    shutil.rmtree(root / "data")
+    (root / "data").mkdir()
+    refused = start()
+    check(refused.returncode == 1 and "has lost its volume" in refused.stderr, "the old backup is restored onto a lost volume")
+    check("a.db" in install()().stdout, "a new installation cannot restore the same file")
+
+
 class Release:
     def __init__(self, plane, node):
         self.api, self.node, self.written = plane.api, node, 0
@@ -126,6 +149,7 @@ class Release:
     def validate(self):
         step("validating variants of the chart, and the Spring example's manifest")
         run("helm", "lint", "--strict", CHART)
+        check_restore_runs_once()
         for values in (
             "replicas=1,tls.enabled=false,backup.enabled=true,backup.existingClaim=shared,restore.file=a.db,restore.claim=old",
             "replicas=5,storage.className=fast,backup.enabled=true,backup.className=slow,priorityClassName=high,nodeSelector.disk=ssd",

@@ -67,11 +67,27 @@ spec:
         - name: restore
           {{- include "synod.container" $ | nindent 10 }}
           # A member that has started has a subdirectory with its name. Until then, the restore may be repeated.
+          # Both volumes get a mark, so a mark that only the backup's volume has means that the data volume was lost.
           command:
             - bash
             - -c
-            - '[ -d "/data/$POD_NAME/$POD_NAME" ] || exec synod restore "/restore/$FILE" --data-dir "/data/$POD_NAME"'
+            - |
+              set -eu
+              if [ -d "/data/$POD_NAME/$POD_NAME" ]; then exit; fi
+              mark=".restored-$INSTALLATION-$POD_NAME"
+              if [ -e "/restore/$mark" ] && [ ! -e "/data/$mark" ]; then
+                echo "$POD_NAME has lost its volume since $FILE was restored, and does not restore that old backup again." \
+                  "If the other members have a quorum, upgrade the release with --set restore.file= and delete this pod." \
+                  "Otherwise restore the latest backup into a new installation." >&2
+                exit 1
+              fi
+              for volume in /data /restore; do
+                touch "$volume/$mark" || { echo "The restore cannot be recorded. Make the volume at $volume writable." >&2; exit 1; }
+                sync "$volume"
+              done
+              exec synod restore "/restore/$FILE" --data-dir "/data/$POD_NAME"
           env:
+            - { name: INSTALLATION, value: {{ randAlphaNum 16 | quote }} }
             - { name: FILE, value: {{ quote . }} }
             - name: POD_NAME
               valueFrom:
@@ -81,7 +97,7 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
-            - { name: {{ empty $.Values.restore.claim | ternary "backup" "restore" }}, mountPath: /restore, readOnly: true }
+            - { name: {{ empty $.Values.restore.claim | ternary "backup" "restore" }}, mountPath: /restore }
       {{- end }}
       containers:
         - name: synod
