@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,9 @@ import synod.akka.ClientActor;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
+import synod.concurrent.Causes;
 import synod.concurrent.Worker;
+import synod.log.Log;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
@@ -45,6 +48,7 @@ public final class ActorWorker implements Worker {
 
   private final CompletableFuture<ActorSystem<ClientActor.Command>> started;
   private final CompletionStage<?> stopped;
+  private final AtomicBoolean isClosing = new AtomicBoolean();
 
   public ActorWorker(ClientSettings settings) {
     started =
@@ -60,17 +64,22 @@ public final class ActorWorker implements Worker {
 
   @Override
   public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
-    execute(client -> InternalClient.operations(client).outcome(operation, timeout), whenDone);
+    execute(client -> InternalClient.operations(client).outcome(operation, timeout))
+        .exceptionally(
+            failure ->
+                new Outcome.Unknown("the client failed: " + Causes.message(Causes.unwrap(failure))))
+        .thenAccept(whenDone)
+        .whenComplete(ActorWorker::logFailure);
   }
 
   @Override
   public void onStoreReplaced(Runnable listener) {
     execute(
-        client -> {
-          InternalClient.operations(client).onStoreReplaced(listener);
-          return CompletableFuture.completedStage(true);
-        },
-        added -> {});
+            client -> {
+              InternalClient.operations(client).onStoreReplaced(listener);
+              return CompletableFuture.completedStage(true);
+            })
+        .whenComplete(ActorWorker::logFailure);
   }
 
   /** Waits for the actor system, so that no later operation can overtake the listener. */
@@ -78,32 +87,41 @@ public final class ActorWorker implements Worker {
   public void onAnswer(Consumer<String> listener) {
     started.join();
     execute(
-        client -> {
-          InternalClient.operations(client).onAnswer(listener);
-          return CompletableFuture.completedStage(true);
-        },
-        added -> {});
+            client -> {
+              InternalClient.operations(client).onAnswer(listener);
+              return CompletableFuture.completedStage(true);
+            })
+        .whenComplete(ActorWorker::logFailure);
   }
 
-  private <T> void execute(Function<SynodClient, CompletionStage<T>> task, Consumer<T> whenDone) {
-    started.thenAccept(
+  private <T> CompletionStage<T> execute(Function<SynodClient, CompletionStage<T>> task) {
+    return started.thenCompose(
         system ->
             AskPattern.<ClientActor.Command, T>askWithStatus(
                     system,
                     replyTo -> new ClientActor.Execute<>(task, replyTo),
                     LONGEST,
                     system.scheduler())
-                // Run the callback inline. Otherwise, on small machines, Scala's future would start
+                // Continue inline. Otherwise, on small machines, Scala's future would start
                 // a new thread for each reply.
-                .thenAcceptAsync(whenDone, Runnable::run));
+                .thenApplyAsync(reply -> reply, Runnable::run));
+  }
+
+  private static void logFailure(@Nullable Object result, @Nullable Throwable failure) {
+    if (failure != null) {
+      Log.of(ActorWorker.class).error("the console's client has failed", failure);
+    }
   }
 
   /** An actor that stops does not wait for its client, whose last notices could then be lost. */
   @Override
   public void close() {
-    execute(
-        client -> client.closeAsync().thenApply(closed -> new ClientActor.Close()),
-        close -> started.join().tell(close));
+    if (isClosing.getAndSet(true)) {
+      return;
+    }
+    execute(client -> client.closeAsync().thenApply(closed -> true))
+        .whenComplete(ActorWorker::logFailure)
+        .whenComplete((closed, failure) -> started.join().tell(new ClientActor.Close()));
   }
 
   @Override

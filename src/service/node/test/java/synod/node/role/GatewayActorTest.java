@@ -46,6 +46,27 @@ class GatewayActorTest {
       node.start(Role.GATEWAY, node.facts.wiring.gatewayActor(node.env));
 
   @Test
+  void aCallerThatThrowsDoesNotKeepAStoppingGatewayFromAnsweringTheOthers() {
+    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    List<CompletableFuture<Outcome>> reads =
+        List.of(new CompletableFuture<>(), new CompletableFuture<>());
+    for (CompletableFuture<Outcome> read : reads) {
+      queue.offer(
+          new Call(
+              new Request(0, GET, null, 60_000),
+              outcome -> {
+                read.complete(outcome);
+                throw new IllegalStateException("a faulty caller");
+              }));
+      next(leader, Message.ReadIndexRequest.class);
+    }
+
+    gateway.tell(new RoleMessage.Stop(Duration.ofSeconds(1)));
+
+    assertThat(reads).allSatisfy(read -> assertThat(read).succeedsWithin(TIMEOUT));
+  }
+
+  @Test
   void asksTheLeaderForAReadIndexAndReadsTheFirstViewThatHasIt() {
     KvStateMachine replica =
         new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
