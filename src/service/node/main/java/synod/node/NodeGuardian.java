@@ -134,7 +134,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   /**
-   * @param started completes when the actors have been spawned
+   * @param started completes when the actors have been spawned, or fails with the reason why they
+   *     could not be
    */
   static Behavior<Command> create(
       NodeWiring wiring,
@@ -147,8 +148,13 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  NodeGuardian guardian =
-                      new NodeGuardian(context, wiring, node, roles, core, peers);
+                  NodeGuardian guardian;
+                  try {
+                    guardian = new NodeGuardian(context, wiring, node, roles, core, peers);
+                  } catch (RuntimeException | Error e) {
+                    started.completeExceptionally(e);
+                    throw e;
+                  }
                   started.complete(
                       new Started(
                           guardian.requests,

@@ -27,6 +27,7 @@ class AgreementClusterIT {
         new TestCluster(directory, 3, "synod.compare-interval = 100 ms").startAll()) {
       putEverywhere(cluster);
       cluster.stop("n3");
+      cluster.expectDamage("n3");
       tamper(cluster.dataDirectory("n3"));
       cluster.configure("n3", "synod.auto-join = off");
       cluster.start("n3");
@@ -73,6 +74,7 @@ class AgreementClusterIT {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       putEverywhere(cluster);
       cluster.stop("n3");
+      cluster.expectDamage("n3");
       tamper(cluster.dataDirectory("n3"));
       cluster.start("n3");
       TestCluster.await(() -> !cluster.status("n3").live(), "n3 stops its learner");

@@ -50,6 +50,7 @@ class MemberStatesIT {
         data.identity().save(record(kind, cluster.config("n1")));
       }
       if (kind == MemberState.Kind.DAMAGED) {
+        cluster.expectDamage("n1");
         Files.writeString(
             cluster.dataDirectory("n1").resolve("state/CORRUPT"), "a bit has flipped");
       }

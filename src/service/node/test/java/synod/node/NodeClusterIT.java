@@ -1,6 +1,7 @@
 package synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorRef;
 import akka.actor.ActorSelection;
@@ -9,11 +10,13 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,7 @@ import synod.node.admin.ReplicaDigest;
 import synod.node.message.RoleMessage;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.storage.DiskStorage;
 import synod.store.log.CommandCodec;
 import synod.store.log.SessionCommand;
 
@@ -41,6 +45,32 @@ import synod.store.log.SessionCommand;
  */
 class NodeClusterIT {
   @TempDir Path directory;
+
+  @Test
+  void aStartWhoseActorsCannotBeSpawnedFailsAndReleasesTheDirectory() {
+    try (TestCluster cluster = new TestCluster(directory, 1, "")) {
+      Config broken = cluster.akkaConfig("n1").withoutPath("synod.loop-dispatcher");
+
+      assertThat(
+              CompletableFuture.supplyAsync(
+                  () -> Node.start(cluster.config("n1"), broken, event -> {})))
+          .failsWithin(TestCluster.TIMEOUT)
+          .withThrowableThat()
+          .withMessageContaining("loop-dispatcher");
+
+      new DiskStorage(cluster.config("n1").storage()).close();
+    }
+  }
+
+  @Test
+  void damageThatATestHasNotDeclaredFailsIt() throws Exception {
+    TestCluster cluster = new TestCluster(directory, 1, "").startAll();
+    cluster.stop("n1");
+    Files.writeString(cluster.dataDirectory("n1").resolve("state/CORRUPT"), "a bit has flipped");
+    cluster.start("n1");
+
+    assertThatThrownBy(cluster::close).hasMessageContaining("did not inject");
+  }
 
   @Test
   void anyNodeServesAndAllReplicasHoldTheSameState() throws Exception {

@@ -272,6 +272,7 @@ class SelfRepairClusterIT {
       try (Synod n3 = cluster.startSynod("n3")) {
         assertThat(n3.awaitReady(TestCluster.TIMEOUT)).isTrue();
         NodeApi damaged = n3.api();
+        cluster.expectDamage("n3");
         assertThat(Directories.flip(data.resolve("state"), ".*(sst|blob)", mark)).isPositive();
 
         assertThat(damaged.requests().submitAsNode(read, null, TestCluster.TIMEOUT))
@@ -307,6 +308,7 @@ class SelfRepairClusterIT {
       TestCluster.await(() -> cluster.members(victim).epoch() > 0, "the new disk begins an epoch");
       put(cluster, "n2", "a");
     }
+    cluster.expectDamage(victim);
     TestCluster.copy(live, intact);
     Path data = cluster.dataDirectory(victim);
     List<Path> files = new ArrayList<>(Directories.files(data.resolve("state"), ".*sst"));
@@ -330,6 +332,7 @@ class SelfRepairClusterIT {
 
   private static void damage(TestCluster cluster, Path file) throws Exception {
     cluster.stop("n3");
+    cluster.expectDamage("n3");
     Files.writeString(file, "damage");
   }
 

@@ -34,6 +34,7 @@ class SnapshotClusterIT {
         put(cluster, "before" + written++, 10);
       }
       cluster.stop("n3");
+      cluster.expectDamage("n3");
       TestCluster.delete(cluster.dataDirectory("n3").resolve("state"));
       TestCluster.delete(cluster.dataDirectory("n3").resolve("checkpoints"));
       put(cluster, "away", 10);
@@ -95,6 +96,7 @@ class SnapshotClusterIT {
       }
       cluster.stop("n2");
       cluster.stop("n1");
+      cluster.expectDamage("n1");
       // The checkpoints get their own files, so that only a transfer can find the damage.
       Path checkpoints = cluster.dataDirectory("n1").resolve("checkpoints");
       Directories.copy(Directories.copy(checkpoints, directory.resolve("copy")), checkpoints);

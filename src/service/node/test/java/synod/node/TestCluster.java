@@ -17,14 +17,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,6 +58,7 @@ import synod.node.message.MembersMessage;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaView;
 import synod.paxos.Role;
+import synod.storage.DamagedData;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -83,6 +87,11 @@ public final class TestCluster implements AutoCloseable {
   private final Map<String, Config> configs = new HashMap<>();
   private final Map<String, Node> running = new LinkedHashMap<>();
   private final List<Synod> replicas = new ArrayList<>();
+
+  /** The latest start of each node, even if it has stopped. Damage is remembered across starts. */
+  private final Map<String, Supplier<NodeApi>> latest = new HashMap<>();
+
+  private final Set<String> damagedByTest = new HashSet<>();
 
   /**
    * @param overrides HOCON settings that override the defaults
@@ -150,6 +159,10 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  Config akkaConfig(String name) {
+    return ConfigReader.akkaConfig(config, config(name));
+  }
+
   public NodeConfig config(String name) {
     return ConfigReader.read(config, name);
   }
@@ -199,6 +212,7 @@ public final class TestCluster implements AutoCloseable {
     Synod started =
         Synod.start(node, ConfigReader.akkaConfig(config, node), () -> List.of(endpoints));
     replicas.add(started);
+    latest.put(name, started::api);
     return started;
   }
 
@@ -217,6 +231,7 @@ public final class TestCluster implements AutoCloseable {
     NodeConfig node = ConfigReader.read(own, name);
     Node started = Node.start(node, ConfigReader.akkaConfig(own, node), listener, formatVersion);
     running.put(name, started);
+    latest.put(name, started::api);
     return started;
   }
 
@@ -435,6 +450,22 @@ public final class TestCluster implements AutoCloseable {
     return (ExtendedActorSystem) Adapter.toClassic(TestFacts.actors(node(name).api()).system());
   }
 
+  /** Declares that the test damages a node's data. Any other damage fails {@link #close}. */
+  void expectDamage(String name) {
+    damagedByTest.add(name);
+  }
+
+  /** A node repairs itself, so a test could otherwise pass although intact data was discarded. */
+  private void requireIntact(String name) {
+    Optional<String> damage = latest.get(name).get().monitor().damage();
+    if (damage.isPresent() || Files.exists(dataDirectory(name).resolve(DamagedData.PREFIX + 1))) {
+      throw new AssertionError(
+          name
+              + " has found damage that the test did not inject: "
+              + damage.orElse("it has moved its data aside"));
+    }
+  }
+
   @Override
   public void close() {
     List<Node> ending = List.copyOf(running.values());
@@ -444,5 +475,8 @@ public final class TestCluster implements AutoCloseable {
     replicas.forEach(Synod::awaitEnd);
     replicas.clear();
     ending.forEach(node -> node.whenTerminated().toCompletableFuture().join());
+    latest.keySet().stream()
+        .filter(name -> !damagedByTest.contains(name))
+        .forEach(this::requireIntact);
   }
 }

@@ -71,6 +71,7 @@ class UpgradeFromRelease1IT {
           () -> cluster.members("n1").nodes().contains(cluster.config("n3").self()),
           "the address of n3 is recorded");
       cluster.stop("n3");
+      cluster.expectDamage("n3");
       Path data = markAsOlderCopy("n3");
       String disk = Identity.read(data).membership().disk();
 
