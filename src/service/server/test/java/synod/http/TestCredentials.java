@@ -6,6 +6,7 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.maintenance.CredentialRenewal;
+import synod.storage.task.TaskFailures;
 
 /** Reads and renews the credentials of a node without starting it. */
 public final class TestCredentials {
@@ -20,6 +21,7 @@ public final class TestCredentials {
 
   /** Reloads the credentials, as a running node does every ten seconds. */
   public static void renew(NodeConfig.Security security) {
-    CredentialRenewal.checks(security, InstantSource.system()).forEach(Runnable::run);
+    CredentialRenewal.checks(security, new TaskFailures(), InstantSource.system())
+        .forEach(Runnable::run);
   }
 }

@@ -5,18 +5,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.node.config.NodeConfig;
 import synod.node.security.Expiry;
 import synod.node.state.NodeCondition;
+import synod.storage.task.MaintenanceTask;
+import synod.storage.task.TaskFailures;
 
 /**
  * Reloads certificates, CAs, revocation lists and tokens while the node runs. If a file is invalid,
- * its previous contents stay in use and each distinct error is logged once. A warning is logged
- * once a day for a certificate or CA that expires soon.
+ * its previous contents stay in use and each distinct error is logged once. The failure is also
+ * reported to {@link TaskFailures}. A warning is logged once a day for a certificate or CA that
+ * expires soon.
  */
 public final class CredentialRenewal {
   /** A certificate that expires within this time is due for renewal. */
@@ -34,8 +38,8 @@ public final class CredentialRenewal {
   private CredentialRenewal() {}
 
   /** Starts the periodic checks. */
-  public static void begin(FileTasks tasks, NodeConfig.Security security) {
-    checks(security, InstantSource.system())
+  public static void begin(FileTasks tasks, NodeConfig.Security security, TaskFailures failures) {
+    checks(security, failures, InstantSource.system())
         .forEach(check -> tasks.repeat("credentials", EVERY, check));
   }
 
@@ -43,13 +47,19 @@ public final class CredentialRenewal {
    * Returns the checks, each of which must be used by one thread at a time. They are separate so
    * that a certificate that hangs cannot delay the revocation of a token, for example.
    */
-  public static List<Runnable> checks(NodeConfig.Security security, InstantSource clock) {
+  public static List<Runnable> checks(
+      NodeConfig.Security security, TaskFailures failures, InstantSource clock) {
     List<Runnable> checks = new ArrayList<>();
-    security.tls().ifPresent(tls -> checks.add(new Reload(tls, tls::renew)));
+    Rejections rejections = new Rejections(failures);
+    security.tls().ifPresent(tls -> checks.add(new Reload(tls, tls::renew, rejections)));
     security
         .clientTls()
-        .ifPresent(tls -> tls.files().forEach(file -> checks.add(new Reload(file, file::renew))));
-    security.tokens().ifPresent(tokens -> checks.add(new Reload(tokens, tokens::renew)));
+        .ifPresent(
+            tls ->
+                tls.files().forEach(file -> checks.add(new Reload(file, file::renew, rejections))));
+    security
+        .tokens()
+        .ifPresent(tokens -> checks.add(new Reload(tokens, tokens::renew, rejections)));
     if (security.firstToExpire().isPresent()) {
       checks.add(new Reminder(security, clock));
     }
@@ -61,16 +71,39 @@ public final class CredentialRenewal {
     return now.plus(SOON).isAfter(expiry);
   }
 
+  /** Reports all files as one task, so that a valid file cannot hide an invalid one. */
+  private static final class Rejections {
+    private final TaskFailures failures;
+    private final Map<Reload, String> problems = new LinkedHashMap<>();
+
+    Rejections(TaskFailures failures) {
+      this.failures = failures;
+    }
+
+    synchronized void add(Reload reload, String problem) {
+      if (!problem.equals(problems.put(reload, problem))) {
+        LOG.warn("the previous version of a file stays in use: {}", problem);
+      }
+      failures.failed(MaintenanceTask.CREDENTIALS, String.join("; ", problems.values()));
+    }
+
+    synchronized void remove(Reload reload) {
+      problems.remove(reload);
+      if (problems.isEmpty()) {
+        failures.succeeded(MaintenanceTask.CREDENTIALS);
+      }
+    }
+  }
+
   private static final class Reload implements Runnable {
     private final Object name;
     private final Files files;
+    private final Rejections rejections;
 
-    /** The error of the last attempt; null if it succeeded. */
-    private @Nullable String problem;
-
-    Reload(Object name, Files files) {
+    Reload(Object name, Files files, Rejections rejections) {
       this.name = name;
       this.files = files;
+      this.rejections = rejections;
     }
 
     @Override
@@ -79,12 +112,9 @@ public final class CredentialRenewal {
         if (files.renew()) {
           LOG.info("{} was renewed and is in use from now on", name);
         }
-        problem = null;
+        rejections.remove(this);
       } catch (IOException e) {
-        if (!Causes.message(e).equals(problem)) {
-          problem = Causes.message(e);
-          LOG.warn("the previous version of a file stays in use: {}", problem);
-        }
+        rejections.add(this, Causes.message(e));
       }
     }
   }

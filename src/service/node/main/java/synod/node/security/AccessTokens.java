@@ -12,12 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import synod.log.Log;
 
 /**
  * The bearer tokens that a node accepts, with their permissions. Only hashes are stored, so that no
  * heap dump, log or message can reveal a token. Comparisons take constant time. Thread-safe.
  */
 public final class AccessTokens {
+  private static final Log LOG = Log.of(AccessTokens.class);
+
   /** RFC 6750 bearer token syntax, with a minimum length that prevents guessing. */
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]{16,500}={0,2}");
 
@@ -42,13 +45,18 @@ public final class AccessTokens {
 
   /**
    * Reads a tokens file. Each line has comma-separated permissions, a space and the token. Blank
-   * lines and lines that start with {@code #} are ignored.
+   * lines and lines that start with {@code #} are ignored. A file without tokens is valid and
+   * grants nothing, so that the last token can be revoked.
    *
    * @throws IOException if the file is unreadable or insecure, or a line is malformed; the message
    *     names the file and line, never a token
    */
   public static AccessTokens read(Path file) throws IOException {
-    return new AccessTokens(file, entries(file), true);
+    List<Entry> entries = entries(file);
+    if (entries.isEmpty()) {
+      LOG.warn("{} holds no token, so it grants nothing until you add one", file);
+    }
+    return new AccessTokens(file, entries, true);
   }
 
   /** Returns the same tokens, configured so that clients without a token are also served. */
@@ -85,10 +93,13 @@ public final class AccessTokens {
    * Returns a token for calling nodes that use this file: the first token with the wanted
    * permission, or else the file's first token.
    *
-   * @throws IOException as for {@link #read}
+   * @throws IOException as for {@link #read}, or if the file has no token
    */
   static String first(Path file, Permission wanted) throws IOException {
     List<Line> lines = lines(file);
+    if (lines.isEmpty()) {
+      throw new IOException(file + ": holds no token");
+    }
     return lines.stream()
         .filter(line -> line.permissions.contains(wanted))
         .findFirst()
@@ -109,9 +120,6 @@ public final class AccessTokens {
         }
         lines.add(line);
       }
-    }
-    if (lines.isEmpty()) {
-      throw new IOException(file + ": holds no token");
     }
     return lines;
   }

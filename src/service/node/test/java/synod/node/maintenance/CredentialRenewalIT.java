@@ -34,6 +34,8 @@ import synod.node.security.AllowedNames;
 import synod.node.security.ClientTls;
 import synod.node.security.Permission;
 import synod.node.security.Tls;
+import synod.storage.task.MaintenanceTask;
+import synod.storage.task.TaskFailures;
 import synod.testsupport.Certificates;
 
 /** Tests that a running node reloads renewed files and ignores invalid files. */
@@ -44,6 +46,7 @@ class CredentialRenewalIT {
   @TempDir private Path directory;
   private final Logger logger = (Logger) LoggerFactory.getLogger(CredentialRenewal.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final TaskFailures failures = new TaskFailures();
   private List<Runnable> checks;
   private Instant now;
 
@@ -96,10 +99,45 @@ class CredentialRenewalIT {
       // A renewal needs this lock.
       synchronized (tls.files().get(0)) {
         CredentialRenewal.begin(
-            tasks, new NodeConfig.Security(Optional.of(tls), Optional.of(tokens), false));
+            tasks, new NodeConfig.Security(Optional.of(tls), Optional.of(tokens), false), failures);
         TestCluster.await(() -> tokens.of(OLD).isEmpty(), "the token is revoked");
       }
     }
+  }
+
+  @Test
+  void theLastTokenCanBeRevokedAndTheFileIsStillValidAfterARestart() throws IOException {
+    Path file = tokensFile();
+    AccessTokens tokens = AccessTokens.read(file);
+    Files.writeString(file, "# nobody\n");
+
+    assertThat(tokens.renew()).isTrue();
+    assertThat(tokens.of(OLD)).isEmpty();
+    assertThat(AccessTokens.read(file).areRequired()).isTrue();
+  }
+
+  @Test
+  void aRejectedFileIsReportedBesideValidFilesUntilItIsCorrected() throws IOException {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    ClientTls tls =
+        new ClientTls(
+            Optional.empty(),
+            new ClientTls.Sources(lab.certificate("n1"), lab.key("n1"), null, null, false),
+            new ClientTls.Policy(false, Set.of(), List.of(), AllowedNames.ANY));
+    Path file = tokensFile();
+    var security =
+        new NodeConfig.Security(Optional.of(tls), Optional.of(AccessTokens.read(file)), false);
+    checks = CredentialRenewal.checks(security, failures, () -> now);
+
+    Files.writeString(file, "wirte " + NEW);
+    for (int i = 0; i < TaskFailures.REPEATED; i++) {
+      look(Instant.now());
+    }
+    assertThat(failures.repeated().get(MaintenanceTask.CREDENTIALS)).contains("tokens: line 1");
+
+    Files.writeString(file, "write " + NEW);
+    look(Instant.now());
+    assertThat(failures.repeated()).isEmpty();
   }
 
   @Test
@@ -108,7 +146,9 @@ class CredentialRenewalIT {
     AccessTokens tokens = AccessTokens.read(file);
     checks =
         CredentialRenewal.checks(
-            new NodeConfig.Security(Optional.empty(), Optional.of(tokens), false), () -> now);
+            new NodeConfig.Security(Optional.empty(), Optional.of(tokens), false),
+            failures,
+            () -> now);
 
     Files.writeString(file, "write " + NEW);
     look(Instant.now());
@@ -156,7 +196,7 @@ class CredentialRenewalIT {
     String extended = reissuedCa(lab, 3650);
     Files.writeString(lab.ca(), expiring + unrelated);
     NodeConfig.Security security = securityOf(lab);
-    checks = CredentialRenewal.checks(security, () -> now);
+    checks = CredentialRenewal.checks(security, failures, () -> now);
 
     look(Instant.now());
     assertThat(said(Level.WARN)).singleElement().asString().contains("ca.crt expires at");
@@ -201,7 +241,7 @@ class CredentialRenewalIT {
   @Test
   void aCertificateThatExpiresSoonIsLoggedOnceADay() throws IOException {
     NodeConfig.Security security = securityOf(Certificates.make(directory, "n1=127.0.0.1"));
-    checks = CredentialRenewal.checks(security, () -> now);
+    checks = CredentialRenewal.checks(security, failures, () -> now);
     Instant early = security.certificateExpiry().orElseThrow().minus(Duration.ofDays(31));
 
     look(early);

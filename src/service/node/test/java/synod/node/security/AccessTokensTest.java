@@ -70,7 +70,6 @@ class AccessTokensTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "''                                              | holds no token",
         "secret-secret-secret                            | line 1 must hold permissions and a token",
         "read secret-secret-secret twice                 | line 1 must hold permissions and a token",
         "owner secret-secret-secret                      | line 1: permissions are read, write, admin, chaos, members, backup and root",

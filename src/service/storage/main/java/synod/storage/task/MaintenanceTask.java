@@ -21,7 +21,10 @@ public enum MaintenanceTask {
   COMPACTION(
       "compact the history",
       "Check that the cluster accepts writes, and that this member is not overloaded."),
-  SCRUB("verify its stored records", "Check its disk and its limit on open files.");
+  SCRUB("verify its stored records", "Check its disk and its limit on open files."),
+  CREDENTIALS(
+      "reload its credentials",
+      "Correct the file. Its previous contents stay in use, so nothing in it has been revoked.");
 
   private final String work;
   private final String remedy;
