@@ -41,6 +41,12 @@ public final class KvLimits {
    */
   public static final int SESSION_WINDOW = 1024;
 
+  /**
+   * The sequence number that is reserved for closing a session. Because it is the highest possible
+   * value, such a request needs only the session ID and acknowledges all of the session's results.
+   */
+  public static final long CLOSING_SEQUENCE = Long.MAX_VALUE;
+
   private KvLimits() {}
 
   /** Describes why a command is invalid; empty if it is valid. */

@@ -1,6 +1,8 @@
 package synod.http.io;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import synod.model.internal.Command.Condition;
 
 /**
@@ -9,7 +11,31 @@ import synod.model.internal.Command.Condition;
  * If-None-Match: *}.
  */
 public final class Conditions {
+  /** The headers that {@link #ofWrite} evaluates. */
+  public static final Set<String> OF_WRITE = Set.of("If-Match", "If-None-Match");
+
+  private static final List<String> HEADERS =
+      List.of("If-Match", "If-None-Match", "If-Unmodified-Since");
+
   private Conditions() {}
+
+  /**
+   * Refuses a request with a condition that its handler would ignore. Any read may carry {@code
+   * If-None-Match}, because caches add it, and a full response is always safe.
+   *
+   * @param supported the conditional headers that the handler evaluates
+   */
+  public static void only(HttpRequest request, Set<String> supported) {
+    for (String header : HEADERS) {
+      boolean isRevalidation = request.isRead() && header.equals("If-None-Match");
+      if (request.header(header) != null && !supported.contains(header) && !isRevalidation) {
+        throw Problem.invalid(
+            "this request does not take the header "
+                + header
+                + ": for a conditional write, send If-Match or If-None-Match with a PUT or DELETE of one key");
+      }
+    }
+  }
 
   public static String tag(long revision) {
     return "\"" + revision + "\"";

@@ -14,6 +14,7 @@ import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
@@ -26,12 +27,6 @@ public final class SessionHandler {
 
   /** Memory needed per session in a list, including its JSON. */
   private static final int ENTRY_MEMORY = 1024;
-
-  /**
-   * The sequence number used to close a session. Because it is the highest possible value, the
-   * request needs only the session ID and acknowledges all of the session's results.
-   */
-  private static final long LAST_SEQUENCE = Long.MAX_VALUE;
 
   private final Reads reads;
   private final Writes writes;
@@ -123,7 +118,8 @@ public final class SessionHandler {
   }
 
   public CompletionStage<HttpResponse> close(HttpRequest request, RequestTarget target) {
-    Request.Stamp last = new Request.Stamp(id(target), LAST_SEQUENCE, LAST_SEQUENCE - 1);
+    Request.Stamp last =
+        new Request.Stamp(id(target), KvLimits.CLOSING_SEQUENCE, KvLimits.CLOSING_SEQUENCE - 1);
     return submit(request, target, new Command.CloseSession(), last);
   }
 

@@ -58,6 +58,23 @@ class KeyHttpIT {
     server.gateway.silent = false;
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "DELETE, /v1/kv?prefix=kept, If-Match",
+    "DELETE, /v1/kv?prefix=kept, If-None-Match",
+    "DELETE, /v1/kv/kept, If-Unmodified-Since",
+    "GET, /v1/kv/kept, If-Match",
+    "POST, /v1/sessions, If-Match",
+    "PUT, /v1/members, If-None-Match"
+  })
+  void aConditionThatWouldBeIgnoredIsRefused(String method, String path, String header) {
+    server.put("/v1/kv/kept", "v");
+
+    assertThat(server.send(method, path, "", header, "\"1\"").detail())
+        .startsWith("this request does not take the header " + header);
+    assertThat(server.get("/v1/kv/kept").text()).isEqualTo("v");
+  }
+
   @Test
   void aValueIsReadBackWithItsRevisions() {
     Answer first = server.put("/v1/kv/greeting", "hello");
