@@ -9,6 +9,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.http.ServerFixture.Answer;
+import synod.model.Reason;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.node.security.AccessTokens;
 
@@ -157,6 +167,27 @@ class AuthorizationHttpIT {
     assertThat(answer.problem()).isEqualTo("forbidden");
     assertThat(answer.detail()).contains("permission write").doesNotContain(READ);
     assertThat(answer.header("WWW-Authenticate")).contains("insufficient_scope");
+  }
+
+  @Test
+  void aForbiddenWriteDoesNotFailTheReadsOfItsBatch() {
+    byte[] key = {1};
+    Operation read = new Operation.StaleRead(new Query.Get(key), 0);
+    Operation write = new Operation.Write(new Command.Delete(key, Command.Condition.NONE, false));
+    byte[] batch =
+        ClientCodec.encodeRequests(
+            List.of(new Request(1, write, null, 5_000), new Request(2, read, null, 5_000)));
+
+    Answer answer =
+        server.send("POST", "/v1/batch", BodyPublishers.ofByteArray(batch), bearer(READ));
+
+    assertThat(answer.status()).isEqualTo(200);
+    byte[] framed = answer.bytes();
+    List<Reply> replies =
+        ClientCodec.decodeReplies(Arrays.copyOfRange(framed, Integer.BYTES, framed.length));
+    assertThat(((Outcome.Refused) replies.get(0).outcome()).reason())
+        .isEqualTo(Reason.PERMISSION_DENIED);
+    assertThat(replies.get(1).outcome()).isInstanceOf(Outcome.Answered.class);
   }
 
   @Test

@@ -78,7 +78,9 @@ public final class HttpResponse {
   /** Ends the response's stream, if it has one, as soon as the given condition becomes false. */
   public HttpResponse guardedBy(BooleanSupplier isAllowed) {
     if (stream != null) {
-      stream = new AuthorizedStream(stream, isAllowed, length != UNKNOWN);
+      stream =
+          new AuthorizedStream(
+              stream, isAllowed, EventStreams.TYPE.equals(headers.get("Content-Type")));
     }
     return this;
   }
