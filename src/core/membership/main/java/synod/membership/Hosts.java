@@ -25,6 +25,14 @@ public final class Hosts {
     return bracketed(host) + ":" + port;
   }
 
+  /** Extends the refusal of a host or URL by the reason, if that is an underscore. */
+  public static String explained(String refusal, String host) {
+    return host.contains("_")
+        ? refusal
+            + ". Java's URLs allow no underscore in a host name, so use an alias without one, or the IP address"
+        : refusal;
+  }
+
   /** Whether the host name or address is valid in URLs and Akka addresses. Does no DNS lookup. */
   public static boolean isValid(String host) {
     try {

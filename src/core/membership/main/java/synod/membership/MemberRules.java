@@ -63,7 +63,8 @@ public final class MemberRules {
         report.accept("name", "two nodes are named " + node.name());
       }
       if (!Hosts.isValid(node.host())) {
-        report.accept("host", "\"" + node.host() + "\" is not a valid host");
+        report.accept(
+            "host", Hosts.explained("\"" + node.host() + "\" is not a valid host", node.host()));
       }
       checkPorts(node, uses, report);
       checkRoles(node, report);

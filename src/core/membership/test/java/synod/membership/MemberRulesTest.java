@@ -34,7 +34,7 @@ class MemberRulesTest {
     Member odd = new Member("n1", "a_b:1", 0, 65536, new Member.EtcdPort(-1, true), ALL);
     assertThat(MemberRules.problems(List.of(odd)))
         .containsExactly(
-            "\"a_b:1\" is not a valid host",
+            "\"a_b:1\" is not a valid host. Java's URLs allow no underscore in a host name, so use an alias without one, or the IP address",
             "n1 has the invalid port 0",
             "n1 has the invalid port 65536",
             "n1 has the invalid port -1");

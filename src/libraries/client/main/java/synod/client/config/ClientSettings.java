@@ -58,7 +58,14 @@ public final class ClientSettings {
     public Node {
       Objects.requireNonNull(name, "name");
       host = Objects.requireNonNull(host, "host").replaceAll("^\\[(.*)]$", "$1");
-      require(isHost(host), "the host of node " + name + " can't be \"" + host + "\"");
+      require(
+          isHost(host),
+          "the host of node "
+              + name
+              + " can't be \""
+              + host
+              + "\""
+              + (host.contains("_") ? ": Java's URLs allow no underscore in a host name" : ""));
       require(port > 0 && port < 65536, "the port of node " + name + " is " + port);
     }
 

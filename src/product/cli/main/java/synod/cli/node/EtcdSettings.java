@@ -139,7 +139,9 @@ final class EtcdSettings {
       // Fall through to the error below, which is more helpful than the parser's message.
     }
     throw new CommandFailedException(
-        "--" + flag + ": " + text + " must be like http://HOST:PORT or https://HOST:PORT");
+        Hosts.explained(
+            "--" + flag + ": " + text + " must be like http://HOST:PORT or https://HOST:PORT",
+            text));
   }
 
   private URI withFreePort(String flag, URI url) {

@@ -44,7 +44,7 @@ public record HttpAddress(String name, String host, int port, boolean tls, boole
     String wrong =
         option + " takes HOST:PORT or a URL, as in " + scheme + "://127.0.0.1:8081, not " + value;
     if (!parts.matches() || (parts.group("scheme") == null && parts.group("port") == null)) {
-      throw new UsageException(wrong);
+      throw new UsageException(Hosts.explained(wrong, value));
     }
     if (parts.group("scheme") != null && !parts.group("scheme").equalsIgnoreCase(scheme)) {
       String fault =
@@ -59,7 +59,7 @@ public record HttpAddress(String name, String host, int port, boolean tls, boole
       ClientSettings.Node node = ClientSettings.Node.at(name, name);
       return new HttpAddress(name, node.host(), node.port(), tls, true);
     } catch (IllegalArgumentException e) {
-      throw new UsageException(wrong);
+      throw new UsageException(Hosts.explained(wrong, value));
     }
   }
 

@@ -101,7 +101,7 @@ final class Settings {
   String host(String path) {
     String host = read(path, Config::getString, "", HOST);
     if (valid(path) && !Hosts.isValid(Hosts.bare(host))) {
-      problem(path, "\"" + host + "\" must be " + HOST);
+      problem(path, Hosts.explained("\"" + host + "\" must be " + HOST, host));
     }
     return Hosts.bare(host);
   }
