@@ -102,7 +102,17 @@ final class LineRunner {
   }
 
   private int execute(CommandLine command, List<String> arguments) {
-    StringWriter errors = new StringWriter();
+    StringWriter errors =
+        new StringWriter() {
+          /** Shows each message at once, because a command may report progress and then wait. */
+          @Override
+          public void flush() {
+            if (!getBuffer().isEmpty()) {
+              complain.accept(toString().stripTrailing());
+              getBuffer().setLength(0);
+            }
+          }
+        };
     int exitCode =
         command
             .setErr(Launcher.CURRENT.adapting(new PrintWriter(errors)))
@@ -110,9 +120,7 @@ final class LineRunner {
             .setParameterExceptionHandler(LineRunner::explain)
             .setExecutionExceptionHandler(new Failures())
             .execute(arguments.toArray(String[]::new));
-    if (!errors.toString().isEmpty()) {
-      complain.accept(errors.toString().stripTrailing());
-    }
+    errors.flush();
     return exitCode;
   }
 

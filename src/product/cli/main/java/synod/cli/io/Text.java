@@ -1,12 +1,18 @@
 package synod.cli.io;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import synod.http.io.PercentEncoding;
 
 /** Converts between bytes and readable text. */
 public final class Text {
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(x\\p{XDigit}{2}|[ntr\\\\]|)");
+
   private Text() {}
 
   public static byte[] utf8(String text) {
@@ -27,15 +33,16 @@ public final class Text {
     StringBuilder shown = new StringBuilder();
     if (text == null) {
       for (byte b : bytes) {
-        appendPrintable(shown, b >= 0 ? b : 0x80, b);
+        appendPrintable(shown, b >= 0 ? b : 0x80, new byte[] {b});
       }
     } else {
-      text.codePoints().forEach(point -> appendPrintable(shown, point, point));
+      text.codePoints()
+          .forEach(point -> appendPrintable(shown, point, utf8(Character.toString(point))));
     }
     return shown.toString();
   }
 
-  private static void appendPrintable(StringBuilder shown, int point, int value) {
+  private static void appendPrintable(StringBuilder shown, int point, byte[] encoded) {
     switch (point) {
       case '\n' -> shown.append("\\n");
       case '\t' -> shown.append("\\t");
@@ -43,12 +50,45 @@ public final class Text {
       case '\\' -> shown.append("\\\\");
       default -> {
         if (Character.isISOControl(point)) {
-          shown.append("\\x%02x".formatted(value & 255));
+          shown.append(HexFormat.of().withPrefix("\\x").formatHex(encoded));
         } else {
           shown.appendCodePoint(point);
         }
       }
     }
+  }
+
+  /**
+   * Reverses {@link #printable}.
+   *
+   * @param option the source of the text, for the error message
+   * @throws UsageException if a backslash begins no escape
+   */
+  public static byte[] unescaped(String option, String text) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    Matcher escape = ESCAPE.matcher(text);
+    int at = 0;
+    for (; escape.find(); at = escape.end()) {
+      bytes.writeBytes(utf8(text.substring(at, escape.start())));
+      bytes.write(
+          switch (escape.group(1)) {
+            case "n" -> '\n';
+            case "t" -> '\t';
+            case "r" -> '\r';
+            case "\\" -> '\\';
+            case "" ->
+                throw new UsageException(
+                    option + " has an unknown escape. Write a backslash as \\\\");
+            default -> HexFormat.fromHexDigits(escape.group(1).substring(1));
+          });
+    }
+    bytes.writeBytes(utf8(text.substring(at)));
+    return bytes.toByteArray();
+  }
+
+  /** Like {@link #printable}, but quoted as one word for both a shell and the console. */
+  public static String printableWord(byte[] bytes) {
+    return quoted(printable(bytes).replace("'", "\\x27"));
   }
 
   /** Percent-encodes text for the path or query of a URL. */
@@ -72,7 +112,10 @@ public final class Text {
 
   /** Returns a path as a user must type it into a shell. */
   public static String shellWord(Path path) {
-    String text = path.toString();
+    return quoted(path.toString());
+  }
+
+  private static String quoted(String text) {
     return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

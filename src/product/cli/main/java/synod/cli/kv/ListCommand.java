@@ -46,7 +46,7 @@ public final class ListCommand extends StoreCommand {
       names = "--after",
       paramLabel = "KEY",
       defaultValue = "",
-      description = "Start after this key, to get the next page.")
+      description = "Start after this key, escaped as in the output, to get the next page.")
   private String after;
 
   @Option(
@@ -94,7 +94,7 @@ public final class ListCommand extends StoreCommand {
     }
     if (page.isTruncated()) {
       KeyValue last = page.entries().get(page.entries().size() - 1);
-      say("more keys follow: --after " + Text.printable(last.key()));
+      say("more keys follow: --after " + Text.printableWord(last.key()));
     }
     return ExitCode.OK;
   }
@@ -108,7 +108,7 @@ public final class ListCommand extends StoreCommand {
     }
     Content content = count ? Content.COUNT : keysOnly ? Content.KEYS : Content.ALL;
     long at = revision == null ? Query.Range.PRESENT : revision;
-    return Query.Range.page(range(), Text.utf8(after), limit, content, at);
+    return Query.Range.page(range(), Text.unescaped("--after", after), limit, content, at);
   }
 
   private KeyRange range() {

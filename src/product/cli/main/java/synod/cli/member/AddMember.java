@@ -39,6 +39,11 @@ final class AddMember extends MemberChange {
             .filter(each -> each.label().equals(kind == null ? "voter" : kind))
             .findFirst()
             .orElseThrow(() -> new UsageException("--kind must be voter or replica, not " + kind));
+    // A new voter gets its vote in a later change, which resets the quorums to majorities.
+    if (hasQuorumSizes() && (wanted == Member.Kind.VOTER || members().find(name).isPresent())) {
+      throw new UsageException(
+          "member add takes --phase1 and --phase2 only for a new replica. Add the node with --kind replica, and then give the sizes to member promote");
+    }
     MemberList members = add(name, MemberEntry.rolesOf(wanted), address);
     Member.Kind actual = members.require(name).kind();
     if (kind != null && actual != wanted) {
@@ -49,6 +54,9 @@ final class AddMember extends MemberChange {
               + " already. To change its kind, use member promote, or remove it first");
     }
     explain(members, name);
+    if (wantsJson()) {
+      streams().line(members.json().toString());
+    }
     return ExitCode.OK;
   }
 }

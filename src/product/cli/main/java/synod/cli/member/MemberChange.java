@@ -51,6 +51,10 @@ abstract class MemberChange extends StoreCommand {
   /** The most recently printed reason for waiting. */
   private String said = "";
 
+  final boolean hasQuorumSizes() {
+    return phase1 != null || phase2 != null;
+  }
+
   final MemberList members() {
     return MemberList.read(access().nodes(), timeout());
   }
@@ -141,10 +145,29 @@ abstract class MemberChange extends StoreCommand {
         });
   }
 
-  /** Prints how to start a new member. */
+  /**
+   * Prints how to start a new member. With {@code --json}, standard output is left to the result.
+   */
   final void explain(MemberList members, String name) {
+    if (wantsJson()) {
+      say(
+          "To print the cluster.conf of "
+              + name
+              + ", run \"synod member add "
+              + name
+              + "\" without --json.");
+      return;
+    }
     say("Start " + name + " with this cluster.conf, or with these members in --initial-cluster:");
     streams().line(members.clusterConf(name, members()));
+  }
+
+  /** Ends a command whose nodes have left already or are mistyped, which looks the same. */
+  final int absent(MemberList members, String names) {
+    say(
+        "nothing was changed. Unless you are repeating this command, check the spelling of "
+            + names);
+    return done(members, "no member is named " + names);
   }
 
   /** Prints the result of a change. */

@@ -17,8 +17,10 @@ final class RemoveMembers extends MemberChange {
     MemberList members = members();
     String leaving = String.join(", ", names);
     if (!hasAny(members)) {
-      return done(members, "no member is named " + leaving);
+      return absent(members, leaving);
     }
+    // The nodes leave in one change, so a repeated command finds either all of them or none.
+    names.forEach(members::require);
     return done(change(this::remove), leaving + " may be switched off");
   }
 

@@ -43,7 +43,7 @@ final class ReplaceMember extends MemberChange {
   private int replaceWith(String name) {
     MemberList members = members();
     if (members.find(old).isEmpty() && members.find(name).isPresent()) {
-      return done(members, name + " has taken the place of " + old + " already");
+      return absent(members, old);
     }
     MemberEntry leaving = members.require(old);
     if (members.find(name).isEmpty()) {

@@ -39,6 +39,7 @@ import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.remote.ClusterAccess;
 import synod.concurrent.Poll;
+import synod.http.admin.MembersHandler.MembersJson;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -375,6 +376,24 @@ class ConsoleIT {
       released.countDown();
     }
     assertThat(printed()).contains("cancelled: the write may or may not be applied", "still here");
+  }
+
+  @Test
+  void progressIsShownBeforeTheCommandEnds() {
+    String list = "{\"cluster\":\"c\",\"members\":[{\"name\":\"a\",\"kind\":\"voter\"}]}";
+    FakeNode node = open(new FakeNode(request -> FakeNode.Reply.of(MembersJson.class, list)));
+    List<Integer> requestsAtMessage = new ArrayList<>();
+    try (ClusterAccess access = http(node)) {
+      new LineRunner(
+              access,
+              new Streams(null, out, Streams.Format.LINES),
+              message -> requestsAtMessage.add(node.received.size()),
+              List::of,
+              CommandLine.Help::commandList)
+          .run(List.of("member", "add", "a"));
+    }
+    // The command announces the file, and then asks for the members' ports.
+    assertThat(requestsAtMessage).containsExactly(node.received.size() - 1);
   }
 
   @Test

@@ -199,6 +199,11 @@ class OneNodeStoreIT {
         .contains("witnesses were removed");
     assertThat(run("member", "add", "n3", "--kind", "replica").err())
         .contains("n3 is a voter already");
+    assertThat(run("member", "add", "n3", "--json").out()).startsWith("{").hasLineCount(1);
+    assertThat(run("member add n9 --host 127.0.0.9 --phase1 1 --phase2 1".split(" ")).err())
+        .contains("only for a new replica");
+    assertThat(run("member", "remove", "n3", "typo").err()).contains("typo is not a member");
+    assertThat(run("member", "replace", "typo", "n1").err()).contains("nothing was changed");
     assertThat(run("member", "remove", "n3").exitCode()).isZero();
 
     Ended tooEarly = run("member", "promote", "n2", "--wait", "1ms");

@@ -501,9 +501,9 @@ class OneShotIT {
             new KeyValue(utf8("a"), utf8("1"), 1, 1, 1, 0),
             new KeyValue(utf8("b\n"), new byte[] {-1}, 2, 2, 1, 0));
     FakeNode node = gateway(answered(new Query.RangeAnswer(entries, true, 3, null, 9, 9)));
-    assertThat(run("list", "p q", "--limit", "2", "--after", "x/y")).isZero();
+    assertThat(run("list", "p q", "--limit", "2", "--after", "x\\x2fy")).isZero();
     assertThat(printed()).isEqualTo("a\t1\nb\\n\t\\xff\n");
-    assertThat(complaint()).isEqualTo("synod: more keys follow: --after b\\n\n");
+    assertThat(complaint()).isEqualTo("synod: more keys follow: --after 'b\\n'\n");
     assertThat(((Operation.LinearizableRead) node.operations().get(0)).query())
         .usingRecursiveComparison()
         .isEqualTo(
