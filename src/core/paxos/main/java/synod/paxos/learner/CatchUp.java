@@ -1,7 +1,5 @@
 package synod.paxos.learner;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,8 +50,7 @@ final class CatchUp {
   /** The highest slot whose value was dropped for lack of room. It will not be pushed again. */
   private long droppedUpTo;
 
-  /** When the fetch in flight times out; 0 if there is none. */
-  private long fetchDeadline;
+  private State state = new Idle();
 
   /**
    * The last slot of the latest response. More parts are expected while this slot is above {@code
@@ -74,11 +71,23 @@ final class CatchUp {
   /** When the next slot was first found missing; 0 if it is not missing. */
   private long missingSince;
 
-  /** Null unless a snapshot is being fetched. */
-  private @Nullable SnapshotTransfer transfer;
-
   /** The peer that last supplied values or a snapshot, and when it did; null if none has. */
   private @Nullable Supply supply;
+
+  /** What the learner waits for. Only an idle learner sends a new request. */
+  private sealed interface State {}
+
+  /** No request is unanswered, although parts of the latest response may still arrive. */
+  private record Idle() implements State {}
+
+  /** The current source has been asked for values. */
+  private record Asking(long deadline) implements State {}
+
+  /** A snapshot is being fetched or installed. */
+  private record Downloading(SnapshotTransfer transfer) implements State {}
+
+  /** A download has failed, and the next source is asked after a pause. */
+  private record Pausing(long until) implements State {}
 
   private record Supply(String peer, long time) {}
 
@@ -164,13 +173,13 @@ final class CatchUp {
     boolean awaitsPush =
         acceptorPushes && missing > droppedUpTo && now - missingSince < pushTimeout();
     long from = Math.max(missing, expectedUpTo + 1);
-    boolean isWaiting = transfer != null || fetchDeadline != 0 || awaitsPush;
+    boolean isWaiting = !(state instanceof Idle) || awaitsPush;
     if (isWaiting || from > chosenUpTo || sources.isEmpty()) {
       return;
     }
     acceptorPushes = false;
     Source next = currentSource();
-    fetchDeadline = now + timeouts.of(next.node());
+    state = new Asking(now + timeouts.of(next.node()));
     if (next.role() == Role.LEARNER) {
       timeouts.asked(next.node(), now);
       effects.add(new Effect.ToLearner(next.node(), new Message.FetchChosen(from)));
@@ -204,7 +213,7 @@ final class CatchUp {
       return;
     }
     uselessAnswers = 0;
-    fetchDeadline = 0;
+    endRequest();
     // An acceptor sends only one part per round trip, so periodically go back to the learners.
     if (!peer.equals(node) && ++acceptorAnswers % ACCEPTOR_ANSWERS == 0) {
       sources.stream().filter(s -> s.role() == Role.LEARNER).findFirst().ifPresent(this::select);
@@ -230,11 +239,11 @@ final class CatchUp {
       select(new Source(peer, Role.LEARNER));
       expectedUpTo = part.upTo();
       timeouts.answered(peer, now);
-      fetchDeadline = 0;
+      endRequest();
     }
     partDeadline = now + timeouts.of(peer);
-    if (fetchDeadline != 0) {
-      fetchDeadline = partDeadline; // The next response queues after this part.
+    if (state instanceof Asking) {
+      state = new Asking(partDeadline); // The next response queues after this part.
     }
   }
 
@@ -246,15 +255,27 @@ final class CatchUp {
 
   /** Selects the next source if the current source has none of the missing values. */
   private void refused(Source sender) {
-    if (fetchDeadline != 0 && sender.equals(currentSource()) && ++uselessAnswers < sources.size()) {
-      source++;
-      fetchDeadline = 0;
+    if (state instanceof Asking
+        && sender.equals(currentSource())
+        && ++uselessAnswers < sources.size()) {
+      nextSource();
     } // If all sources have been tried, the next round starts when this fetch times out.
+  }
+
+  private void nextSource() {
+    source++;
+    endRequest();
+  }
+
+  private void endRequest() {
+    if (state instanceof Asking) {
+      state = new Idle();
+    }
   }
 
   /** Records that the learner has applied every slot up to the given slot. */
   void applied(long slot, List<Effect> effects) {
-    if (transfer != null && transfer.snapshot().slot() <= slot) {
+    if (state instanceof Downloading download && download.transfer().snapshot().slot() <= slot) {
       drop("the log caught up first", effects);
     }
     missingSince = 0;
@@ -263,31 +284,36 @@ final class CatchUp {
 
   /** When {@link #tick} or {@link #fetch} is next due; {@link Long#MAX_VALUE} if neither is. */
   long wakeUpAt() {
-    if (transfer != null) {
-      return transfer.repeatAt();
+    if (state instanceof Downloading download) {
+      return download.transfer().repeatAt();
+    }
+    if (state instanceof Pausing pause) {
+      return pause.until();
     }
     if (expectedUpTo > applied) {
       return partDeadline;
     }
-    if (fetchDeadline != 0) {
-      return fetchDeadline;
+    if (state instanceof Asking request) {
+      return request.deadline();
     }
     return missingSince != 0 ? missingSince + pushTimeout() : Long.MAX_VALUE;
   }
 
   /** Moves on to the next source if the current source has timed out. */
   void tick(long now, List<Effect> effects) {
-    if (expectedUpTo > applied ? now >= partDeadline : fetchDeadline != 0 && now >= fetchDeadline) {
+    if (expectedUpTo > applied
+        ? now >= partDeadline
+        : state instanceof Asking request && now >= request.deadline()) {
       expectedUpTo = 0;
-      fetchDeadline = 0;
       uselessAnswers = 0;
-      source++;
+      nextSource();
     }
-    if (transfer != null && now >= transfer.repeatAt()) {
-      effects.addAll(transfer.repeat(now));
-      if (transfer.isGivenUp(now)) {
-        drop("no answer", effects);
-        source++;
+    if (state instanceof Pausing pause && now >= pause.until()) {
+      state = new Idle();
+    } else if (state instanceof Downloading && now >= transfer().repeatAt()) {
+      effects.addAll(transfer().repeat(now));
+      if (transfer().isGivenUp(now)) {
+        fail("no answer", now, effects);
       }
     }
   }
@@ -301,7 +327,7 @@ final class CatchUp {
 
   /** The peer whose snapshot is being fetched. */
   String snapshotSource() {
-    return requireNonNull(transfer).peer();
+    return transfer().peer();
   }
 
   /**
@@ -318,7 +344,7 @@ final class CatchUp {
    * learner waits for it as long as the transfer would take.
    */
   void offered(String peer, Snapshot snapshot, long now, List<Effect> effects) {
-    if (transfer != null) {
+    if (state instanceof Downloading) {
       return;
     }
     if (supply != null
@@ -330,8 +356,8 @@ final class CatchUp {
     supply = null;
     long kept = snapshots.kept(snapshot);
     timeouts.answered(peer, now);
-    transfer = new SnapshotTransfer(peer, snapshot, kept, settings, timeouts);
-    fetchDeadline = 0;
+    SnapshotTransfer transfer = new SnapshotTransfer(peer, snapshot, kept, settings, timeouts);
+    state = new Downloading(transfer);
     expectedUpTo = 0;
     uselessAnswers = 0;
     effects.add(
@@ -341,50 +367,59 @@ final class CatchUp {
   }
 
   void part(String peer, Message.SnapshotPart part, long now, List<Effect> effects) {
-    if (transfer != null && isFetchingFrom(peer, part.snapshot())) {
-      effects.addAll(transfer.part(part, now));
+    if (isFetchingFrom(peer, part.snapshot())) {
+      effects.addAll(transfer().part(part, now));
     }
   }
 
-  /**
-   * Handles a peer's report that it has deleted a snapshot, and returns whether this ended the
-   * transfer.
-   */
-  boolean gone(String peer, Snapshot snapshot, List<Effect> effects) {
-    boolean isCurrent = isFetchingFrom(peer, snapshot);
-    if (isCurrent) {
-      drop("the peer no longer has it", effects);
+  /** Handles a peer's report that it has deleted a snapshot. */
+  void gone(String peer, Snapshot snapshot, long now, List<Effect> effects) {
+    if (isFetchingFrom(peer, snapshot)) {
+      fail("the peer no longer has it", now, effects);
     }
-    return isCurrent;
   }
 
   List<Effect> snapshotKept(Snapshot snapshot, long upTo, long now) {
-    return transfer != null && isFetching(snapshot) ? transfer.kept(upTo, now) : List.of();
+    return isFetching(snapshot) ? transfer().kept(upTo, now) : List.of();
   }
 
   List<Effect> snapshotFailed(Snapshot snapshot, String reason, long now) {
     List<Effect> effects = new ArrayList<>();
     if (isFetching(snapshot)) {
-      drop(reason, effects);
-      source++;
-      fetchDeadline = now + settings.retransmitInterval().toNanos();
+      fail(reason, now, effects);
     }
     return effects;
   }
 
   boolean isFetching(Snapshot snapshot) {
-    return transfer != null && transfer.snapshot().equals(snapshot);
+    return state instanceof Downloading && transfer().snapshot().equals(snapshot);
   }
 
   private boolean isFetchingFrom(String peer, Snapshot snapshot) {
-    return transfer != null && isFetching(snapshot) && transfer.peer().equals(peer);
+    return isFetching(snapshot) && transfer().peer().equals(peer);
+  }
+
+  /** The running transfer. Valid only while {@link Downloading}. */
+  private SnapshotTransfer transfer() {
+    return ((Downloading) state).transfer();
+  }
+
+  /**
+   * Ends a download that has failed for any reason. Its peer may offer the same snapshot again, so
+   * the learner pauses and then asks the source after that peer.
+   */
+  private void fail(String reason, long now, List<Effect> effects) {
+    select(new Source(snapshotSource(), Role.LEARNER));
+    drop(reason, effects);
+    nextSource();
+    state = new Pausing(now + settings.retransmitInterval().toNanos());
   }
 
   private void drop(String reason, List<Effect> effects) {
-    SnapshotTransfer dropped = requireNonNull(transfer);
+    SnapshotTransfer dropped = transfer();
     effects.add(
         new Effect.Publish(
             new ProtocolEvent.SnapshotDropped(dropped.snapshot().slot(), dropped.peer(), reason)));
-    transfer = null;
+    state = new Idle();
   }
 }

@@ -520,6 +520,18 @@ class FetchingLearnerTest {
   }
 
   @Test
+  void afterASnapshotIsGoneTheLearnerPausesAndAsksTheNextPeer() {
+    chosen(LOW, 1, 9);
+    offer(SNAPSHOT);
+    long failedAt = now;
+
+    List<Effect> effects = untilItAsks(receive("b", new Message.SnapshotGone(SNAPSHOT)));
+
+    assertThat(now - failedAt).isEqualTo(Effects.SETTINGS.retransmitInterval().toNanos());
+    assertThat(receivers(effects, Message.FetchChosen.class)).containsExactly("c");
+  }
+
+  @Test
   void whileASnapshotIsFetchedNobodyIsAskedForValues() {
     chosen(LOW, 1, 9);
     offer(SNAPSHOT);
