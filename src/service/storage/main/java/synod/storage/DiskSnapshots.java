@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -58,6 +59,12 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
 
   /** The checkpoints that are waiting to be verified. */
   private final Set<Snapshot> toVerify = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The applied slot from which a download may be obsolete. It starts at 0, because an earlier
+   * process may have left a download.
+   */
+  private final AtomicLong obsoleteFrom = new AtomicLong();
 
   private long sinceTaken;
   private volatile boolean taking;
@@ -208,6 +215,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
       byte[] bytes,
       LongConsumer onKept,
       Consumer<String> onFailed) {
+    obsoleteFrom.accumulateAndGet(snapshot.slot(), Math::min);
     worker.execute(
         () ->
             attempt(
@@ -224,6 +232,25 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
                   onKept.accept(kept);
                 },
                 onFailed));
+  }
+
+  @Override
+  public void discardDownloadUpTo(long applied) {
+    if (applied < obsoleteFrom.get()) {
+      return;
+    }
+    obsoleteFrom.set(Long.MAX_VALUE);
+    worker.execute(
+        () ->
+            attempt(
+                () -> {
+                  synchronized (incoming) {
+                    incoming
+                        .discardUpTo(applied)
+                        .ifPresent(kept -> obsoleteFrom.accumulateAndGet(kept.slot(), Math::min));
+                  }
+                },
+                problem -> LOG.warn("{}; the next start or download tries again", problem)));
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -278,6 +279,38 @@ public final class IncomingSnapshot implements AutoCloseable {
       discard();
     } catch (IOException e) {
       throw TransientStorageFailure.or("can't install " + whole, e);
+    }
+  }
+
+  /**
+   * Deletes the stored snapshot, even that of an earlier process, unless it is ahead of the state.
+   *
+   * @return the snapshot that remains stored
+   */
+  public Optional<Snapshot> discardUpTo(long applied) {
+    Optional<Snapshot> ahead =
+        Optional.ofNullable(snapshot)
+            .or(this::leftOnDisk)
+            .filter(stored -> stored.slot() > applied);
+    if (ahead.isEmpty()) {
+      discard();
+    }
+    return ahead;
+  }
+
+  /** Returns the snapshot that an earlier process was fetching, if it can be resumed. */
+  private Optional<Snapshot> leftOnDisk() {
+    try (Stream<Path> entries = Files.list(directory)) {
+      Optional<Path> left = entries.findFirst();
+      if (left.isEmpty()) {
+        return Optional.empty();
+      }
+      byte[] header = Files.readAllBytes(left.get().resolve(Checkpoints.CONTENTS));
+      return Optional.of(SnapshotContents.decode(header).snapshot());
+    } catch (NoSuchFileException | SnapshotException e) {
+      return Optional.empty(); // Nothing can be resumed without an intact header.
+    } catch (IOException e) {
+      throw TransientStorageFailure.or("can't read the incoming snapshot in " + directory, e);
     }
   }
 

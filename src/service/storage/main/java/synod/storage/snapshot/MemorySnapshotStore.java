@@ -23,6 +23,11 @@ public abstract class MemorySnapshotStore implements SnapshotStore {
   }
 
   @Override
+  public void discardDownloadUpTo(long applied) {
+    // Nothing to do: a download takes no disk space, and the next download replaces it.
+  }
+
+  @Override
   public long oldestSlot() {
     return disk.oldestSlot();
   }

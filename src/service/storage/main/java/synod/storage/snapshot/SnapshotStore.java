@@ -52,6 +52,12 @@ public interface SnapshotStore extends Snapshots {
       Snapshot snapshot, long offset, byte[] bytes, LongConsumer onKept, Consumer<String> onFailed);
 
   /**
+   * Frees the disk space of a download that the state has overtaken, in the background. A download
+   * of a later slot is kept, because it may be resumed.
+   */
+  void discardDownloadUpTo(long applied);
+
+  /**
    * Verifies a snapshot that has been fetched completely.
    *
    * @param onFailed receives the reason; the snapshot has been deleted

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.paxos.Snapshot;
 import synod.storage.DataDirectory;
 import synod.storage.Directories;
@@ -99,6 +101,22 @@ class IncomingSnapshotTest {
     assertThat(names(target.path.resolve("incoming"))).containsExactly(newer.name());
     target.install(newer);
     assertThat(target.applied()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void isDeletedOnceTheStateHasReachedItsSlot(boolean restarts) {
+    assertThat(target.incoming.discardUpTo(0)).isEmpty();
+    target.fetch(source.checkpoints, snapshot, 700, 100_000);
+    if (restarts) {
+      target.reopen();
+    }
+    Path download = target.path.resolve("incoming").resolve(snapshot.name());
+
+    assertThat(target.incoming.discardUpTo(snapshot.slot() - 1)).contains(snapshot);
+    assertThat(download).exists();
+    assertThat(target.incoming.discardUpTo(snapshot.slot())).isEmpty();
+    assertThat(download).doesNotExist();
   }
 
   @Test
