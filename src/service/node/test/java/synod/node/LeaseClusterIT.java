@@ -7,11 +7,15 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.health.NodeMonitor;
+import synod.node.state.LogTime;
 import synod.paxos.Role;
 
 /** Tests leases in a cluster that receives no client writes. */
@@ -54,6 +58,29 @@ class LeaseClusterIT {
       TestCluster.await(() -> cluster.status("n1").appliedSlot() > slot, "an entry is added");
 
       assertThat(Duration.ofNanos(System.nanoTime() - back)).isLessThan(Duration.ofSeconds(3));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GATEWAY", "LEARNER"})
+  void anIdleLeaseExpiresWhileARoleOfTheLeaderIsDown(Role role) throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, "synod.compare-interval = 1 h").startAll()) {
+      write(cluster, new Command.Tick());
+      String leader = cluster.status("n1").leader().proposer();
+      String other = leader.equals("n1") ? "n2" : "n1";
+      cluster.kill(leader, role, Duration.ofMinutes(1));
+      TestCluster.await(() -> !cluster.status(leader).isUp(role), "the role is down");
+      long before = System.nanoTime();
+      assertThat(cluster.ask(other, new Operation.Write(new Command.GrantLease(7, TTL))))
+          .isInstanceOf(Outcome.Written.class);
+      NodeMonitor monitor = cluster.node(other).api().monitor();
+      TestCluster.await(() -> monitor.logTime().leases() == 1, "the lease exists");
+
+      TestCluster.await(() -> monitor.logTime().leases() == 0, "the lease expires");
+
+      long passed = (System.nanoTime() - before) / 1_000_000;
+      assertThat(passed).isBetween(TTL, TTL + LogTime.COORDINATOR_TIMEOUT.toMillis() + 3_000);
     }
   }
 

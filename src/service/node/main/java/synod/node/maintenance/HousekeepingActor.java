@@ -38,7 +38,8 @@ import synod.storage.task.MaintenanceTask;
  *   <li>Every node verifies its stored records, and reports its replica's state through the log for
  *       the other nodes to compare.
  *   <li>The leader's node compacts the history ({@link SpaceMaintenance}), and advances the log's
- *       time while there are leases but no writes.
+ *       time while there are leases but no writes. If it fails to advance the time, the other nodes
+ *       do.
  *   <li>Every node reclaims the disk space of removed data.
  * </ul>
  */
@@ -211,10 +212,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       send(new Command.Tick());
     }
     // While the log time runs slowly, an entry falls short of the lease's end. Arming the timer
-    // only
-    // here limits the further attempts to one in each interval.
-    long untilTick = monitor.logTime().untilDue(node.now());
-    if (isCoordinator && untilTick < INTERVAL.toNanos()) {
+    // only here limits the further attempts to one in each interval.
+    long untilTick = untilTick(node.now());
+    if (untilTick < INTERVAL.toNanos()) {
       timers.startSingleTimer(Internal.TICK, Duration.ofNanos(Math.max(0, untilTick)));
     }
     catchUp();
@@ -227,10 +227,18 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onTick() {
     long now = node.now();
-    if (isCoordinator() && now >= busyUntil && monitor.logTime().untilDue(now) <= 0) {
+    if (now >= busyUntil && untilTick(now) <= 0) {
       send(new Command.Tick());
     }
     return this;
+  }
+
+  private long untilTick(long now) {
+    // Without a running learner, this node's copy of the log time no longer follows the log.
+    NodeSummary view = monitor.summary();
+    return view.isUp(Role.GATEWAY) && view.isUp(Role.LEARNER)
+        ? monitor.logTime().untilTick(now, isCoordinator())
+        : Long.MAX_VALUE;
   }
 
   private Behavior<Message> onSweep() {

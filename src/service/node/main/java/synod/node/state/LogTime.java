@@ -6,7 +6,8 @@ import synod.store.log.LogClock;
 
 /**
  * The log time at a node's replica. Only log entries advance it, so leases would never expire in an
- * idle cluster. The leader's node therefore appends an entry when one is due.
+ * idle cluster. The leader's node therefore appends an entry when one is due, and any other node
+ * does so when the entry is overdue.
  *
  * @param millis the log time of the last applied entry
  * @param nextLeaseEnd see {@link KvStateMachine#nextLeaseEnd}
@@ -22,6 +23,12 @@ public record LogTime(long millis, long nextLeaseEnd, int leases, long seenAt) {
    * LogClock#MAX_STEP_MILLIS} per entry, so longer gaps would make leases expire late.
    */
   static final Duration MAX_PAUSE = Duration.ofMillis(LogClock.MAX_STEP_MILLIS / 2);
+
+  /**
+   * How long the other nodes leave a due entry to the coordinator, whose gateway or learner may be
+   * down. Together with {@link #MAX_PAUSE}, it stays below the largest step of the log time.
+   */
+  public static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(2);
 
   public static LogTime of(KvStateMachine machine, long now) {
     return new LogTime(machine.logTime(), machine.nextLeaseEnd(), machine.leaseCount(), now);
@@ -39,10 +46,19 @@ public record LogTime(long millis, long nextLeaseEnd, int leases, long seenAt) {
   }
 
   /**
+   * Returns the nanoseconds until this node should submit a tick, in the form of {@link #untilDue}.
+   *
+   * @param isCoordinator whether this node runs the cluster-wide maintenance
+   */
+  public long untilTick(long now, boolean isCoordinator) {
+    return untilDue(isCoordinator ? now : now - COORDINATOR_TIMEOUT.toNanos());
+  }
+
+  /**
    * Returns the nanoseconds until an entry is due: negative if it is overdue, and {@link
    * Long#MAX_VALUE} if there are no leases.
    */
-  public long untilDue(long now) {
+  long untilDue(long now) {
     if (nextLeaseEnd == Long.MAX_VALUE) {
       return Long.MAX_VALUE;
     }
