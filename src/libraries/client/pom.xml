@@ -13,7 +13,7 @@
 
   <artifactId>synod-client</artifactId>
   <name>Synod: client</name>
-  <description>The Java client and its recipes. It depends only on the data model and SLF4J.</description>
+  <description>The Java client and its recipes. It depends only on the data model, the log queue and SLF4J.</description>
 
   <properties>
     <module.name>synod.client</module.name>
@@ -23,6 +23,10 @@
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-logging</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

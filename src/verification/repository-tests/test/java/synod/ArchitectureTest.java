@@ -417,13 +417,21 @@ class ArchitectureTest {
                       access.getTargetOwner().getName().equals("synod.node.state.RequestQueue")
                           && access.getName().equals("offer")));
 
-  /** An appender may block, so a node logs only through {@code synod.log}. */
+  /** An appender may block, so nodes and clients log only through {@code synod.log}. */
   @ArchTest
   static final ArchRule aNodeNeverCallsAnAppender =
       noClasses()
           .that()
           .resideInAnyPackage(
-              "synod.node..", "synod.endpoint..", "synod.etcd..", "synod.http..", "synod.server..")
+              "synod.node..",
+              "synod.endpoint..",
+              "synod.etcd..",
+              "synod.http..",
+              "synod.server..",
+              "synod.client..",
+              "synod.akka..",
+              "synod.embedded..",
+              "synod.spring.leader..")
           .should()
           .dependOnClassesThat()
           .haveFullyQualifiedName("org.slf4j.Logger");

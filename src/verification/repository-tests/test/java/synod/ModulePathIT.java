@@ -42,7 +42,9 @@ class ModulePathIT {
     Path main = Files.writeString(directory.resolve("Main.java"), MAIN);
     Path classes = directory.resolve("classes");
     Path slf4j = Path.of(Logger.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    String path = String.join(File.pathSeparator, jar("client"), jar("model"), slf4j.toString());
+    String path =
+        String.join(
+            File.pathSeparator, jar("client"), jar("model"), jar("logging"), slf4j.toString());
     String[] javac = {"-p", path, "-d", classes.toString(), module.toString(), main.toString()};
     assertThat(ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, javac))
         .isZero();

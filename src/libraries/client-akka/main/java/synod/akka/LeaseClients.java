@@ -8,16 +8,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
+import synod.log.Log;
 
 /** The clients shared by an actor system's leases: one client per Synod cluster. */
 final class LeaseClients implements Extension {
   static final Id ID = new Id();
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeaseClients.class);
+  private static final Log LOG = Log.of(LeaseClients.class);
 
   static final class Id extends AbstractExtensionId<LeaseClients> {
     @Override

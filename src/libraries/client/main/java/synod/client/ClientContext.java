@@ -12,17 +12,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import synod.client.internal.Operations;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
 import synod.concurrent.Worker;
+import synod.log.Log;
 import synod.model.LossReason;
 import synod.model.internal.Command;
 import synod.model.request.Outcome;
 
 /** The connections, clock, threads and leases of a {@link SynodClient}. Thread-safe. */
 final class ClientContext {
+  private static final Log LOG = Log.of(SynodClient.class);
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
   /** The part of the close timeout spent on leases. Unrevoked leases expire later. */
@@ -130,10 +131,9 @@ final class ClientContext {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException e) {
-      LoggerFactory.getLogger(SynodClient.class)
-          .warn("The client has not stopped yet, and continues to close in the background");
+      LOG.warn("The client has not stopped yet, and continues to close in the background");
     } catch (ExecutionException e) {
-      LoggerFactory.getLogger(SynodClient.class).warn("The client has failed to close", e);
+      LOG.warn("The client has failed to close", e);
     }
   }
 

@@ -7,10 +7,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.thread.Cleanup;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.model.KeyValue;
 import synod.model.internal.LeaseBudget;
 
@@ -27,7 +26,7 @@ import synod.model.internal.LeaseBudget;
  * the TTL. If another process overwrites the key, its value is left alone. Thread-safe.
  */
 public final class EphemeralKey implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(EphemeralKey.class);
+  private static final Log LOG = Log.of(EphemeralKey.class);
 
   private final SynodClient client;
   private final String key;

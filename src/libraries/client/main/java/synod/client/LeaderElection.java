@@ -14,12 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.exception.RefusedException;
 import synod.client.thread.Cleanup;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.model.KeyValue;
 import synod.model.LossReason;
 import synod.model.Reason;
@@ -39,7 +38,7 @@ import synod.model.internal.LeaseBudget;
  * client is closed. Thread-safe.
  */
 public final class LeaderElection implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
+  private static final Log LOG = Log.of(LeaderElection.class);
 
   /**
    * Is notified when this candidate gains and loses leadership. The two methods are called

@@ -7,12 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.Refusals;
 import synod.client.thread.Scheduler;
+import synod.log.Log;
 import synod.model.LossReason;
 import synod.model.internal.Command;
 import synod.model.internal.LeaseBudget;
@@ -27,7 +26,7 @@ import synod.model.internal.Result;
  * the keys. This margin leaves time to stop work that depends on the lease.
  */
 public final class Lease implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+  private static final Log LOG = Log.of(Lease.class);
 
   private final ClientContext client;
   private final Scheduler scheduler;
@@ -64,8 +63,8 @@ public final class Lease implements AutoCloseable {
   /** Whether the store has reported that the lease no longer exists. */
   private volatile boolean hasEnded;
 
-  /** Whether {@link #handOver} reported the loss, in which case renewals continue. */
-  private volatile boolean isHandingOver;
+  /** The thread that called {@link #handOver} before any loss. If it is set, renewals continue. */
+  private volatile @Nullable Thread closer;
 
   /** When {@link #giveBack} was called; null while the lease is in use. */
   private volatile @Nullable Long spareSince;
@@ -172,7 +171,7 @@ public final class Lease implements AutoCloseable {
    * Returns whether the lease still needs renewals. Revokes it if it has been spare for too long.
    */
   boolean prepareRenewal() {
-    if (isReleased || (loss != null && !isHandingOver) || isOfReplacedStore()) {
+    if (isReleased || (loss != null && closer == null) || isOfReplacedStore()) {
       return false;
     }
     Long spare = spareSince;
@@ -248,9 +247,14 @@ public final class Lease implements AutoCloseable {
    */
   synchronized CompletionStage<Long> handOver() {
     if (loss == null) {
-      isHandingOver = true;
+      closer = Thread.currentThread();
     }
     return lose(Loss.CLIENT_CLOSED).thenCompose(done -> revoke());
+  }
+
+  /** Returns whether the given thread has ended this lease by closing its client. */
+  boolean wasClosedBy(Thread thread) {
+    return thread.equals(closer);
   }
 
   /**

@@ -48,7 +48,12 @@ final class LockRequest {
   /** This request's latest key in the queue; null until the request has joined the queue. */
   private volatile @Nullable Ownership place;
 
-  private LockRequest(LockQueue queue, byte[] value, boolean waits, RetryLog retries) {
+  /** The thread that blocks for this request and then works under the lock, if there is one. */
+  private final @Nullable Thread caller;
+
+  private LockRequest(
+      LockQueue queue, byte[] value, boolean waits, RetryLog retries, @Nullable Thread caller) {
+    this.caller = caller;
     this.client = queue.client();
     this.queue = queue;
     this.value = value;
@@ -61,21 +66,33 @@ final class LockRequest {
    *     to wait, or {@link #FOREVER}
    */
   static LockRequest start(LockQueue queue, byte[] value, long nanos) {
-    RetryLog retries = new RetryLog(Internals.context(queue.client()), "acquire " + queue.name());
-    return start(queue, value, nanos, retries);
+    return start(queue, value, nanos, retryLog(queue));
   }
 
   /**
    * @param retries the log of a recipe that repeats a request that the store has rejected
    */
   static LockRequest start(LockQueue queue, byte[] value, long nanos, RetryLog retries) {
-    LockRequest request = new LockRequest(queue, value, nanos > 0, retries);
+    return start(queue, value, nanos, retries, null);
+  }
+
+  private static LockRequest start(
+      LockQueue queue, byte[] value, long nanos, RetryLog retries, @Nullable Thread caller) {
+    LockRequest request = new LockRequest(queue, value, nanos > 0, retries, caller);
     if (nanos > 0 && nanos != FOREVER) {
       request.after(nanos, () -> request.blocked.thenRun(request::giveUp));
       request.after(Math.max(nanos, FIRST_ATTEMPT.toNanos()), request::giveUp);
     }
     request.attempt();
     return request;
+  }
+
+  private static LockRequest startForThisThread(LockQueue queue, long nanos) {
+    return start(queue, LockQueue.NO_VALUE, nanos, retryLog(queue), Thread.currentThread());
+  }
+
+  private static RetryLog retryLog(LockQueue queue) {
+    return new RetryLog(Internals.context(queue.client()), "acquire " + queue.name());
   }
 
   private void after(long nanos, Runnable task) {
@@ -94,7 +111,7 @@ final class LockRequest {
   /** Makes a request and blocks. A call that returns no ownership has withdrawn the request. */
   static Optional<Ownership> await(LockQueue queue, long nanos) throws InterruptedException {
     checkInterrupt();
-    LockRequest request = start(queue, LockQueue.NO_VALUE, nanos);
+    LockRequest request = startForThisThread(queue, nanos);
     try {
       return request.granted.get();
     } catch (InterruptedException | RuntimeException | Error e) {
@@ -106,7 +123,7 @@ final class LockRequest {
   }
 
   static Optional<Ownership> awaitUninterruptibly(LockQueue queue, long nanos) {
-    LockRequest request = start(queue, LockQueue.NO_VALUE, nanos);
+    LockRequest request = startForThisThread(queue, nanos);
     try {
       return request.granted.join();
     } catch (CompletionException e) {
@@ -213,6 +230,10 @@ final class LockRequest {
 
   private void queued(Ownership own, boolean isFirst) {
     place = own;
+    if (caller != null) {
+      // This precedes the grant, so that a concurrent close cannot miss the holder.
+      own.keepFor(caller);
+    }
     // Completes with false if the request would have to wait, but does not.
     CompletableFuture<Boolean> atFront = new CompletableFuture<>();
     own.ended().thenAccept(why -> atFront.completeExceptionally(unavailable(why.detail())));

@@ -11,11 +11,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.exception.LockLostException;
 import synod.client.thread.Cleanup;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.model.KeyRange;
 import synod.model.LossReason;
 
@@ -32,7 +31,7 @@ import synod.model.LossReason;
  * <p>A loss is reported by {@link #lost}, and again when the ownership is released or closed.
  */
 public final class Ownership implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
+  private static final Log LOG = Log.of(Ownership.class);
 
   /** An ownership that is released within this time needs no requests to watch its key. */
   private static final Duration WATCH_DELAY = Duration.ofMillis(250);
@@ -45,6 +44,7 @@ public final class Ownership implements AutoCloseable {
   private final CompletableFuture<String> lost = new CompletableFuture<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private volatile boolean isKept;
+  private volatile @Nullable Thread acquirer;
   private volatile boolean isDowngraded;
   private volatile boolean isKeyGone;
 
@@ -99,6 +99,14 @@ public final class Ownership implements AutoCloseable {
     isKept = true;
   }
 
+  /**
+   * Like {@link #keepUntilReleased}, unless the given thread closes the client. That thread gives
+   * up its own lock knowingly, and would otherwise wait for itself.
+   */
+  void keepFor(Thread thread) {
+    acquirer = thread;
+  }
+
   /** Runs the application's callbacks. The result completes when the key may be deleted. */
   private CompletionStage<?> lose(Loss why) {
     Loss first = recordLoss(why);
@@ -106,7 +114,9 @@ public final class Ownership implements AutoCloseable {
       ended.complete(first);
       lost.complete(first.detail());
     }
-    return isKept ? left : CompletableFuture.completedStage(null);
+    Thread thread = acquirer;
+    boolean mayBeInUse = isKept || (thread != null && !lease.wasClosedBy(thread));
+    return mayBeInUse ? left : CompletableFuture.completedStage(null);
   }
 
   /** Returns the first reason for the loss, or null if the ownership was released in time. */
@@ -182,9 +192,10 @@ public final class Ownership implements AutoCloseable {
    * Completes with a message when ownership is lost, even if the loss is noticed only by {@link
    * #release}. The loss is reported a quarter of the TTL before another process can take over,
    * unless an operator has deleted the key or revoked its lease, which a watch reports, or the
-   * client is closed. Closing the client makes {@link #isHeld} false and hands over after the
-   * callbacks have returned, so a callback can wait for the work to stop. Callbacks run on separate
-   * threads and may block. Each call returns a new stage, so poll {@link #isHeld} instead.
+   * client is closed. Closing the client makes {@link #isHeld} false and hands over as {@link
+   * SynodClient#close} describes, never before the callbacks have returned, so a callback can wait
+   * for the work to stop. Callbacks run on separate threads and may block. Each call returns a new
+   * stage, so poll {@link #isHeld} instead.
    */
   public CompletionStage<String> lost() {
     // A caller that completed or waited on the shared future could suppress or run other callbacks.
@@ -393,10 +404,15 @@ public final class Ownership implements AutoCloseable {
    *     a {@link LockLostException} if the ownership had been lost
    */
   <T> CompletionStage<T> releaseAfter(Function<Ownership, ? extends CompletionStage<T>> task) {
+    keepUntilReleased();
+    // A client that began to close before the previous line may have handed the lock over already.
+    CompletionStage<Ownership> start =
+        isHeld()
+            ? CompletableFuture.completedStage(this)
+            : CompletableFuture.failedStage(lostException());
     CompletionStage<T> result =
-        CompletableFuture.completedStage(this)
-            .thenCompose(
-                held -> Objects.requireNonNull(task.apply(held), "the task returned no stage"));
+        start.thenCompose(
+            held -> Objects.requireNonNull(task.apply(held), "the task returned no stage"));
     return result
         .handle((value, failure) -> release())
         .thenCompose(release -> release.handle((done, failure) -> Optional.ofNullable(failure)))

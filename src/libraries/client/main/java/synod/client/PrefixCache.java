@@ -14,12 +14,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.StoreReplacedException;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.Reason;
@@ -41,7 +40,7 @@ import synod.model.Reason;
  * not valid UTF-8 are ignored. Thread-safe.
  */
 public final class PrefixCache implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(PrefixCache.class);
+  private static final Log LOG = Log.of(PrefixCache.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** Receives the changes to a cache. */

@@ -1,9 +1,8 @@
 package synod.client;
 
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.model.request.Outcome;
 
 /**
@@ -12,7 +11,7 @@ import synod.model.request.Outcome;
  * logged too. Thread-safe.
  */
 final class RetryLog {
-  private static final Logger LOG = LoggerFactory.getLogger(RetryLog.class);
+  private static final Log LOG = Log.of(RetryLog.class);
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
   private final ClientContext client;

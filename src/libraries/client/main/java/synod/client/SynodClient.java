@@ -375,6 +375,10 @@ public interface SynodClient extends AutoCloseable {
    * they take more than four seconds, it is left to expire after its TTL. Callbacks that were added
    * with the {@code Async} methods are not awaited. In a callback or a listener, use {@link
    * #closeAsync}, which does not wait for its caller.
+   *
+   * <p>The client waits in the same way until a lock or permit is released, if another thread has
+   * acquired it with a blocking call, or if a task of {@link SynodLock#withLockAsync} or {@link
+   * SynodSemaphore#withPermitAsync} holds it.
    */
   @Override
   void close();

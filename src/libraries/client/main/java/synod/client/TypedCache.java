@@ -10,10 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.exception.BadValueException;
 import synod.client.exception.RefusedException;
+import synod.log.Log;
 import synod.model.KeyChange;
 
 /**
@@ -32,7 +31,7 @@ import synod.model.KeyChange;
  * @param <T> the type of the values
  */
 public final class TypedCache<T> implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(TypedCache.class);
+  private static final Log LOG = Log.of(TypedCache.class);
 
   /**
    * What a cache answers for a key whose stored value cannot be decoded. In every case it logs a

@@ -9,12 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.StoreReplacedException;
 import synod.client.internal.Refusals;
+import synod.log.Log;
 import synod.model.KeyChange;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
@@ -28,7 +27,7 @@ import synod.model.request.Outcome;
  * or when the listener throws. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+  private static final Log LOG = Log.of(Watch.class);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /**

@@ -7,8 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.model.KeyChange;
 
 /**
@@ -17,7 +16,7 @@ import synod.model.KeyChange;
  * memory and no thread. Signals are sequential and run on callback threads. Thread-safe.
  */
 final class WatchSubscription implements Flow.Subscription {
-  private static final Logger LOG = LoggerFactory.getLogger(WatchSubscription.class);
+  private static final Log LOG = Log.of(WatchSubscription.class);
 
   private final Flow.Subscriber<? super KeyChange> subscriber;
   private final Executor callbacks;

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
+import synod.log.Log;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
@@ -63,9 +63,7 @@ public final class FakeCluster implements ClientCore.Shell {
       builder.node(node, "127.0.0.1", 8081);
     }
     ClientSettings settings = change.apply(builder).build();
-    core =
-        new ClientCore(
-            settings, 0, () -> nanos, new AtomicLong(), this, LoggerFactory.getLogger(getClass()));
+    core = new ClientCore(settings, 0, () -> nanos, new AtomicLong(), this, Log.of(getClass()));
     keepAliveInterval = ClientCore.keepAliveInterval(settings);
     keepAliveAt = keepAliveInterval.toNanos();
   }

@@ -8,10 +8,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import synod.log.LogQueue;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -33,6 +35,7 @@ class RetryLogTest {
 
   @BeforeEach
   void listen() {
+    LogQueue.SHARED.flush();
     logger.setLevel(Level.INFO);
     log.start();
     logger.addAppender(log);
@@ -54,9 +57,10 @@ class RetryLogTest {
 
   /** Ignores the lines of clients that earlier tests have left running. */
   private List<String> lines() {
-    return log.list.stream()
-        .filter(line -> line.getThreadName().equals(Thread.currentThread().getName()))
-        .map(Object::toString)
+    LogQueue.SHARED.flush();
+    return List.copyOf(log.list).stream()
+        .map(line -> line.toString().replaceFirst(" \\(logged \\d+ s late\\)$", ""))
+        .filter(line -> line.contains("n1 is off") || line.contains("Recovered"))
         .toList();
   }
 
@@ -65,6 +69,21 @@ class RetryLogTest {
         .containsExactly(
             "[WARN] Cannot " + work + ", and will keep trying: n1 is off",
             "[INFO] Recovered, and can " + work + " again");
+  }
+
+  @Test
+  void aBlockedAppenderDoesNotDelayARetry() {
+    // Logback calls an appender under its monitor.
+    synchronized (log) {
+      assertThat(
+              CompletableFuture.runAsync(
+                  () -> {
+                    client.lock("backup", TTL).acquireAsync();
+                    refuse();
+                  }))
+          .succeedsWithin(Duration.ofSeconds(30));
+    }
+    assertThat(lines()).hasSize(1);
   }
 
   @Test

@@ -80,6 +80,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
     if (!enabled) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
+    // The queue must be flushed at the exit, even if the last client has been closed by then.
+    LogQueue.SHARED.open();
     logs.addTurboFilter(new RateLimit());
     if (System.getProperty("logback.configurationFile") != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;

@@ -13,11 +13,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.helpers.NOPLogger;
 
 /**
- * A node's logger. It passes lines to SLF4J through the {@link LogQueue}, so that the node keeps
- * serving even if the appender of an embedding application blocks. Formats and arguments follow
- * SLF4J's rules, and are evaluated by the calling thread. Thread-safe.
+ * The logger of nodes and clients. It passes lines to SLF4J through the {@link LogQueue}, so that
+ * they keep working even if an application's appender blocks. Formats and arguments follow SLF4J's
+ * rules, and are evaluated by the calling thread. Thread-safe.
  *
  * <p>Invariant: at INFO and above, each format produces a limited number of lines in ten seconds,
  * so that no client or peer can flood the log or displace other kinds of lines. The number of
@@ -51,6 +52,12 @@ public final class Log {
   /** Whether the lines of a logger quote keys or names that clients have chosen. */
   public static boolean quotesClients(String logger) {
     return logger.startsWith(VERBOSE) || logger.equals(AUDIT) || logger.equals(SLOW);
+  }
+
+  /** Returns a logger that discards every line, for simulations. */
+  public static Log silent() {
+    return new Log(
+        NOPLogger.NOP_LOGGER, new LogRateLimiter(MAX_LINES, System::nanoTime, Log::after));
   }
 
   public static Log of(Class<?> owner) {

@@ -42,6 +42,12 @@ public final class LogQueue {
   /** Whether the writer waits for further lines, and the queue is flushed when the JVM exits. */
   private boolean isOpen;
 
+  /** The latest writer, which is still alive for a moment after it has cleared {@link #writer}. */
+  private @Nullable Thread lastWriter;
+
+  /** The calls of {@link #open} that have not been undone. A new queue is open without a user. */
+  private int users;
+
   private boolean isWriting;
 
   /** When the line that is being written was queued. Used only by the writer. */
@@ -54,11 +60,16 @@ public final class LogQueue {
 
   LogQueue(long maxBytes) {
     this.maxBytes = maxBytes;
-    open();
+    keepWriter();
   }
 
-  /** Undoes {@link #close}. A new queue is open. */
+  /** Keeps the queue open for a user, such as a client, until that user calls {@link #close}. */
   public synchronized void open() {
+    users++;
+    keepWriter();
+  }
+
+  private synchronized void keepWriter() {
     if (!isOpen) {
       isOpen = true;
       startWriter();
@@ -67,23 +78,15 @@ public final class LogQueue {
   }
 
   /**
-   * Flushes the queue, and removes its thread and its shutdown hook, which would keep an undeployed
-   * application in memory. Later lines are still written, by threads that end when they are idle.
+   * Undoes one {@link #open}, without blocking. The last user removes the queue's thread and its
+   * shutdown hook, which would keep an undeployed application in memory. Later lines are still
+   * written, by threads that end when they are idle.
    */
-  public void close() {
-    Thread last;
-    synchronized (this) {
+  public synchronized void close() {
+    if (--users == 0) {
       isOpen = false;
       changeHooks(() -> Runtime.getRuntime().removeShutdownHook(flushAtExit));
       notifyAll();
-      last = writer;
-    }
-    try {
-      if (last != null) {
-        last.join(FLUSH_TIMEOUT.toMillis());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -102,6 +105,7 @@ public final class LogQueue {
       // An application's appenders expect its class loader, which has also loaded SLF4J.
       thread.setContextClassLoader(LoggerFactory.class.getClassLoader());
       writer = thread;
+      lastWriter = thread;
       thread.start();
     }
   }
@@ -154,12 +158,24 @@ public final class LogQueue {
     return dropped;
   }
 
-  /** Blocks until all lines are written, but for at most two seconds. */
-  public synchronized void flush() {
-    long deadline = System.nanoTime() + FLUSH_TIMEOUT.toNanos();
+  /** Like {@link #drain}, with a timeout of two seconds. */
+  public void flush() {
+    drain(FLUSH_TIMEOUT);
+  }
+
+  /** Blocks until all lines are written and, if the queue is closed, its thread has ended. */
+  public void drain(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      while ((isWriting || !lines.isEmpty()) && deadline - System.nanoTime() > 0) {
-        TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+      Thread ending;
+      synchronized (this) {
+        while ((isWriting || !lines.isEmpty()) && deadline - System.nanoTime() > 0) {
+          TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+        ending = isOpen ? null : lastWriter;
+      }
+      if (ending != null) {
+        TimeUnit.NANOSECONDS.timedJoin(ending, deadline - System.nanoTime());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -55,7 +55,13 @@ class LogQueueTest {
   void aClosedQueueHasNoThreadButStillWrites() {
     CompletableFuture<Thread> writer = new CompletableFuture<>();
     queue.add(0, false, () -> writer.complete(Thread.currentThread()));
+    queue.open();
+    queue.open();
     queue.close();
+    queue.flush();
+    assertThat(writer.join().isAlive()).as("while one user remains").isTrue();
+    queue.close();
+    queue.flush();
     assertThat(writer.join().isAlive()).isFalse();
 
     add("late");

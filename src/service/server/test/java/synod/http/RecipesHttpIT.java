@@ -19,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -730,6 +732,49 @@ class RecipesHttpIT {
 
     assertThat(keysAfterNotice).containsExactly(1L, 1L, 1L);
     assertThat(List.of(LOCK, ELECTION, GROUP)).allMatch(kind -> keys(kind.prefix("noticed")) == 0);
+  }
+
+  @Test
+  void aClosingClientKeepsEveryScopedLockUntilItsWorkHasEnded() throws Exception {
+    SynodClient closing = connect(node.uri("/").getPort());
+    CountDownLatch working = new CountDownLatch(5);
+    CountDownLatch notified = new CountDownLatch(5);
+    CompletableFuture<Void> workEnded = new CompletableFuture<>();
+    Function<CompletionStage<String>, CompletableFuture<Void>> work =
+        lost -> {
+          lost.thenRun(notified::countDown);
+          working.countDown();
+          return workEnded;
+        };
+    closing.lock("busy-async", LONG_TTL).withLockAsync(held -> work.apply(held.lost()));
+    closing.semaphore("busy-async", 1, LONG_TTL).withPermitAsync(held -> work.apply(held.lost()));
+    THREADS.submit(
+        () -> closing.lock("busy-task", LONG_TTL).withLock(held -> work.apply(held.lost()).get()));
+    THREADS.submit(
+        () -> {
+          try (Ownership held = closing.lock("busy-try", LONG_TTL).tryAcquire().orElseThrow()) {
+            return work.apply(held.lost()).get();
+          }
+        });
+    THREADS.submit(
+        () -> {
+          try (Permit held = closing.semaphore("busy-try", 1, LONG_TTL).acquire()) {
+            return work.apply(held.lost()).get();
+          }
+        });
+    working.await();
+
+    try {
+      closing.close();
+
+      notified.await();
+      assertThat(List.of("busy-async", "busy-task", "busy-try"))
+          .allMatch(name -> client.lock(name).tryAcquire().isEmpty());
+      assertThat(List.of("busy-async", "busy-try"))
+          .allMatch(name -> client.semaphore(name, 1).tryAcquire().isEmpty());
+    } finally {
+      workEnded.complete(null);
+    }
   }
 
   @Test

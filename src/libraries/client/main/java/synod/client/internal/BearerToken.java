@@ -2,16 +2,15 @@ package synod.client.internal;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.thread.SystemScheduler;
+import synod.log.Log;
 
 /**
  * The latest value of the application's token supplier. The supplier may block, so the I/O thread
  * reads this copy instead of calling it. Thread-safe.
  */
 final class BearerToken {
-  private static final Logger LOG = LoggerFactory.getLogger(BearerToken.class);
+  private static final Log LOG = Log.of(BearerToken.class);
 
   private final Supplier<String> supplier;
   private final AtomicBoolean isRefreshing = new AtomicBoolean();

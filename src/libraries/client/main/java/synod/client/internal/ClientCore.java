@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import synod.bytes.CodecException;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
+import synod.log.Log;
 import synod.model.Reason;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
@@ -75,7 +75,7 @@ public final class ClientCore {
   private final ClientSettings settings;
   private final LongSupplier clock;
   private final Shell shell;
-  private final Logger log;
+  private final Log log;
   private final NodeSelector targets;
   private final Outbox outbox;
   private final SessionKeeper sessions;
@@ -101,7 +101,7 @@ public final class ClientCore {
       LongSupplier clock,
       AtomicLong lastAttempt,
       Shell shell,
-      Logger log) {
+      Log log) {
     this.settings = settings;
     this.clock = clock;
 

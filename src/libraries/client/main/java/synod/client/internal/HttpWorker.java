@@ -19,19 +19,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
 import synod.client.thread.SerialListener;
 import synod.client.thread.SystemScheduler;
 import synod.concurrent.Worker;
+import synod.log.Log;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /** The client's single thread, with its connections to the nodes' HTTP servers. */
 public final class HttpWorker implements Worker, ClientCore.Shell {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpWorker.class);
+  private static final Log LOG = Log.of(HttpWorker.class);
 
   private final ClientSettings settings;
   private final SerialListener<ClientSettings.Failover> failovers;

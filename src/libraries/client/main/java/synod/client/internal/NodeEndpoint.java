@@ -16,13 +16,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings.Node;
 import synod.concurrent.Causes;
 import synod.io.AddressRotation;
 import synod.io.HostLookups;
 import synod.io.TcpKeepAlive;
+import synod.log.Log;
 
 /**
  * The client's connections to one host and port. Each new connection looks up the host's name. If
@@ -30,7 +29,7 @@ import synod.io.TcpKeepAlive;
  * still fail over and renew its leases without a name server. Confined to the client's thread.
  */
 final class NodeEndpoint {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeEndpoint.class);
+  private static final Log LOG = Log.of(NodeEndpoint.class);
   private static final int CONNECT_MILLIS = 2_000;
 
   /** The time after which a lookup is late. It is well below the default timeout of an attempt. */

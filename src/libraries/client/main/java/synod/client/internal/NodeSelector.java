@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
 import synod.client.config.ClientSettings.Node;
+import synod.log.Log;
 
 /**
  * Selects the node to use: the leader while it responds, otherwise any responsive node. Reports
@@ -38,7 +38,7 @@ final class NodeSelector {
   private List<Node> nodes;
 
   private final List<Node> given;
-  private final Logger log;
+  private final Log log;
   private final Consumer<Failover> listener;
   private final Map<Node, Long> heardAt = new HashMap<>();
   private final Map<Node, Long> failedAt = new HashMap<>();
@@ -54,7 +54,7 @@ final class NodeSelector {
   /** The latest failure of each node since a request was last served, by its description. */
   private final Map<String, String> troubles = new TreeMap<>();
 
-  NodeSelector(ClientSettings settings, int first, Consumer<Failover> listener, Logger log) {
+  NodeSelector(ClientSettings settings, int first, Consumer<Failover> listener, Log log) {
     this.nodes = settings.nodes();
     this.given = nodes;
     this.listener = listener;

@@ -5,15 +5,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 
 /**
  * Passes events to an application's listener in order, one at a time, on callback threads. An
  * exception from the listener is logged. Thread-safe.
  */
 public final class SerialListener<T> implements Consumer<T> {
-  private static final Logger LOG = LoggerFactory.getLogger(SerialListener.class);
+  private static final Log LOG = Log.of(SerialListener.class);
 
   private final Consumer<T> listener;
   private final Executor callbacks;

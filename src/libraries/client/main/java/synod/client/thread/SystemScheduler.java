@@ -14,6 +14,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import synod.log.LogQueue;
 
 /**
  * The JVM's monotonic clock, and real threads. All clients share the threads, which are daemons and
@@ -65,6 +66,7 @@ public final class SystemScheduler implements Scheduler {
 
   /** Creates the scheduler of one client. */
   public SystemScheduler() {
+    LogQueue.SHARED.open();
     countClients(1);
   }
 
@@ -87,7 +89,7 @@ public final class SystemScheduler implements Scheduler {
     return thread;
   }
 
-  /** If no client is running, waits briefly until the clients' other threads have exited. */
+  /** Waits briefly for the log and, if no client is running, for the clients' threads to exit. */
   public static void awaitThreads() {
     long deadline = System.nanoTime() + EXITING.toNanos();
     try {
@@ -96,6 +98,7 @@ public final class SystemScheduler implements Scheduler {
           thread = exiting()) {
         TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
       }
+      LogQueue.SHARED.drain(EXITING);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -147,5 +150,6 @@ public final class SystemScheduler implements Scheduler {
   public void release() {
     isReleased = true;
     countClients(-1);
+    LogQueue.SHARED.close();
   }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.slf4j.helpers.NOPLogger;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
 import synod.client.config.ClientSettings.Node;
+import synod.log.Log;
 
 /** Tests the client's choice of a node when the members change. */
 class NodeSelectorTest {
@@ -16,7 +16,7 @@ class NodeSelectorTest {
   void leavingARemovedMemberIsReportedWithAReason() {
     List<Failover> failovers = new ArrayList<>();
     ClientSettings settings = ClientSettings.builder().node("n1", "localhost", 1).build();
-    NodeSelector selector = new NodeSelector(settings, 0, failovers::add, NOPLogger.NOP_LOGGER);
+    NodeSelector selector = new NodeSelector(settings, 0, failovers::add, Log.silent());
     Node first = selector.current();
     selector.learn(List.of(first, new Node("n2", "localhost", 2)));
     selector.answered(selector.current());
@@ -33,7 +33,7 @@ class NodeSelectorTest {
   void theTroubleNamesEveryAddressThatHasFailed() {
     ClientSettings settings =
         ClientSettings.builder().node("n1", "::1", 1).address("b:2,c:3").build();
-    NodeSelector selector = new NodeSelector(settings, 0, failover -> {}, NOPLogger.NOP_LOGGER);
+    NodeSelector selector = new NodeSelector(settings, 0, failover -> {}, Log.silent());
 
     for (String why : List.of("it is off", "it is off", "it has no quorum")) {
       selector.failed(selector.current(), why, 0);

@@ -25,9 +25,6 @@ import synod.storage.file.StorageRefusedException;
 public final class HostedLauncher implements ReplicaLauncher {
   private static final String ORIGIN = "SynodReplica.Builder";
 
-  /** The nodes that are starting or running. Guarded by this object's monitor. */
-  private int nodes;
-
   @Override
   public NodeHandle start(NodeSpec spec) {
     // The libraries load their resources through the context class loader, which new threads
@@ -35,7 +32,7 @@ public final class HostedLauncher implements ReplicaLauncher {
     Thread thread = Thread.currentThread();
     ClassLoader application = thread.getContextClassLoader();
     thread.setContextClassLoader(HostedLauncher.class.getClassLoader());
-    opened();
+    LogQueue.SHARED.open();
     NodeHandle node = null;
     try {
       Config config = config(spec);
@@ -61,18 +58,10 @@ public final class HostedLauncher implements ReplicaLauncher {
     }
   }
 
-  private synchronized void opened() {
-    nodes++;
-    LogQueue.SHARED.open();
-  }
-
   /** Blocks until the log is written, because the application may stop its logging next. */
-  private synchronized void closed() {
-    if (--nodes == 0) {
-      LogQueue.SHARED.close();
-    } else {
-      LogQueue.SHARED.flush();
-    }
+  private void closed() {
+    LogQueue.SHARED.close();
+    LogQueue.SHARED.flush();
   }
 
   @Override

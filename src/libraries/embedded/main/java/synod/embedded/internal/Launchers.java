@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.client.SynodClient;
+import synod.log.Log;
 import synod.model.KeyValue;
 
 /** Creates the private class loader once, and provides the launcher loaded by it. Thread-safe. */
@@ -35,6 +36,7 @@ public final class Launchers {
       checkModules();
       checkVersion("synod-client", SynodClient.class);
       checkVersion("synod-model", KeyValue.class);
+      checkVersion("synod-logging", Log.class);
       // The logging library must find its configuration before the context class loader changes.
       LoggerFactory.getILoggerFactory();
       try {

@@ -2,6 +2,7 @@ package synod.spring.autoconfigure;
 
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -21,8 +22,8 @@ import synod.spring.leader.LeaderOnlySupport;
 
 /**
  * Creates the client and the election, and imports the optional configurations. The beans'
- * dependencies determine the shutdown order: the election ends, then the client closes, then the
- * replica stops.
+ * dependencies determine the shutdown order: the election and the executors end, then the client
+ * closes, then the replica stops.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(SynodProperties.class)
@@ -53,6 +54,11 @@ public class SynodAutoConfiguration {
           "Set synod.client.endpoints=HOST:PORT, or add synod-embedded to run a replica in the application.");
     }
     return ClusterConnection.open(client, sslBundles, properties.healthKey());
+  }
+
+  @Bean
+  ClosingOrder synodClosingOrder(ConfigurableListableBeanFactory beans) {
+    return new ClosingOrder(beans);
   }
 
   @Bean

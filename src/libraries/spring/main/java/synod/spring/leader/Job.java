@@ -8,12 +8,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.TriggerContext;
 import synod.client.Ownership;
 import synod.client.exception.SynodException;
+import synod.log.Log;
 import synod.spring.SynodLeadership;
 import synod.spring.leader.JobStore.Progress;
 
@@ -26,7 +25,7 @@ import synod.spring.leader.JobStore.Progress;
  * Only the leader can record that, and a voluntary handover waits for its attempt.
  */
 final class Job implements Runnable, Trigger {
-  private static final Logger LOG = LoggerFactory.getLogger(Job.class);
+  private static final Log LOG = Log.of(Job.class);
   private static final Duration MIN_PAUSE = Duration.ofMillis(1);
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 

@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.client.Ownership;
+import synod.log.Log;
 
 /**
  * One period of leadership and the tasks that run in it. Thread-safe.
@@ -16,7 +15,7 @@ import synod.client.Ownership;
  * that method cannot overlap with a task.
  */
 final class Term {
-  private static final Logger LOG = LoggerFactory.getLogger(Term.class);
+  private static final Log LOG = Log.of(Term.class);
 
   private final Ownership ownership;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();

@@ -17,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -103,6 +105,29 @@ class SynodAutoConfigurationIT {
               .containsEntry("clusterLeader", "n1");
         });
     assertThat(directory.get()).doesNotExist();
+  }
+
+  @Test
+  void theClientOutlivesAnExecutorThatWasCreatedBeforeIt() {
+    AtomicReference<SynodClient> client = new AtomicReference<>();
+    CompletableFuture<Boolean> wasClosed = new CompletableFuture<>();
+    class Workers implements Executor, DisposableBean {
+      @Override
+      public void execute(Runnable task) {
+        task.run();
+      }
+
+      @Override
+      public void destroy() {
+        wasClosed.complete(client.get().isClosed());
+      }
+    }
+
+    application
+        .withBean("workers", Workers.class, Workers::new)
+        .run(context -> client.set(context.getBean(SynodClient.class)));
+
+    assertThat(wasClosed).isCompletedWithValue(false);
   }
 
   @Test

@@ -9,12 +9,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.slf4j.helpers.NOPLogger;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Worker;
+import synod.log.Log;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.RequestLimits;
@@ -81,7 +81,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     int first = random.nextInt(sim.nodes().size());
     core =
         new ClientCore(
-            settings.build(), first, this::nanoTime, new AtomicLong(), this, NOPLogger.NOP_LOGGER);
+            settings.build(), first, this::nanoTime, new AtomicLong(), this, Log.silent());
     if (hasFaults) {
       planFault();
     }
