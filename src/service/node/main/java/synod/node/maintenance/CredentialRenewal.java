@@ -84,7 +84,8 @@ public final class CredentialRenewal {
       if (!problem.equals(problems.put(reload, problem))) {
         LOG.warn("the previous version of a file stays in use: {}", problem);
       }
-      failures.failed(MaintenanceTask.CREDENTIALS, String.join("; ", problems.values()));
+      failures.failedWithoutLogging(
+          MaintenanceTask.CREDENTIALS, String.join("; ", problems.values()));
     }
 
     synchronized void remove(Reload reload) {

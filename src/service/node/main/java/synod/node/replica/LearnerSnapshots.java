@@ -77,7 +77,7 @@ final class LearnerSnapshots {
 
   private void failed(String problem) {
     attemptedAt = node.now();
-    failures.failed(MaintenanceTask.SNAPSHOT, problem);
+    failures.failedWithoutLogging(MaintenanceTask.SNAPSHOT, problem);
     node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem));
   }
 

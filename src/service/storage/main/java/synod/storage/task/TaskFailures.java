@@ -16,19 +16,13 @@ public final class TaskFailures {
 
   private static final Log LOG = Log.of(TaskFailures.class);
 
-  private record Streak(long failures, String reason) {}
+  private record Streak(long failures, String reason, boolean isLogged) {}
 
   private final Map<MaintenanceTask, Streak> streaks = new ConcurrentHashMap<>();
 
   /** Records a failed attempt. Only the first few consecutive failures are logged. */
   public void failed(MaintenanceTask task, String reason) {
-    long failures =
-        streaks
-            .merge(
-                task,
-                new Streak(1, reason),
-                (before, one) -> new Streak(before.failures() + 1, reason))
-            .failures();
+    long failures = count(task, reason, true);
     if (failures < REPEATED) {
       LOG.warn("this node has failed to {}, and will try again: {}", task.work(), reason);
     } else if (failures == REPEATED) {
@@ -36,9 +30,24 @@ public final class TaskFailures {
     }
   }
 
+  /** Like {@link #failed}, for a task that logs its own failures and successes. */
+  public void failedWithoutLogging(MaintenanceTask task, String reason) {
+    count(task, reason, false);
+  }
+
+  private long count(MaintenanceTask task, String reason, boolean isLogged) {
+    return streaks
+        .merge(
+            task,
+            new Streak(1, reason, isLogged),
+            (before, one) -> new Streak(before.failures() + 1, reason, isLogged))
+        .failures();
+  }
+
   /** Records that the task has succeeded, or that it has nothing left to do. */
   public void succeeded(MaintenanceTask task) {
-    if (streaks.remove(task) != null) {
+    Streak ended = streaks.remove(task);
+    if (ended != null && ended.isLogged()) {
       LOG.info("this node no longer fails to {}", task.work());
     }
   }
