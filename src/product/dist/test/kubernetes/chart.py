@@ -108,11 +108,11 @@ def check_restore_runs_once():
     """Runs the init container's script on local directories, with `echo` in place of Synod."""
     root = SCRATCH / "restore-once"
 
-    def install():
-        rendered = run("helm", "template", "synod", CHART, "--set=restore.file=a.db,restore.claim=old,tls.enabled=false")
-        script, installation = re.search(r'initContainers:.*?- \|\n(.*?) env:.*?INSTALLATION, value: "(\w+)"', rendered, re.S).groups()
+    def install(file="a.db"):
+        rendered = run("helm", "template", "synod", CHART, f"--set=restore.file={file},restore.claim=old,tls.enabled=false")
+        script, restore_id = re.search(r'initContainers:.*?- \|\n(.*?) env:.*?RESTORE_ID, value: "(\w+)"', rendered, re.S).groups()
         script = re.sub(r"/(data|restore)\b", r"./\1", script).replace("exec synod", "echo")
-        variables = {**os.environ, "INSTALLATION": installation, "POD_NAME": "synod-0", "FILE": "a.db"}
+        variables = {**os.environ, "RESTORE_ID": restore_id, "POD_NAME": "synod-0", "FILE": file}
         return lambda: subprocess.run(["bash", "-c", script], cwd=root, env=variables, capture_output=True, text=True, check=False)
 
     for volume in "data", "restore":
@@ -121,9 +121,9 @@ def check_restore_runs_once():
     check("a.db" in start().stdout and "a.db" in start().stdout, "an interrupted restore is not repeated")
     shutil.rmtree(root / "data")
     (root / "data").mkdir()
-    refused = start()
+    refused = install()()  # A tool such as Argo CD renders the chart again.
     check(refused.returncode == 1 and "has lost its volume" in refused.stderr, "the old backup is restored onto a lost volume")
-    check("a.db" in install()().stdout, "a new installation cannot restore the same file")
+    check("b.db" in install("b.db")().stdout, "a new installation cannot restore a later backup")
 
 
 class Release:

@@ -74,11 +74,11 @@ spec:
             - |
               set -eu
               if [ -d "/data/$POD_NAME/$POD_NAME" ]; then exit; fi
-              mark=".restored-$INSTALLATION-$POD_NAME"
+              mark=".restored-$RESTORE_ID-$POD_NAME"
               if [ -e "/restore/$mark" ] && [ ! -e "/data/$mark" ]; then
                 echo "$POD_NAME has lost its volume since $FILE was restored, and does not restore that old backup again." \
                   "If the other members have a quorum, upgrade the release with --set restore.file= and delete this pod." \
-                  "Otherwise restore the latest backup into a new installation." >&2
+                  "Otherwise restore the latest backup into a new installation. To use this file again, delete $mark from its volume." >&2
                 exit 1
               fi
               for volume in /data /restore; do
@@ -87,7 +87,7 @@ spec:
               done
               exec synod restore "/restore/$FILE" --data-dir "/data/$POD_NAME"
           env:
-            - { name: INSTALLATION, value: {{ randAlphaNum 16 | quote }} }
+            - { name: RESTORE_ID, value: {{ printf "%s/%s" $.Release.Namespace . | sha256sum | trunc 16 | quote }} }
             - { name: FILE, value: {{ quote . }} }
             - name: POD_NAME
               valueFrom:
