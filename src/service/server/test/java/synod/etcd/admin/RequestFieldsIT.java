@@ -15,7 +15,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 
-/** The optional fields of the Cluster and Maintenance services take effect. */
+/** The optional fields of the Auth, Cluster and Maintenance services take effect. */
 class RequestFieldsIT {
   private final ServerFixture server = new ServerFixture();
 
@@ -62,6 +62,16 @@ class RequestFieldsIT {
     assertThat(ask("maintenance/alarm", "{'alarm':'CORRUPT'}").path("alarms")).isEmpty();
     assertThat(ask("maintenance/alarm", "{'action':9}").path("message").asText())
         .contains("unknown action");
+  }
+
+  @Test
+  void authenticationIsNotEnabledWhileRootHasAnEmptyPassword() {
+    ask("auth/user/add", "{'name':'root'}");
+    ask("auth/user/grant", "{'user':'root','role':'root'}");
+    assertThat(ask("auth/enable", "{}").path("message").asText()).contains("empty password");
+
+    ask("auth/user/changepw", "{'name':'root','password':'secret'}");
+    assertThat(ask("auth/enable", "{}").has("header")).isTrue();
   }
 
   private JsonNode list(boolean isLinearizable) {
