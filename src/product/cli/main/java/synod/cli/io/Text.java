@@ -88,7 +88,7 @@ public final class Text {
 
   /** Like {@link #printable}, but quoted as one word for both a shell and the console. */
   public static String printableWord(byte[] bytes) {
-    return quoted(printable(bytes).replace("'", "\\x27"));
+    return quoted(printable(bytes).replace("'", "\\x27").replaceFirst("^-", "\\\\x2d"));
   }
 
   /** Percent-encodes text for the path or query of a URL. */

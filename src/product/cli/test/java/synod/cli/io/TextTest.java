@@ -18,6 +18,11 @@ class TextTest {
   }
 
   @Test
+  void aPrintedWordIsNotTakenForAnOption() {
+    assertThat(Text.printableWord(Text.utf8("--json"))).isEqualTo("'\\x2d-json'");
+  }
+
+  @Test
   void anUnknownEscapeIsRefused() {
     assertThatThrownBy(() -> Text.unescaped("--after", "a\\x1"))
         .hasMessageStartingWith("--after has an unknown escape");
