@@ -119,7 +119,15 @@ final class ClientContext {
   /** Notifies the holders of leases and then revokes them, for a limited time. Never fails. */
   CompletionStage<Void> handOverLeases(Predicate<Lease> which) {
     CompletableFuture<Void> revoked = leases.revokeAll(which);
-    scheduler.later(REVOKING, () -> revoked.complete(null));
+    scheduler.later(
+        REVOKING,
+        () -> {
+          if (!revoked.isDone()) {
+            LOG.warn(
+                "A lock is still in use, or the cluster does not answer. The remaining leases are left to expire");
+          }
+          revoked.complete(null);
+        });
     return revoked.exceptionally(failure -> null);
   }
 
