@@ -149,11 +149,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   }
 
   private AcceptorStorage openWriter() throws IOException {
-    for (Path file : sortedFiles()) {
-      if (isLeftOver(file)) {
-        Files.delete(file);
-      }
-    }
+    trimmed.delete(sortedFiles().stream().filter(this::isLeftOver).toList());
     if (tail == null) {
       begin(1, 1, List.of());
     } else {

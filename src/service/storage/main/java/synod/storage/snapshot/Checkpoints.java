@@ -132,14 +132,16 @@ public final class Checkpoints {
     try (Stream<Path> entries = Files.list(directory)) {
       found = entries.toList();
     }
+    List<Path> incomplete = new ArrayList<>();
     for (Path path : found) {
       Optional<SnapshotContents> contents = contents(path);
       if (contents.isPresent()) {
         checkpoints.put(contents.get().slot(), new Checkpoint(path, contents.get()));
       } else {
-        DurableFiles.deleteTree(path);
+        incomplete.add(path);
       }
     }
+    obsolete.delete(incomplete);
   }
 
   /** The contents of a checkpoint; empty if it is incomplete. */
@@ -222,6 +224,7 @@ public final class Checkpoints {
     DurableFiles.syncDirectory(state);
     Path path = directory.resolve(String.valueOf(contents.slot()));
     DurableFiles.rename(unfinished, path);
+    obsolete.cancel(path);
     DurableFiles.syncDirectory(directory);
     Checkpoint made = new Checkpoint(path, contents);
     obsolete.delete(replaceBy(made).stream().map(old -> old.path).toList());

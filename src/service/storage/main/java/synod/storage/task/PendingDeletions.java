@@ -35,6 +35,11 @@ public final class PendingDeletions {
     retry();
   }
 
+  /** Keeps a new file, whose path an obsolete file had until an operator removed that file. */
+  public void cancel(Path path) {
+    pending.remove(path);
+  }
+
   /** Deletes the files that earlier calls have left. Blocks. */
   public void retry() {
     String problem = null;

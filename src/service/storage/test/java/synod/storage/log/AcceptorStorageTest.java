@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -141,6 +142,24 @@ class AcceptorStorageTest {
       assertThat(storage.promised()).isEqualTo(LOW);
       reopen();
     }
+  }
+
+  @Test
+  void aTrimmedFileThatCannotBeDeletedDoesNotPreventTheStart() throws IOException {
+    write(new Promised(LOW));
+    for (long slot = 1; slot <= 40; slot++) {
+      write(new Accepted(entry(slot, LOW, 1 << 20)));
+    }
+    write(new Trimmed(40));
+    Path leftover = LogSegment.file(temporary.resolve("n1/acceptor"), 1);
+    Path obstacle = Files.createDirectories(leftover.resolve("obstacle"));
+
+    reopen();
+    assertThat(slots(storage.entries(1, 1000))).containsExactly(40L);
+
+    Files.delete(obstacle);
+    storage.retryTrim();
+    assertThat(leftover).doesNotExist();
   }
 
   private int files() {

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import synod.paxos.Snapshot;
 import synod.storage.Directories;
@@ -212,22 +213,41 @@ class CheckpointsTest {
   }
 
   @Test
-  void isMadeAlthoughAnOldOneCantBeDeleted() throws Exception {
+  void isMadeAlthoughAnOldOneCantBeDeleted() throws Throwable {
     next();
     next();
-    // Even root can't delete a file by a path that is longer than the system's limit.
+    whileUndeletable(
+        "1",
+        () -> {
+          assertThat(next().slot()).isEqualTo(3);
+          assertThat(checkpointFiles()).containsExactly("1", "2", "3");
+        });
+    node.checkpoints.retryCleanup();
+    assertThat(checkpointFiles()).containsExactly("2", "3");
+  }
+
+  @Test
+  void anUndeletableLeftoverNeitherPreventsTheStartNorTakesItsSuccessorAlong() throws Throwable {
+    next();
+    whileUndeletable("2", node::reopen);
+    Directories.delete(node.path.resolve("checkpoints/2"));
+
+    assertThat(next().slot()).isEqualTo(2);
+    assertThat(checkpointFiles()).containsExactly("1", "2");
+  }
+
+  /** Even root can't delete a file by a path that is longer than the system's limit. */
+  private void whileUndeletable(String checkpoint, Executable action) throws Throwable {
     String deep = ("d".repeat(200) + "/").repeat(12);
-    Path outer = Files.createDirectories(node.path.resolve("checkpoints/1").resolve(deep));
+    Path outer =
+        Files.createDirectories(node.path.resolve("checkpoints/" + checkpoint).resolve(deep));
     Files.createDirectories(temporary.resolve("inner").resolve(deep));
     Files.move(temporary.resolve("inner"), outer.resolve("inner"));
     try {
-      assertThat(next().slot()).isEqualTo(3);
-      assertThat(checkpointFiles()).containsExactly("1", "2", "3");
+      action.execute();
     } finally {
       Files.move(outer.resolve("inner"), temporary.resolve("inner"));
     }
-    node.checkpoints.retryCleanup();
-    assertThat(checkpointFiles()).containsExactly("2", "3");
   }
 
   @Test
