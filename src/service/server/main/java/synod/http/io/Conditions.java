@@ -28,11 +28,17 @@ public final class Conditions {
   public static void only(HttpRequest request, Set<String> supported) {
     for (String header : HEADERS) {
       boolean isRevalidation = request.isRead() && header.equals("If-None-Match");
-      if (request.header(header) != null && !supported.contains(header) && !isRevalidation) {
+      if (request.header(header) == null || isRevalidation) {
+        continue;
+      }
+      if (!supported.contains(header)) {
         throw Problem.invalid(
             "this request does not take the header "
                 + header
                 + ": for a conditional write, send If-Match or If-None-Match with a PUT or DELETE of one key");
+      }
+      if (request.exchange().countHeader(header) > 1) {
+        throw Problem.invalid("the header " + header + " is repeated: send only one condition");
       }
     }
   }

@@ -76,6 +76,17 @@ class KeyHttpIT {
   }
 
   @Test
+  void aSecondConditionAndAPartialValueAreRefused() {
+    server.put("/v1/kv/whole", "v");
+
+    assertThat(server.put("/v1/kv/whole", "w", "If-Match", "*", "If-Match", "\"99\"").detail())
+        .startsWith("the header If-Match is repeated");
+    assertThat(server.put("/v1/kv/whole", "w", "Content-Range", "bytes 0-0/10").detail())
+        .startsWith("a PUT does not take the header Content-Range");
+    assertThat(server.get("/v1/kv/whole").text()).isEqualTo("v");
+  }
+
+  @Test
   void aValueIsReadBackWithItsRevisions() {
     Answer first = server.put("/v1/kv/greeting", "hello");
     assertThat(first.status()).isEqualTo(201);
