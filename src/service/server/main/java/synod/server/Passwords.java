@@ -2,6 +2,7 @@ package synod.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static synod.model.internal.AccessControl.DUMMY_HASH;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -51,12 +52,6 @@ public final class Passwords {
 
   /** The bcrypt cost, the same as etcd's default. */
   private static final int COST = 10;
-
-  /**
-   * A hash that no password matches. It is also checked for unknown users, so that response time
-   * does not reveal which users exist.
-   */
-  public static final String DUMMY_HASH = "$2a$10$" + ".".repeat(53);
 
   private final Executor loop;
   private final ThreadPoolExecutor thread =
@@ -207,6 +202,7 @@ public final class Passwords {
         && MessageDigest.isEqual(last.quickHash(), quickHash)) {
       return CompletableFuture.completedFuture(true);
     }
+    // An unknown user costs a check too, so that response time does not reveal which users exist.
     return compute(
             () -> BCrypt.checkpw(password, hash.isEmpty() ? DUMMY_HASH : hash) && !hash.isEmpty())
         .thenApply(

@@ -56,6 +56,9 @@ public final class AccessControl {
   /** The approximate heap size of a grant or of a user's role, without its keys or name. */
   private static final long PART_BYTES = 96;
 
+  /** A valid bcrypt hash that no password matches. */
+  public static final String DUMMY_HASH = "$2a$10$" + ".".repeat(53);
+
   /** Matches bcrypt hashes that take at most 16 times as much work as the default cost of 10. */
   private static final Pattern PASSWORD_HASH =
       Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");

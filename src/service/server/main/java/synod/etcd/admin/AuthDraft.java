@@ -18,7 +18,6 @@ import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Grant;
 import synod.model.internal.AccessControl.Role;
 import synod.model.internal.AccessControl.User;
-import synod.server.Passwords;
 
 /**
  * A change to users and roles that has not been proposed yet. Its methods throw an {@link
@@ -80,7 +79,7 @@ final class AuthDraft {
     if (!users.get(ROOT).roles().contains(ROOT)) {
       throw EtcdError.of(FAILED_PRECONDITION, "root user does not have root role");
     }
-    if (users.get(ROOT).passwordHash().equals(Passwords.DUMMY_HASH)) {
+    if (users.get(ROOT).passwordHash().equals(AccessControl.DUMMY_HASH)) {
       throw EtcdError.of(
           FAILED_PRECONDITION,
           "root has an empty password, and could not log in. Set one with \"etcdctl user passwd root\"");

@@ -253,7 +253,7 @@ public final class AuthService {
   private CompletionStage<String> hash(String password, String given, RpcResponder<?> call) {
     if (isMissing(password, given)) {
       // Members of earlier releases would accept a login with the hash of the empty password.
-      return CompletableFuture.completedFuture(Passwords.DUMMY_HASH);
+      return CompletableFuture.completedFuture(AccessControl.DUMMY_HASH);
     }
     if (!Passwords.isEmpty(password)) {
       if (password.getBytes(UTF_8).length > Passwords.MAX_BYTES) {

@@ -135,7 +135,10 @@ final class EtcdAccess {
     StoredUser user = parse(StoredUser.parser(), key, value);
     boolean hasPassword = !EtcdSchema.wellTyped(user.getOptions()).getNoPassword();
     String hash = hasPassword ? user.getPasswordHash().toStringUtf8() : "";
-    if (!hash.isEmpty() && !AccessControl.isPasswordHash(hash)) {
+    if (hasPassword && hash.isEmpty()) {
+      // Here, an empty hash means no_password, and such a user can never be given a password.
+      hash = AccessControl.DUMMY_HASH;
+    } else if (hasPassword && !AccessControl.isPasswordHash(hash)) {
       throw new SnapshotException(
           "the password of user "
               + name(key).replaceAll("\\p{Cc}", "?")

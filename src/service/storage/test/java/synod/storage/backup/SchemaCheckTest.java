@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.model.internal.AccessControl;
 import synod.storage.backup.BoltWriter.Entry;
 import synod.storage.backup.BoltWriter.Extent;
 import synod.storage.file.Sha256;
@@ -121,6 +122,17 @@ class SchemaCheckTest {
     pages.writeTo(file);
     file.writeBytes(Sha256.digest().digest(file.toByteArray()));
     return BackupFile.verify(Files.write(directory.resolve("snapshot"), file.toByteArray()));
+  }
+
+  @Test
+  void aUserWithAnEmptyPasswordIsNotImportedAsOneWithNoPassword() {
+    EtcdAccess read = new EtcdAccess();
+    read.readUser(text("u"), HexFormat.of().parseHex("0a0175"), Map.of());
+    read.readUser(text("v"), HexFormat.of().parseHex("0a017622020801"), Map.of());
+
+    assertThat(read.toAccess().users().values())
+        .extracting(AccessControl.User::passwordHash)
+        .containsExactly(AccessControl.DUMMY_HASH, "");
   }
 
   @Test
