@@ -1,5 +1,6 @@
 package synod.sim;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 import synod.model.internal.Command;
 import synod.model.request.Operation;
@@ -32,28 +33,44 @@ final class AbandonedLease {
       LogClock.SLOWDOWN * TTL + 2 * LogTime.COORDINATOR_TIMEOUT.toNanos();
 
   private final Simulation sim;
-  private final SimNode healthy;
   private long lastRequest;
 
-  /** The log time by which the lease ends; {@link Long#MAX_VALUE} until it is granted. */
-  private long endsBy = Long.MAX_VALUE;
+  /** The slot that has granted the lease; {@link Long#MAX_VALUE} until then. */
+  private long grantedIn = Long.MAX_VALUE;
 
-  AbandonedLease(Simulation sim, SimNode healthy) {
+  /** The log time by which the lease ends. */
+  private long endsBy;
+
+  AbandonedLease(Simulation sim) {
     this.sim = sim;
-    this.healthy = healthy;
+  }
+
+  /** Chosen again each time, because an operator's last change may still remove a member. */
+  private Optional<SimNode> healthyMember() {
+    return sim.replicas().stream()
+        .filter(node -> sim.limits().isHealthy(node, sim.epochs().latest()))
+        .map(SimNode.class::cast)
+        .findFirst();
+  }
+
+  private boolean hasEndedAt(SimNode node) {
+    return node.servesUpTo() >= grantedIn && node.leaseTime().nextLeaseEnd() > endsBy;
   }
 
   void check() {
+    if (healthyMember().isEmpty()) {
+      return;
+    }
     long start = sim.queue().now();
     long deadline = sim.deadline() + LONGEST_LIFE;
     look();
-    while (healthy.leaseTime().nextLeaseEnd() <= endsBy) {
+    while (healthyMember().filter(this::hasEndedAt).isEmpty()) {
       if (sim.watch().allowsForks()) {
         return;
       }
       if (sim.queue().now() > deadline) {
         throw new SimulationFailure(
-            "an abandoned lease ends", "%s is still at %s", healthy, healthy.leaseTime());
+            "an abandoned lease ends", "%s", healthyMember().map(node -> node + " is still at " + node.leaseTime()).orElse("no member is healthy"));
       }
       sim.step();
     }
@@ -65,8 +82,9 @@ final class AbandonedLease {
   }
 
   private void look() {
-    if (endsBy == Long.MAX_VALUE) {
-      submit(healthy, new Command.GrantLease(ID, TTL_MILLIS), this::answered);
+    if (grantedIn == Long.MAX_VALUE) {
+      Command grant = new Command.GrantLease(ID, TTL_MILLIS);
+      healthyMember().ifPresent(node -> submit(node, grant, outcome -> answered(node, outcome)));
     }
     for (Computer replica : sim.replicas()) {
       SimNode node = (SimNode) replica;
@@ -78,9 +96,10 @@ final class AbandonedLease {
     sim.queue().after(LOOK_INTERVAL, this::look);
   }
 
-  private void answered(Outcome outcome) {
-    if (outcome instanceof Outcome.Written) {
-      endsBy = healthy.logTime() + TTL_MILLIS;
+  private void answered(SimNode node, Outcome outcome) {
+    if (outcome instanceof Outcome.Written written) {
+      grantedIn = written.slot();
+      endsBy = node.logTime() + TTL_MILLIS;
     }
   }
 
