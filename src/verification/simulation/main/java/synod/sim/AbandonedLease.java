@@ -70,7 +70,11 @@ final class AbandonedLease {
       }
       if (sim.queue().now() > deadline) {
         throw new SimulationFailure(
-            "an abandoned lease ends", "%s", healthyMember().map(node -> node + " is still at " + node.leaseTime()).orElse("no member is healthy"));
+            "an abandoned lease ends",
+            "%s",
+            healthyMember()
+                .map(node -> node + " is still at " + node.leaseTime())
+                .orElse("no member is healthy"));
       }
       sim.step();
     }
