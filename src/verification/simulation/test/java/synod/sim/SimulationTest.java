@@ -43,6 +43,8 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
+        1581,
+        1920,
         165019216356L,
         457948642416L,
         524116732719L,
