@@ -149,7 +149,6 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   }
 
   private AcceptorStorage openWriter() throws IOException {
-    trimmed.delete(sortedFiles().stream().filter(this::isLeftOver).toList());
     if (tail == null) {
       begin(1, 1, List.of());
     } else {
@@ -162,6 +161,8 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     }
     acknowledge();
     mark.sync();
+    // After a kill, the mark that releases these files may have been only in the page cache.
+    trimmed.delete(sortedFiles().stream().filter(this::isLeftOver).toList());
     return this;
   }
 
