@@ -1,5 +1,6 @@
 package synod.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,15 +45,18 @@ final class ChangeFeed {
 
   private final ClientContext client;
 
-  // The following fields are guarded by this object's monitor.
-
   /** The watches that wait for the next round of reads. Rounds do not overlap. */
+  @GuardedBy("this")
   private final List<Watch> due = new ArrayList<>();
 
   /** Watches share a read only if none of these keys separates their first keys. */
+  @GuardedBy("this")
   private final NavigableSet<byte[]> splits = new TreeSet<>(Arrays::compareUnsigned);
 
+  @GuardedBy("this")
   private long splitAt;
+
+  @GuardedBy("this")
   private boolean isReading;
 
   /** What the watches of one read have in common. */

@@ -1,5 +1,6 @@
 package synod.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,9 +42,10 @@ public final class ConnectionMonitor implements AutoCloseable {
   private final Scheduler scheduler;
   private final Consumer<State> listener;
 
-  // The following fields are guarded by this object's monitor.
-
+  @GuardedBy("this")
   private State state = State.CONNECTING;
+
+  @GuardedBy("this")
   private @Nullable String problem;
 
   private ConnectionMonitor(SynodClient client, Consumer<State> listener) {

@@ -1,5 +1,6 @@
 package synod.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
@@ -35,19 +36,22 @@ public final class EphemeralKey implements AutoCloseable {
   private final RetryLog retries;
   private final CompletableFuture<Void> registered = new CompletableFuture<>();
 
-  // The following fields are guarded by this object's monitor.
-
+  @GuardedBy("this")
   private @Nullable Lease lease;
 
   /** Whether the key was attached to {@link #lease} at the last check. */
+  @GuardedBy("this")
   private boolean isAttached;
 
   /** The IDs of the lost leases to which the key may still be attached. */
+  @GuardedBy("this")
   private final Set<Long> lostLeases = new HashSet<>();
 
   /** Whether the first write, which alone replaces any existing value, has succeeded. */
+  @GuardedBy("this")
   private boolean wasWritten;
 
+  @GuardedBy("this")
   private boolean isClosed;
 
   private EphemeralKey(SynodClient client, String key, String value, Duration ttl) {

@@ -2,6 +2,7 @@ package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -132,25 +133,34 @@ public final class GroupMembership implements AutoCloseable {
   private final CompletableFuture<GroupView> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-  // The following fields are guarded by this object's monitor.
-
+  @GuardedBy("this")
   private List<GroupMember> members = List.of();
 
   /** The payload that this member should have. */
+  @GuardedBy("this")
   private String payload;
 
+  @GuardedBy("this")
   private boolean isWritingPayload;
 
   /** The latest view that was passed to the listener; null until the members have been read. */
+  @GuardedBy("this")
   private @Nullable GroupView published;
 
+  @GuardedBy("this")
   private @Nullable PrefixCache cache;
 
   /** Why the store refuses to report the members; null while it does, and during an outage. */
+  @GuardedBy("this")
   private @Nullable RefusedException refusal;
 
+  @GuardedBy("this")
   private @Nullable LockRequest request;
+
+  @GuardedBy("this")
   private @Nullable Ownership place;
+
+  @GuardedBy("this")
   private boolean isClosed;
 
   private GroupMembership(Builder builder, @Nullable String id) {

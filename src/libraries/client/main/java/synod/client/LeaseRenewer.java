@@ -1,5 +1,6 @@
 package synod.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +30,8 @@ final class LeaseRenewer {
   private final Scheduler scheduler;
   private final RetryLog retries;
 
-  /** The leases without a renewal in flight, and their timers. Guarded by this monitor. */
+  /** The leases without a renewal in flight, and their timers. */
+  @GuardedBy("this")
   private final Map<Lease, Future<?>> waiting = new LinkedHashMap<>();
 
   LeaseRenewer(Operations operations, Scheduler scheduler, RetryLog retries) {

@@ -1,5 +1,6 @@
 package synod.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -25,7 +26,8 @@ final class LockHolds {
 
   private final Map<Holder, Hold> locked = new ConcurrentHashMap<>();
 
-  /** The ownerships from blocking calls that have not ended yet. Guarded by this monitor. */
+  /** The ownerships from blocking calls that have not ended yet. */
+  @GuardedBy("this")
   private final Map<Holder, Set<Ownership>> acquired = new HashMap<>();
 
   @Nullable Hold get(LockQueue queue) {

@@ -2,6 +2,7 @@ package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,26 +66,35 @@ public final class PrefixCache implements AutoCloseable {
   private final CompletableFuture<PrefixCache> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  // The following fields are guarded by this object's monitor.
-
+  @GuardedBy("this")
   private final NavigableMap<String, KeyValue> entries = new TreeMap<>();
+
+  @GuardedBy("this")
   private final List<Awaited> awaited = new ArrayList<>();
+
+  @GuardedBy("this")
   private long revision;
 
   /** The history that {@link #revision} belongs to. */
+  @GuardedBy("this")
   private ObservedRevisions history;
 
   /** The revision up to which the listener has returned. Invariant: at most {@link #revision}. */
+  @GuardedBy("this")
   private long notified;
 
   /** The thread that is calling the listener. */
+  @GuardedBy("this")
   private @Nullable Thread notifier;
 
+  @GuardedBy("this")
   private @Nullable Watch watch;
 
   /** The failure that has ended the cache. */
+  @GuardedBy("this")
   private @Nullable Throwable failure;
 
+  @GuardedBy("this")
   private boolean isClosed;
 
   private record Awaited(

@@ -1,5 +1,6 @@
 package synod.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -72,12 +73,14 @@ public final class TypedCache<T> implements AutoCloseable {
   /** The underlying cache, which is set before the application gets this object. */
   private volatile @Nullable PrefixCache source;
 
-  // The following fields are guarded by this object's monitor.
-
+  @GuardedBy("this")
   private final Map<String, TypedValue<T>> entries = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<String, BadValueException> badValues = new HashMap<>();
 
   /** The revision of the last changes. The source may have advanced without further changes. */
+  @GuardedBy("this")
   private long changedAt;
 
   TypedCache(TypedKeys<T> keys, OnBadValue policy, Listener<T> listener) {
@@ -89,10 +92,12 @@ public final class TypedCache<T> implements AutoCloseable {
   /** Decodes without the monitor, so that a slow codec delays no reader. */
   void take(PrefixCache changed, List<KeyChange> changes) {
     source = changed;
-    List<Runnable> updates = changes.stream().map(this::decode).toList();
+    List<Decoded<T>> updates = changes.stream().map(this::decode).toList();
     long revision = changed.revision();
     synchronized (this) {
-      updates.forEach(Runnable::run);
+      for (Decoded<T> update : updates) {
+        apply(update);
+      }
       changedAt = revision;
     }
     Set<String> names = new TreeSet<>();
@@ -100,23 +105,35 @@ public final class TypedCache<T> implements AutoCloseable {
     listener.changed(this, Collections.unmodifiableSet(names));
   }
 
-  /** Returns the step that applies a change to the maps. */
-  private Runnable decode(KeyChange change) {
+  /**
+   * @param entry empty if the key was deleted or its value is bad
+   * @param failure why the value is bad; null if it is not
+   */
+  private record Decoded<T>(
+      String key, Optional<TypedValue<T>> entry, @Nullable BadValueException failure) {}
+
+  private Decoded<T> decode(KeyChange change) {
     String key = keys.relative(change.keyText());
     try {
-      Optional<TypedValue<T>> entry = change.entry().map(keys::decode);
-      return () -> {
-        badValues.remove(key);
-        entry.ifPresentOrElse(value -> entries.put(key, value), () -> entries.remove(key));
-      };
+      return new Decoded<>(key, change.entry().map(keys::decode), null);
     } catch (BadValueException e) {
       LOG.warn("A cache applies {}, because {}", policy, e.getMessage());
-      return () -> {
-        badValues.put(key, e);
-        if (policy != OnBadValue.KEEP_LAST) {
-          entries.remove(key);
-        }
-      };
+      return new Decoded<>(key, Optional.empty(), e);
+    }
+  }
+
+  @GuardedBy("this")
+  private void apply(Decoded<T> update) {
+    String key = update.key();
+    if (update.failure() == null) {
+      badValues.remove(key);
+    } else {
+      badValues.put(key, update.failure());
+    }
+    if (update.entry().isPresent()) {
+      entries.put(key, update.entry().get());
+    } else if (update.failure() == null || policy != OnBadValue.KEEP_LAST) {
+      entries.remove(key);
     }
   }
 

@@ -1,5 +1,6 @@
 package synod.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -22,20 +23,25 @@ final class WatchSubscription implements Flow.Subscription {
   private final Executor callbacks;
   private final Watch watch;
 
-  // The following fields are guarded by this object's monitor.
-
+  @GuardedBy("this")
   private final Queue<KeyChange> buffer = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private long demand;
 
   /** The watch's next read, which waits until the buffer is empty. */
+  @GuardedBy("this")
   private @Nullable Runnable nextRead;
 
   /** The final signal, which follows the buffered changes; null while the watch is running. */
+  @GuardedBy("this")
   private @Nullable Runnable lastSignal;
 
+  @GuardedBy("this")
   private boolean isFinished;
 
   /** Whether a thread is signalling. Initially that thread is in {@code onSubscribe}. */
+  @GuardedBy("this")
   private boolean isSignalling = true;
 
   WatchSubscription(

@@ -1,5 +1,6 @@
 package synod.junit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -54,7 +55,7 @@ public final class SynodCluster implements AutoCloseable {
    */
   private final Object clientLock = new Object();
 
-  /** Guarded by {@link #clientLock}. */
+  @GuardedBy("clientLock")
   private CompletableFuture<SynodClient> client;
 
   private SynodCluster(int count) {

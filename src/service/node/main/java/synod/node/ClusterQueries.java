@@ -2,6 +2,7 @@ package synod.node;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Scheduler;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +35,8 @@ final class ClusterQueries implements Requests.ClusterAnswers {
   private final ActorRef<MembersMessage> membership;
   private final Scheduler scheduler;
 
-  /** The latest poll. Guarded by this. */
+  /** The latest poll. */
+  @GuardedBy("this")
   private CompletableFuture<Outcome> latest = CompletableFuture.completedFuture(TIMED_OUT);
 
   ClusterQueries(NodeMonitor monitor, ActorRef<MembersMessage> membership, Scheduler scheduler) {

@@ -1,6 +1,7 @@
 package synod.node;
 
 import akka.actor.typed.Behavior;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,8 @@ public final class NodeWiring {
   private final ReportTrigger report = new ReportTrigger();
   private final NodeMonitor monitor;
 
-  /** The parts of the summary that were last announced to the other members. Guarded by this. */
+  /** The parts of the summary that were last announced to the other members. */
+  @GuardedBy("this")
   private Announced announced;
 
   private record Announced(

@@ -1,5 +1,6 @@
 package synod.client.thread;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -17,11 +18,16 @@ final class CompletionQueue implements Executor {
 
   private final Scheduler scheduler;
 
-  // The following fields are guarded by this object's monitor.
-
+  @GuardedBy("this")
   private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private int threads;
+
+  @GuardedBy("this")
   private long started;
+
+  @GuardedBy("this")
   private boolean isCheckScheduled;
 
   CompletionQueue(Scheduler scheduler) {

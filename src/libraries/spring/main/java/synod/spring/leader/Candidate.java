@@ -1,5 +1,6 @@
 package synod.spring.leader;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,14 +29,15 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
   private final Duration ttl;
   private final Iterable<LeaderElection.Listener> listeners;
 
-  // The following fields are guarded by this object's monitor.
-
   /** The election while the context runs, otherwise null. */
+  @GuardedBy("this")
   private @Nullable LeaderElection election;
 
   /** The latest term that was used, which may have ended. */
+  @GuardedBy("this")
   private @Nullable Term latest;
 
+  @GuardedBy("this")
   private boolean isStopping;
 
   /**

@@ -1,5 +1,6 @@
 package synod.spring.leader;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,12 +21,14 @@ final class Term {
   private final Ownership ownership;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  // The following fields are guarded by this object's monitor.
-
   /** The thread of each running task. A thread appears more than once if its tasks are nested. */
+  @GuardedBy("this")
   private final List<Thread> running = new ArrayList<>();
 
+  @GuardedBy("this")
   private boolean isDraining;
+
+  @GuardedBy("this")
   private boolean hasInterrupted;
 
   Term(Ownership ownership) {
@@ -97,6 +100,7 @@ final class Term {
     }
   }
 
+  @GuardedBy("this")
   private void completeIfDrained() {
     if (isDraining && running.isEmpty()) {
       drained.complete(null);

@@ -2,6 +2,7 @@ package synod.cli.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -88,7 +89,8 @@ public final class DemoCommand implements AddedCommand {
   /** The current step. Changed only while holding this object's lock, for the shutdown hook. */
   private int step = 1;
 
-  /** Whether the nodes have been ended. Guarded by this object, so that none starts afterwards. */
+  /** Whether the nodes have been ended. No node starts afterwards. */
+  @GuardedBy("this")
   private boolean hasEnded;
 
   public DemoCommand() {

@@ -4,12 +4,13 @@ import akka.actor.AbstractScheduler;
 import akka.actor.Cancellable;
 import akka.actor.Scheduler.TaskRunOnClose;
 import akka.event.LoggingAdapter;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.typesafe.config.Config;
 import java.io.Closeable;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -29,7 +30,8 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
 
   private final ScheduledThreadPoolExecutor timers;
 
-  /** Akka's shutdown tasks, which {@link #close} runs if they are pending. Guarded by this. */
+  /** Akka's shutdown tasks, which {@link #close} runs if they are pending. */
+  @GuardedBy("this")
   private final Map<Future<?>, Runnable> shutdownTasks = new HashMap<>();
 
   /** The constructor that Akka calls by reflection. */
@@ -95,7 +97,13 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
 
   /** Stops the thread, and returns the shutdown tasks that have not run. */
   private synchronized List<Runnable> stop() {
-    return timers.shutdownNow().stream().map(shutdownTasks::get).filter(Objects::nonNull).toList();
+    List<Runnable> pending = new ArrayList<>();
+    for (Runnable timer : timers.shutdownNow()) {
+      if (timer instanceof Future<?> future && shutdownTasks.containsKey(future)) {
+        pending.add(shutdownTasks.get(future));
+      }
+    }
+    return pending;
   }
 
   private enum State {

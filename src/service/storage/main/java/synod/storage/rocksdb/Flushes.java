@@ -1,5 +1,6 @@
 package synod.storage.rocksdb;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
@@ -20,10 +21,12 @@ final class Flushes {
   private final Handle handle;
   private final AcknowledgedMark mark;
 
-  /** The sequence number of the last write in the latest flush. Guarded by {@code this}. */
+  /** The sequence number of the last write in the latest flush. */
+  @GuardedBy("this")
   private long started;
 
-  /** Invariant: all writes up to this sequence number are in files. Guarded by {@code this}. */
+  /** Invariant: all writes up to this sequence number are in files. */
+  @GuardedBy("this")
   private long durable;
 
   /**
@@ -45,15 +48,11 @@ final class Flushes {
   long start() {
     awaitStarted();
     synchronized (this) {
-      handle.run(
-          "write",
-          () -> {
-            try (FlushOptions options =
-                new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-              handle.rocks.flush(options, handle.families);
-            }
-            started = handle.rocks.getLatestSequenceNumber();
-          });
+      try (FlushOptions options =
+          new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+        handle.run("write", () -> handle.rocks.flush(options, handle.families));
+      }
+      started = handle.call("write", handle.rocks::getLatestSequenceNumber);
       return started;
     }
   }
@@ -66,13 +65,17 @@ final class Flushes {
    * cannot wait for a flush again until the database has been reopened.
    */
   void awaitStarted() {
-    if (!await(started) || handle.hasBackgroundError()) {
+    if (!await(started()) || handle.hasBackgroundError()) {
       // Run a blocking flush to make RocksDB report the error.
       try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
         handle.run("write", () -> handle.rocks.flush(options, handle.families));
       }
       throw failed();
     }
+  }
+
+  private synchronized long started() {
+    return started;
   }
 
   /** Creates the exception for a failure whose cause appears only in RocksDB's info log. */
@@ -102,6 +105,7 @@ final class Flushes {
     return durable >= sequence;
   }
 
+  @GuardedBy("this")
   private void acknowledge() {
     LiveFiles files = LiveFiles.of(handle);
     mark.raise(started, files.manifest().number(), files.manifestBytes());

@@ -1,5 +1,6 @@
 package synod.storage.rocksdb;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -25,10 +26,12 @@ final class WriteQueue {
 
   /**
    * Changes that have left {@link #steps}, and their size. They remain here if their write fails,
-   * so that no later snapshot can be taken without them. Guarded by {@code this}.
+   * so that no later snapshot can be taken without them.
    */
+  @GuardedBy("this")
   private List<Change> batch = new ArrayList<>();
 
+  @GuardedBy("this")
   private long batchBytes;
 
   private sealed interface Step {}
@@ -70,6 +73,7 @@ final class WriteQueue {
     }
   }
 
+  @GuardedBy("this")
   private void takeStep() {
     Step step = steps.element();
     if (step instanceof Write write) {
@@ -82,6 +86,7 @@ final class WriteQueue {
     steps.remove();
   }
 
+  @GuardedBy("this")
   private void writeBatch() {
     database.write(batch);
     batch = new ArrayList<>();
