@@ -1,5 +1,6 @@
 package synod.server;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -8,7 +9,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import synod.server.read.ViewLostException;
 import synod.store.ReadView;
 
 /**
@@ -18,6 +22,10 @@ import synod.store.ReadView;
  * Confined to the event loop.
  */
 final class PinnedViews {
+  private record Waiter(SliceSink<?> receiver, CompletableFuture<Void> place) {}
+
+  private final EventLoop loop;
+  private final Runnable onUse;
   private final int places;
   private final long maxHeapBytes;
   private final Set<ResponseTransfer<?>> holders = new LinkedHashSet<>();
@@ -29,15 +37,22 @@ final class PinnedViews {
    */
   private final Set<ResponseTransfer<?>> placed = new HashSet<>();
 
+  private final Set<Waiter> waiting = new LinkedHashSet<>();
+  private boolean isAdmitting;
+
   /**
    * @param maxHeapBytes the heap that all pinned views together may retain
+   * @param onUse called when a response is added or begins to wait. Its owner must then call {@link
+   *     #admit} periodically, until this object {@link #isEmpty}
    */
-  PinnedViews(int places, long maxHeapBytes) {
+  PinnedViews(EventLoop loop, int places, long maxHeapBytes, Runnable onUse) {
+    this.loop = loop;
     this.places = places;
     this.maxHeapBytes = maxHeapBytes;
+    this.onUse = onUse;
   }
 
-  boolean hasPlaceFor(String client) {
+  private boolean hasPlaceFor(String client) {
     return byClient.getOrDefault(client, 0) < places - placed.size();
   }
 
@@ -46,7 +61,7 @@ final class PinnedViews {
     if (placed.contains(transfer)) {
       return true;
     }
-    String client = transfer.receiver.client();
+    String client = transfer.client();
     if (!hasPlaceFor(client)) {
       return false;
     }
@@ -59,20 +74,53 @@ final class PinnedViews {
   /** Counts the heap that a transfer's view retains, without giving the transfer a place. */
   void add(ResponseTransfer<?> transfer) {
     holders.add(transfer);
+    onUse.run();
   }
 
-  /** Stops counting the transfer as holding a pinned view. Returns whether it had a place. */
-  boolean remove(ResponseTransfer<?> transfer) {
+  /** Stops counting the transfer as holding a pinned view, and passes its place on. */
+  void remove(ResponseTransfer<?> transfer) {
     if (!holders.remove(transfer) || !placed.remove(transfer)) {
-      return false;
+      return;
     }
-    byClient.computeIfPresent(
-        transfer.receiver.client(), (client, held) -> held == 1 ? null : held - 1);
-    return true;
+    byClient.computeIfPresent(transfer.client(), (client, held) -> held == 1 ? null : held - 1);
+    if (!waiting.isEmpty() && !isAdmitting) {
+      isAdmitting = true;
+      loop.after(Duration.ZERO, this::admit);
+    }
+  }
+
+  /** Completes when a place is free for the receiver's client, and fails if the receiver ends. */
+  CompletionStage<Void> awaitPlace(SliceSink<?> receiver) {
+    if (hasPlaceFor(receiver.client())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Waiter waiter = new Waiter(receiver, new CompletableFuture<>());
+    waiting.add(waiter);
+    onUse.run();
+    return waiter.place();
+  }
+
+  /** Ends the waits for which a place is free, or whose receivers have ended. */
+  void admit() {
+    isAdmitting = false;
+    for (Waiter waiter : List.copyOf(waiting)) {
+      if (hasPlaceFor(waiter.receiver().client())) {
+        waiting.remove(waiter);
+        waiter.place().complete(null);
+      } else if (waiter.receiver().isOver()) {
+        waiting.remove(waiter);
+        waiter.place().completeExceptionally(new ViewLostException("too many large responses"));
+      }
+    }
+  }
+
+  /** Whether a response is waiting for a place. */
+  boolean isContended() {
+    return !waiting.isEmpty();
   }
 
   /**
-   * Marks the oldest responses as {@link ResponseTransfer#isTooOld} until the views of the
+   * Lets the oldest responses {@linkplain ResponseTransfer#expire expire} until the views of the
    * remaining responses fit within the heap limit.
    *
    * @param latest null if no view is published
@@ -85,7 +133,9 @@ final class PinnedViews {
     for (ResponseTransfer<?> transfer : newestFirst) {
       ReadView view = transfer.view();
       bytes += transfer.sortBytes() + (later == null ? 0 : view.heapBeyond(later));
-      transfer.isTooOld |= bytes > maxHeapBytes;
+      if (bytes > maxHeapBytes) {
+        transfer.expire();
+      }
       later = view;
     }
   }
@@ -95,6 +145,6 @@ final class PinnedViews {
   }
 
   boolean isEmpty() {
-    return holders.isEmpty();
+    return holders.isEmpty() && waiting.isEmpty();
   }
 }

@@ -2,42 +2,73 @@ package synod.server;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
+import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
 import synod.store.ReadView;
 import synod.store.backend.NotInMemoryException;
 import synod.store.mvcc.ReadPace;
 
 /**
  * One response that is being sent from a read view to a client. A transfer is owned by a reader
- * thread during {@link #step}, and by the event loop at all other times.
+ * thread during {@link #step}, and by the event loop at all other times. It moves through these
+ * states, and can end in each of them except during a step:
+ *
+ * <pre>
+ * READER → (CLIENT, if the step has read a slice) → (PLACE) → (MEMORY) → READER → … → ENDED
+ * </pre>
  *
  * <p>Invariant: every slice is read from {@link #view}. The view is replaced only before the first
  * slice has been read, and is never closed during a step.
  */
 final class ResponseTransfer<T> {
   /** What a transfer is waiting for. */
-  enum WaitingFor {
+  private enum WaitingFor {
+    /** A place among the {@link PinnedViews}. */
     PLACE,
+    /** Its step, which is queued or running. */
     READER,
+    /** The memory for its next step. */
     MEMORY,
+    /** The client, which must take a slice before the next one is read. */
     CLIENT,
     ENDED
   }
 
-  final SliceSink<T> receiver;
-  final boolean isShort;
-  final CompletableFuture<Void> done = new CompletableFuture<>();
+  /**
+   * What all transfers share.
+   *
+   * @param responses the memory of slices
+   * @param sorts the memory of large sorts
+   * @param whyNotServing returns the reason why reads must end now; empty if they may continue
+   * @param readers calls {@link #step} on a reader thread, and then {@link #stepped} on the loop
+   */
+  record Shared(
+      EventLoop loop,
+      PinnedViews pinned,
+      MemoryBudget responses,
+      MemoryBudget sorts,
+      Supplier<Optional<String>> whyNotServing,
+      Consumer<ResponseTransfer<?>> readers) {}
+
+  private final Shared shared;
+  private final SliceSink<T> receiver;
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   /** The {@link EventLoop#now} at which the transfer was created. */
-  final long startedAt;
+  private final long startedAt;
 
   /** Pins a new view; null if the response must be read from its original view. */
-  final @Nullable Supplier<ReadView> pin;
+  private final @Nullable Supplier<ReadView> pin;
 
   private final Function<ReadView, Slices<T>> open;
 
@@ -47,19 +78,16 @@ final class ResponseTransfer<T> {
   private @Nullable ReadView view;
   private @Nullable Slices<T> slices;
 
-  WaitingFor state = WaitingFor.PLACE;
+  private WaitingFor state = WaitingFor.PLACE;
 
-  /**
-   * Whether the response must release its view because of the view's age. Confined to the event
-   * loop.
-   */
-  boolean isTooOld;
+  /** Whether the response must release its view because of its age. Confined to the event loop. */
+  private boolean isTooOld;
 
   /** The memory that the planned slice needs. */
-  long needed = Slices.UNPLANNED;
+  private long needed = Slices.UNPLANNED;
 
-  @Nullable CompletableFuture<MemoryBudget.Reservation> awaitedMemory;
-  MemoryBudget.@Nullable Reservation memory;
+  private @Nullable CompletableFuture<MemoryBudget.Reservation> awaitedMemory;
+  private MemoryBudget.@Nullable Reservation memory;
 
   /** The memory for sorting, which is kept until the view is released, and its size. */
   private MemoryBudget.@Nullable Reservation sortMemory;
@@ -74,37 +102,228 @@ final class ResponseTransfer<T> {
 
   // The outcome of the latest step
   private @Nullable T slice;
-  boolean hasSlice;
-  boolean isComplete;
-  @Nullable Throwable failure;
+  private boolean hasSlice;
+  private boolean isComplete;
+  private @Nullable Throwable failure;
 
-  /**
-   * @param pace null for a short read
-   */
   ResponseTransfer(
+      Shared shared,
       @Nullable Supplier<ReadView> pin,
-      @Nullable ReadPace pace,
+      boolean isShort,
       Function<ReadView, Slices<T>> open,
-      SliceSink<T> receiver,
-      long startedAt) {
-    this.startedAt = startedAt;
+      SliceSink<T> receiver) {
+    this.shared = shared;
     this.pin = pin;
-    this.pace = pace;
-    isShort = pace == null;
     this.open = open;
     this.receiver = receiver;
+    pace = isShort ? null : new ReadPace(shared.sorts().size());
+    startedAt = shared.loop().now();
+  }
+
+  /** Completes when the transfer has ended. */
+  CompletionStage<Void> done() {
+    return done;
+  }
+
+  boolean isShort() {
+    return pace == null;
+  }
+
+  String client() {
+    return receiver.client();
   }
 
   ReadView view() {
     return requireNonNull(view, "the transfer has no view");
   }
 
+  /** The size of the slice that the next step reads; 0 if it has not been planned. */
+  long plannedBytes() {
+    return Math.max(0, needed);
+  }
+
+  long sortBytes() {
+    return sortBytes;
+  }
+
+  // Transitions, on the event loop
+
+  /**
+   * Begins the response, and takes ownership of its view.
+   *
+   * @param pinned null if the replica is not open, which fails the transfer
+   * @param mayBeInMemory whether to try the first step without a reader thread
+   */
+  void start(@Nullable ReadView pinned, boolean mayBeInMemory) {
+    use(pinned);
+    if (pinned == null || (mayBeInMemory && stepInMemory())) {
+      stepped();
+    } else {
+      if (!isShort()) {
+        shared.pinned().add(this);
+      }
+      awaitReader();
+    }
+  }
+
+  /** Queues the next step. If the transfer has no view yet, that step pins one. */
+  void awaitReader() {
+    state = WaitingFor.READER;
+    shared.readers().accept(this);
+  }
+
+  /** Continues with the outcome of a step. */
+  void stepped() {
+    // The response to a write is always delivered, because the write has been applied.
+    Optional<String> obstacle =
+        pin == null || receiver.isSalvage() ? Optional.empty() : shared.whyNotServing().get();
+    if (failure != null || receiver.isOver()) {
+      end(failure);
+    } else if (obstacle.isPresent()) {
+      end(new ViewLostException(obstacle.get()));
+    } else if (isComplete) {
+      release();
+      deliver().whenComplete((taken, thrown) -> end(thrown));
+    } else if (pin != null && !shared.pinned().tryPlace(this)) {
+      restartLater(pin);
+    } else {
+      shared.pinned().add(this);
+      if (hasSlice) {
+        state = WaitingFor.CLIENT;
+        deliver().whenComplete((taken, thrown) -> proceed(thrown));
+      } else {
+        proceed(null);
+      }
+    }
+  }
+
+  /** Obtains what the next step needs, and then queues that step. */
+  private void proceed(@Nullable Throwable thrown) {
+    if (state == WaitingFor.ENDED) {
+      return;
+    }
+    if (thrown != null || receiver.isOver()) {
+      end(thrown);
+    } else if (isTooOld) {
+      end(new ViewLostException("the response took too long"));
+    } else if (!shared.pinned().tryPlace(this)) {
+      continueLater();
+    } else if (needed != Slices.UNPLANNED) {
+      awaitMemory(shared.responses(), needed, reserved -> memory = reserved);
+    } else if (pace != null && pace.wanted() > 0) {
+      long bytes = pace.wanted();
+      sortIn(null, 0);
+      awaitMemory(shared.sorts(), bytes, reserved -> sortIn(reserved, bytes));
+    } else {
+      awaitReader();
+    }
+  }
+
+  private void awaitMemory(MemoryBudget from, long bytes, Consumer<MemoryBudget.Reservation> keep) {
+    state = WaitingFor.MEMORY;
+    awaitedMemory = from.reserve(client(), bytes);
+    awaitedMemory.thenAccept(
+        reserved -> {
+          keep.accept(reserved);
+          awaitReader();
+        });
+  }
+
+  /**
+   * Makes the response to a write wait for a place. It keeps only its view, if it can start over.
+   */
+  private void continueLater() {
+    state = WaitingFor.PLACE;
+    if (!hasBegun) {
+      discardPlan();
+    }
+    shared.pinned().awaitPlace(receiver).whenComplete((free, thrown) -> proceed(thrown));
+  }
+
+  /** Makes a read wait for a place without its view, and then start over with the latest view. */
+  private void restartLater(Supplier<ReadView> latest) {
+    state = WaitingFor.PLACE;
+    unpin();
+    shared
+        .pinned()
+        .awaitPlace(receiver)
+        .whenComplete(
+            (free, thrown) -> {
+              if (thrown != null || receiver.isOver()) {
+                end(thrown);
+              } else {
+                shared.pinned().tryPlace(this);
+                start(latest.get(), false);
+              }
+            });
+  }
+
+  /** Makes the transfer end at its next chance, because its view retains too much heap. */
+  void expire() {
+    isTooOld = true;
+  }
+
+  /**
+   * Ends a transfer whose client has gone or is too slow, unless its step is queued or running.
+   *
+   * @param arePlacesWanted whether other responses are waiting for a place
+   * @param areSortsWaiting whether other responses are waiting for memory to sort in
+   */
+  void checkProgress(boolean arePlacesWanted, boolean areSortsWaiting) {
+    isTooOld |= shared.loop().hasPassed(receiver.maxAge(), startedAt);
+    if (state == WaitingFor.READER || state == WaitingFor.ENDED) {
+      return;
+    }
+    Duration timeout = receiver.maxPause(arePlacesWanted || (areSortsWaiting && sortBytes > 0));
+    if (receiver.isOver()) {
+      end(null);
+    } else if (isTooOld || (state == WaitingFor.CLIENT && receiver.isStalledFor(timeout))) {
+      shared.responses().reportEviction();
+      end(new ViewLostException("the client read its response too slowly"));
+    }
+  }
+
+  /**
+   * Turns further steps into no-ops if the receiver is over. A cancelled call counts against the
+   * memory of all requests until its transfer ends, so it must pass through the queue quickly.
+   */
+  void abandonIfOver() {
+    isAbandoned = receiver.isOver();
+  }
+
+  /** Ends the transfer and releases its resources. Must not be called during a step. */
+  private void end(@Nullable Throwable thrown) {
+    if (state == WaitingFor.MEMORY) {
+      requireNonNull(awaitedMemory).cancel(false);
+    }
+    state = WaitingFor.ENDED;
+    if (memory != null) {
+      memory.release();
+    }
+    release();
+    if (thrown == null) {
+      done.complete(null);
+    } else {
+      done.completeExceptionally(
+          thrown instanceof StorageFailure || thrown instanceof TransientStorageFailure
+              ? new ViewLostException("this node's replica can't be read: " + thrown.getMessage())
+              : thrown);
+    }
+  }
+
+  private void release() {
+    unpin();
+    shared.pinned().remove(this);
+  }
+
+  // Steps
+
   /**
    * Takes ownership of a view.
    *
    * @param pinned null if the replica is not open, which fails the transfer
    */
-  void use(@Nullable ReadView pinned) {
+  private void use(@Nullable ReadView pinned) {
     if (pinned == null) {
       failure = new ViewLostException("this node's replica is not open");
     } else if (pace == null) {
@@ -135,25 +354,8 @@ final class ResponseTransfer<T> {
     }
   }
 
-  /**
-   * Turns further steps into no-ops if the receiver is over. A cancelled call counts against the
-   * memory of all requests until its transfer ends, so it must pass through the queue quickly.
-   */
-  void abandonIfOver() {
-    isAbandoned = receiver.isOver();
-  }
-
-  /** The memory for sorting without which planning cannot continue; 0 if none is missing. */
-  long wantedForSorting() {
-    return pace == null ? 0 : pace.wanted();
-  }
-
-  long sortBytes() {
-    return sortBytes;
-  }
-
   /** Replaces the memory for sorting. */
-  void sortIn(MemoryBudget.@Nullable Reservation reserved, long bytes) {
+  private void sortIn(MemoryBudget.@Nullable Reservation reserved, long bytes) {
     if (sortMemory != null) {
       sortMemory.release();
     }
@@ -165,7 +367,7 @@ final class ResponseTransfer<T> {
    * Tries to take the first step without blocking, which reads a small response and plans a large
    * one. If that is impossible, returns false and leaves the transfer as it was before.
    */
-  boolean stepInMemory() {
+  private boolean stepInMemory() {
     step(view().inMemory());
     if (failure == null ? isComplete : !(failure instanceof NotInMemoryException)) {
       return true;
@@ -215,7 +417,7 @@ final class ResponseTransfer<T> {
    * Passes the slice and its memory to the receiver. The returned future completes when the next
    * slice may be read.
    */
-  CompletableFuture<Void> deliver() {
+  private CompletableFuture<Void> deliver() {
     T taken = requireNonNull(slice);
     hasBegun = true;
     MemoryBudget.Reservation reserved = memory;
@@ -230,19 +432,12 @@ final class ResponseTransfer<T> {
   }
 
   /** Releases the view, and discards the slices that were planned from it. */
-  void unpin() {
+  private void unpin() {
     if (view != null) {
       view.close();
     }
     view = null;
     discardPlan();
-  }
-
-  /** Frees the memory of the plan, unless a part of the response has been sent. */
-  void rewind() {
-    if (!hasBegun) {
-      discardPlan();
-    }
   }
 
   private void discardPlan() {

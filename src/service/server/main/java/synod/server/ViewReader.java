@@ -1,21 +1,16 @@
 package synod.server;
 
-import static java.util.Objects.requireNonNull;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -25,11 +20,8 @@ import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
 import synod.node.request.NotPermittedException;
 import synod.node.runtime.ReaderThreads;
-import synod.server.ResponseTransfer.WaitingFor;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
-import synod.storage.file.StorageFailure;
-import synod.storage.file.TransientStorageFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.mvcc.KeySpace;
@@ -70,17 +62,14 @@ public final class ViewReader {
 
   private final EventLoop loop;
   private final ReadViews views;
-  private final Supplier<Optional<String>> whyNotServing;
   private final ReaderThreads threads;
   private final LongReads longReads;
-  private final MemoryBudget budget;
 
   /** The memory of large sorts. It counts as heap that their pinned views retain. */
   private final MemoryBudget sorts;
 
   private final PinnedViews pinned;
-
-  private final Set<Waiter> waiting = new LinkedHashSet<>();
+  private final ResponseTransfer.Shared shared;
 
   /** The long reads whose step is queued or running. */
   private final Set<ResponseTransfer<?>> stepping = new HashSet<>();
@@ -90,9 +79,6 @@ public final class ViewReader {
 
   private long batchBytes;
   private boolean isTicking;
-  private boolean isAdmitting;
-
-  private record Waiter(SliceSink<?> receiver, CompletableFuture<Void> place) {}
 
   /**
    * @param whyNotServing returns the reason why reads must end now; empty if they may continue
@@ -104,15 +90,14 @@ public final class ViewReader {
       ReaderThreads threads,
       MemoryBudget budget,
       long viewBytes) {
-    pinned = new PinnedViews(places(viewBytes), viewBytes);
     this.loop = loop;
-
     this.views = views;
-    this.whyNotServing = whyNotServing;
     this.threads = threads;
     longReads = new LongReads(threads.longReads());
-    this.budget = budget;
     sorts = new MemoryBudget(loop, viewBytes / 2);
+    pinned = new PinnedViews(loop, places(viewBytes), viewBytes, this::keepTicking);
+    shared =
+        new ResponseTransfer.Shared(loop, pinned, budget, sorts, whyNotServing, this::schedule);
   }
 
   /** The number of responses that may keep a view pinned beyond their first step. */
@@ -171,13 +156,14 @@ public final class ViewReader {
           return open.apply(view);
         };
     ResponseTransfer<T> transfer =
-        new ResponseTransfer<>(views::pin, pace(isShort), checked, receiver, loop.now());
+        new ResponseTransfer<>(shared, views::pin, isShort, checked, receiver);
     if (isShort) {
-      start(transfer, views.pin(), isOneKey);
+      transfer.start(views.pin(), isOneKey);
     } else {
-      schedule(transfer); // No limit counts the views of queued reads, so the first step pins one.
+      transfer
+          .awaitReader(); // No limit counts the views of queued reads, so the first step pins one.
     }
-    return transfer.done;
+    return transfer.done();
   }
 
   /**
@@ -191,14 +177,9 @@ public final class ViewReader {
       Function<ReadView, Slices<T>> open,
       SliceSink<T> receiver) {
     boolean isShort = reads.stream().allMatch(ReaderThreads::isShort);
-    ResponseTransfer<T> transfer =
-        new ResponseTransfer<>(null, pace(isShort), open, receiver, loop.now());
-    start(transfer, view, isShort && reads.size() == 1);
-    return transfer.done;
-  }
-
-  private @Nullable ReadPace pace(boolean isShort) {
-    return isShort ? null : new ReadPace(sorts.size());
+    ResponseTransfer<T> transfer = new ResponseTransfer<>(shared, null, isShort, open, receiver);
+    transfer.start(view, isShort && reads.size() == 1);
+    return transfer.done();
   }
 
   /**
@@ -215,13 +196,14 @@ public final class ViewReader {
       Function<Outcome, Result.Transacted> result,
       BiFunction<Result.Transacted, KeySpace, Slices<T>> open,
       SliceSink<T> receiver) {
-
+    assert loop.inEventLoop();
     if (!TransactionAnalysis.mayRead(transaction)) {
       return submit
           .get()
           .thenCompose(done -> sendFromLoop(open.apply(result.apply(done), null), receiver));
     }
-    return awaitPlace(receiver)
+    return pinned
+        .awaitPlace(receiver)
         .thenCompose(
             free -> {
               ReadViews.Reservation reservation = views.reserve();
@@ -255,30 +237,17 @@ public final class ViewReader {
     }
   }
 
-  private void start(ResponseTransfer<?> transfer, @Nullable ReadView view, boolean mayBeInMemory) {
-    transfer.use(view);
-    if (view == null || (mayBeInMemory && transfer.stepInMemory())) {
-      stepped(transfer);
-    } else {
-      if (!transfer.isShort) {
-        track(transfer);
-      }
-      schedule(transfer);
-    }
-  }
-
   // Steps
 
   private void schedule(ResponseTransfer<?> transfer) {
-    transfer.state = WaitingFor.READER;
-    if (!transfer.isShort) {
+    if (!transfer.isShort()) {
       stepping.add(transfer);
       keepTicking();
-      longReads.execute(transfer.receiver.client(), () -> step(List.of(transfer)));
+      longReads.execute(transfer.client(), () -> step(List.of(transfer)));
       return;
     }
     batch.add(transfer);
-    batchBytes += Math.max(0, transfer.needed);
+    batchBytes += transfer.plannedBytes();
     if (batchBytes >= Slices.TARGET_BYTES) {
       flush();
     } else if (batch.size() == 1) {
@@ -302,166 +271,13 @@ public final class ViewReader {
   }
 
   private void stepped(ResponseTransfer<?> transfer) {
-    if (!transfer.isShort) {
+    if (!transfer.isShort()) {
       stepping.remove(transfer);
     }
-    // The response to a write is always delivered, because the write has been applied.
-    Optional<String> obstacle =
-        transfer.pin == null || transfer.receiver.isSalvage()
-            ? Optional.empty()
-            : whyNotServing.get();
-    if (transfer.failure != null || transfer.receiver.isOver()) {
-      end(transfer, transfer.failure);
-    } else if (obstacle.isPresent()) {
-      end(transfer, new ViewLostException(obstacle.get()));
-    } else if (transfer.isComplete) {
-      release(transfer);
-      transfer.deliver().whenComplete((taken, failure) -> end(transfer, failure));
-    } else if (!keepsView(transfer)) {
-      restartLater(transfer);
-    } else if (transfer.hasSlice) {
-      transfer.state = WaitingFor.CLIENT;
-      transfer.deliver().whenComplete((taken, failure) -> proceed(transfer, failure));
-    } else {
-      proceed(transfer, null);
-    }
+    transfer.stepped();
   }
 
-  private void proceed(ResponseTransfer<?> transfer, @Nullable Throwable failure) {
-    if (transfer.state == WaitingFor.ENDED) {
-      return;
-    }
-    if (failure != null || transfer.receiver.isOver()) {
-      end(transfer, failure);
-    } else if (transfer.isTooOld) {
-      end(transfer, new ViewLostException("the response took too long"));
-    } else if (!pinned.tryPlace(transfer)) {
-      continueLater(transfer);
-    } else if (transfer.needed == Slices.UNPLANNED && transfer.wantedForSorting() > 0) {
-      reserveForSorting(transfer);
-    } else if (transfer.needed == Slices.UNPLANNED) {
-      schedule(transfer);
-    } else {
-      reserve(transfer, budget, transfer.needed, memory -> transfer.memory = memory);
-    }
-  }
-
-  private void reserveForSorting(ResponseTransfer<?> transfer) {
-    long bytes = transfer.wantedForSorting();
-    transfer.sortIn(null, 0);
-    reserve(transfer, sorts, bytes, memory -> transfer.sortIn(memory, bytes));
-  }
-
-  /** Schedules the next step once the memory has been reserved and passed to the consumer. */
-  private void reserve(
-      ResponseTransfer<?> transfer,
-      MemoryBudget from,
-      long bytes,
-      Consumer<MemoryBudget.Reservation> keep) {
-    transfer.state = WaitingFor.MEMORY;
-    transfer.awaitedMemory = from.reserve(transfer.receiver.client(), bytes);
-    transfer.awaitedMemory.thenAccept(
-        memory -> {
-          keep.accept(memory);
-          schedule(transfer);
-        });
-  }
-
-  /** Ends a transfer and releases its resources. Must not be called during a step. */
-  private void end(ResponseTransfer<?> transfer, @Nullable Throwable failure) {
-    if (transfer.state == WaitingFor.MEMORY) {
-      requireNonNull(transfer.awaitedMemory).cancel(false);
-    }
-    transfer.state = WaitingFor.ENDED;
-    if (transfer.memory != null) {
-      transfer.memory.release();
-    }
-    release(transfer);
-    if (failure == null) {
-      transfer.done.complete(null);
-    } else {
-      transfer.done.completeExceptionally(
-          failure instanceof StorageFailure || failure instanceof TransientStorageFailure
-              ? new ViewLostException("this node's replica can't be read: " + failure.getMessage())
-              : failure);
-    }
-  }
-
-  // The limit on pinned views
-
-  private boolean keepsView(ResponseTransfer<?> transfer) {
-    if (transfer.pin != null && !pinned.tryPlace(transfer)) {
-      return false;
-    }
-    track(transfer);
-    return true;
-  }
-
-  /** Subjects the transfer's view to the limits on age and heap. */
-  private void track(ResponseTransfer<?> transfer) {
-    pinned.add(transfer);
-    keepTicking();
-  }
-
-  /** Makes the response to a write wait for a place. */
-  private void continueLater(ResponseTransfer<?> transfer) {
-    transfer.state = WaitingFor.PLACE;
-    transfer.rewind();
-    awaitPlace(transfer.receiver).whenComplete((free, failure) -> proceed(transfer, failure));
-  }
-
-  private void restartLater(ResponseTransfer<?> transfer) {
-    transfer.state = WaitingFor.PLACE;
-    transfer.unpin();
-    Supplier<ReadView> pin = requireNonNull(transfer.pin);
-    awaitPlace(transfer.receiver)
-        .whenComplete(
-            (free, failure) -> {
-              if (failure != null || transfer.receiver.isOver()) {
-                end(transfer, failure);
-              } else {
-                pinned.tryPlace(transfer);
-                start(transfer, pin.get(), false);
-              }
-            });
-  }
-
-  private CompletionStage<Void> awaitPlace(SliceSink<?> receiver) {
-    if (pinned.hasPlaceFor(receiver.client())) {
-      return CompletableFuture.completedFuture(null);
-    }
-    Waiter waiter = new Waiter(receiver, new CompletableFuture<>());
-    waiting.add(waiter);
-    keepTicking();
-    return waiter.place();
-  }
-
-  private void release(ResponseTransfer<?> transfer) {
-    transfer.unpin();
-    if (pinned.remove(transfer) && !waiting.isEmpty()) {
-      admitSoon();
-    }
-  }
-
-  private void admitSoon() {
-    if (!isAdmitting) {
-      isAdmitting = true;
-      loop.after(Duration.ZERO, this::admit);
-    }
-  }
-
-  private void admit() {
-    isAdmitting = false;
-    for (Waiter waiter : List.copyOf(waiting)) {
-      if (pinned.hasPlaceFor(waiter.receiver().client())) {
-        waiting.remove(waiter);
-        waiter.place().complete(null);
-      } else if (waiter.receiver().isOver()) {
-        waiting.remove(waiter);
-        waiter.place().completeExceptionally(new ViewLostException("too many large responses"));
-      }
-    }
-  }
+  // Time
 
   private void keepTicking() {
     if (!isTicking) {
@@ -472,29 +288,15 @@ public final class ViewReader {
 
   private void tick() {
     stepping.forEach(ResponseTransfer::abandonIfOver);
-    boolean isContended = !waiting.isEmpty();
+    boolean arePlacesWanted = pinned.isContended();
     boolean areSortsWaiting = sorts.isContended();
     try (ReadView latest = views.pin()) {
       pinned.limitHeap(latest);
     }
-    for (ResponseTransfer<?> transfer : pinned.holders()) {
-      transfer.isTooOld |= loop.hasPassed(transfer.receiver.maxAge(), transfer.startedAt);
-      if (transfer.state == WaitingFor.READER || transfer.state == WaitingFor.ENDED) {
-        continue;
-      }
-      Duration timeout =
-          transfer.receiver.maxPause(isContended || (areSortsWaiting && transfer.sortBytes() > 0));
-      if (transfer.receiver.isOver()) {
-        end(transfer, null);
-      } else if (transfer.isTooOld
-          || (transfer.state == WaitingFor.CLIENT && transfer.receiver.isStalledFor(timeout))) {
-        budget.reportEviction();
-        end(transfer, new ViewLostException("the client read its response too slowly"));
-      }
-    }
-    admit();
+    pinned.holders().forEach(transfer -> transfer.checkProgress(arePlacesWanted, areSortsWaiting));
+    pinned.admit();
     isTicking = false;
-    if (!pinned.isEmpty() || !waiting.isEmpty() || !stepping.isEmpty()) {
+    if (!pinned.isEmpty() || !stepping.isEmpty()) {
       keepTicking();
     }
   }
