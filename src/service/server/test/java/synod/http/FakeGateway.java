@@ -20,7 +20,7 @@ import synod.node.TestFacts;
 import synod.node.message.GatewayMessage;
 import synod.node.state.RequestQueue;
 import synod.store.KvStateMachine;
-import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
 import synod.store.log.AppliedCommand;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -46,9 +46,9 @@ public final class FakeGateway {
   private long sequence;
   private long tag;
 
-  FakeGateway(TestFacts facts) {
+  FakeGateway(TestFacts facts, OrderedStore store) {
     queue = facts.queue;
-    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, facts.views);
+    machine = new KvStateMachine(store, FormatVersion.LATEST, facts.views);
     Command open = new Command.OpenSession(60_000);
     own = ((Result.SessionOpened) apply(new SessionCommand(++tag, null, 0, 0, open))).session();
   }

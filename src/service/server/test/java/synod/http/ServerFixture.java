@@ -60,8 +60,12 @@ import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.server.MemoryPools;
+import synod.store.backend.MemoryStore;
 
-/** An HTTP server on a free port, for a node whose actors are faked by the test. */
+/**
+ * An HTTP server on a free port, for a node whose actors are faked by the test. Closing it fails if
+ * the server has leaked memory, a buffer, a view or a cursor.
+ */
 public final class ServerFixture implements AutoCloseable {
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -85,6 +89,7 @@ public final class ServerFixture implements AutoCloseable {
   volatile ChaosResult chaosAnswer = new ChaosResult(true, "as you wish");
 
   public final ClientServer binding;
+  private final Leaks leaks = new Leaks();
   private final HttpClient client = HttpClient.newHttpClient();
 
   public ServerFixture() {
@@ -95,7 +100,7 @@ public final class ServerFixture implements AutoCloseable {
     facts = new TestFacts(config);
     monitor = facts.monitor;
     events = monitor.events();
-    gateway = new FakeGateway(facts);
+    gateway = new FakeGateway(facts, leaks.tracking(new MemoryStore()));
     system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -320,6 +325,9 @@ public final class ServerFixture implements AutoCloseable {
       system.getWhenTerminated().toCompletableFuture().join();
       nodeApi.threads().loops().stop();
     }
+    nodeApi.threads().loops().clients().terminationFuture().syncUninterruptibly();
+    facts.views.close();
+    leaks.check();
   }
 
   /** Disconnects all clients, and checks that their memory comes back. */
