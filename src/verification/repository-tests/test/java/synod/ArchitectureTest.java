@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.conditions.ArchConditions.accessTargetWh
 import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
@@ -306,6 +307,30 @@ class ArchitectureTest {
           .should()
           .beAssignableTo("akka.actor.typed.Behavior");
 
+  /**
+   * The handlers of these roles may run on a storage thread. The actor's context and its host
+   * belong to the actor's thread, so only the code that sets the actor up may use them.
+   */
+  @ArchTest
+  static final ArchRule handlersThatMayBeOffloadedDoNotUseTheActor =
+      noClasses()
+          .that()
+          .haveNameMatching("synod\\.node\\.role\\.(Acceptor|Learner)Actor")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "a handler uses the actor", ArchitectureTest::usesActorInHandler));
+
+  /** Error Prone then refuses to compile a call whose step is dropped, and so would never run. */
+  @ArchTest
+  static final ArchRule noStepCanBeDropped =
+      methods()
+          .that()
+          .haveRawReturnType("synod.node.runtime.Step")
+          .should()
+          .beDeclaredInClassesThat()
+          .areAnnotatedWith("com.google.errorprone.annotations.CheckReturnValue");
+
   /** The simulator runs the replica without an actor system. */
   @ArchTest
   static final ArchRule theReplicaUsesNoActor =
@@ -457,6 +482,16 @@ class ArchitectureTest {
   static final ArchRule theServerUsesNoApi =
       doesNotUse("synod.server..", "synod.etcd..", "synod.http..", "synod.endpoint..");
 
+  private static boolean usesActorInHandler(JavaAccess<?> access) {
+    boolean setsUp =
+        access.getOrigin().getName().matches("<init>|start|create|createReceive")
+            && !(access.isDeclaredInLambda()
+                && access.getOrigin().getName().equals("createReceive"));
+    return !setsUp
+        && (access.getName().equals("getContext")
+            || access.getTargetOwner().getName().matches(".*\\.(ActorContext|ActorHost|RoleLife)"));
+  }
+
   private static boolean readsExtension(JavaAccess<?> access) {
     return access.getTargetOwner().getPackageName().equals("synod.paxos")
         && access.getName().matches("epoch|incarnation|trimmedBelow|next");
@@ -489,7 +524,13 @@ class ArchitectureTest {
   /** Returns the rule that a package uses only itself, the JDK and the allowed packages. */
   private static ArchRule usesOnly(String own, String... allowed) {
     String[] all =
-        Stream.concat(Stream.of(own, "java..", "org.jspecify.annotations"), Stream.of(allowed))
+        Stream.concat(
+                Stream.of(
+                    own,
+                    "java..",
+                    "org.jspecify.annotations",
+                    "com.google.errorprone.annotations.."),
+                Stream.of(allowed))
             .toArray(String[]::new);
     return classes()
         .that()

@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
-import synod.node.runtime.VirtualScheduler;
+import synod.actorkit.internal.VirtualScheduler;
 
 /**
  * The clock of a test. It queues Akka's timers and the turns of the role actors, and runs them on

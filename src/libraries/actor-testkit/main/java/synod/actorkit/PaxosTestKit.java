@@ -76,10 +76,10 @@ public final class PaxosTestKit implements AutoCloseable {
       akka.actor.provider = local
       akka.loglevel = WARNING
       akka.scheduler.implementation = synod.actorkit.ManualScheduler
-      synod.loop-dispatcher.executor = synod.node.runtime.VirtualExecutor
-      synod.storage-dispatcher.executor = synod.node.runtime.VirtualExecutor
-      synod.readers.short-reads.executor = synod.node.runtime.VirtualExecutor
-      synod.readers.long-reads.executor = synod.node.runtime.VirtualExecutor
+      synod.loop-dispatcher.executor = synod.actorkit.internal.VirtualExecutor
+      synod.storage-dispatcher.executor = synod.actorkit.internal.VirtualExecutor
+      synod.readers.short-reads.executor = synod.actorkit.internal.VirtualExecutor
+      synod.readers.long-reads.executor = synod.actorkit.internal.VirtualExecutor
       """;
 
   private final ActorTestKit kit;

@@ -7,6 +7,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import synod.membership.Address;
 import synod.node.peer.channel.PeerTraffic;
+import synod.paxos.Role;
 import synod.storage.task.MaintenanceTask;
 
 /**
@@ -18,6 +19,7 @@ import synod.storage.task.MaintenanceTask;
  */
 record ProcessProbes(
     Supplier<Optional<String>> whyStuck,
+    Supplier<List<Role>> hungRoles,
     Supplier<List<String>> hangingFiles,
     Supplier<Map<MaintenanceTask, String>> failingTasks,
     IntSupplier writesQueued,
@@ -25,5 +27,5 @@ record ProcessProbes(
     Map<Address, String> refusals) {
   /** The probes of a node that has not started, or that runs in a simulation. */
   static final ProcessProbes NONE =
-      new ProcessProbes(Optional::empty, List::of, Map::of, () -> 0, Map.of(), Map.of());
+      new ProcessProbes(Optional::empty, List::of, List::of, Map::of, () -> 0, Map.of(), Map.of());
 }

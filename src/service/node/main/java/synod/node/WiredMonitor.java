@@ -26,6 +26,7 @@ import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ReplicaSize;
 import synod.node.state.ReplicaView;
+import synod.paxos.Role;
 import synod.storage.task.MaintenanceTask;
 
 /** Reads the facts of a {@link NodeWiring}. */
@@ -144,6 +145,11 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
   @Override
   public Optional<String> whyStuck() {
     return wiring.probes.get().whyStuck().get();
+  }
+
+  @Override
+  public List<Role> hungRoles() {
+    return wiring.probes.get().hungRoles().get();
   }
 
   @Override

@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import synod.membership.Membership;
 import synod.membership.MembershipView;
@@ -71,6 +73,12 @@ public final class TestFacts {
     return (ActorAdmin) node.admin();
   }
 
+  /** Takes the hung roles from the given source, as a real process does. */
+  public void showHungRoles(Supplier<List<Role>> hung) {
+    wiring.probes.publish(
+        new ProcessProbes(Optional::empty, hung, List::of, Map::of, () -> 0, Map.of(), Map.of()));
+  }
+
   /** Makes a running node show this traffic with its peers. */
   public static void showPeers(NodeApi node, Map<String, PeerTraffic> peers) {
     wiring(node)
@@ -79,6 +87,7 @@ public final class TestFacts {
             real ->
                 new ProcessProbes(
                     real.whyStuck(),
+                    real.hungRoles(),
                     real.hangingFiles(),
                     real.failingTasks(),
                     real.writesQueued(),

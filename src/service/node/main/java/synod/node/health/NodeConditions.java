@@ -32,7 +32,11 @@ public final class NodeConditions {
             && view.membership().kind().isSettled();
     return new NodeCondition(
         NotReady.failure(view).orElse(""),
-        monitor.whyStuck().map(Trouble::of).orElseGet(() -> NotReady.trouble(view)),
+        monitor
+            .whyStuck()
+            .map(Trouble::of)
+            .or(() -> monitor.hungRoles().stream().findFirst().map(NodeConditions::hung))
+            .orElseGet(() -> NotReady.trouble(view)),
         new NodeCondition.Space(
             disk.low() || disk.nearlyFull(),
             monitor.exceedsQuota(),
@@ -63,6 +67,17 @@ public final class NodeConditions {
                     new NodeCondition.Failing(
                         each.getKey().work(), each.getValue(), each.getKey().remedy()))
             .toList());
+  }
+
+  private static Trouble hung(Role role) {
+    return new Trouble(
+        "the "
+            + role.label()
+            + " has waited for its disk for more than "
+            + NodeMonitor.HUNG_AFTER.toSeconds()
+            + " s",
+        false,
+        new Trouble.RoleNotUp(role.label(), "blocked", false));
   }
 
   private static NodeCondition.Backup backup(

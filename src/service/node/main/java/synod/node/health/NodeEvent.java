@@ -44,6 +44,13 @@ public sealed interface NodeEvent {
   record MessageRefused(String node, String from) implements Tally {}
 
   /**
+   * A role dropped a message, because too many messages were waiting for its storage work.
+   *
+   * @param isFirst whether the role has dropped no other message since it started
+   */
+  record MessageDropped(String node, Role role, boolean isFirst) implements Tally {}
+
+  /**
    * One iteration of an event loop took 100 ms or more, because the loop was overloaded or the
    * process was paused.
    *

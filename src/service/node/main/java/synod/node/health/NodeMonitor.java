@@ -1,6 +1,7 @@
 package synod.node.health;
 
 import io.prometheus.metrics.core.metrics.Histogram;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ReplicaSize;
 import synod.node.state.ReplicaView;
+import synod.paxos.Role;
 import synod.storage.task.MaintenanceTask;
 
 /**
@@ -31,6 +33,9 @@ import synod.storage.task.MaintenanceTask;
  * blocks.
  */
 public interface NodeMonitor {
+  /** Storage work that has not finished after this time is reported as hung. */
+  Duration HUNG_AFTER = Duration.ofSeconds(30);
+
   /** Returns the node's roles, its leader and its progress. */
   NodeSummary summary();
 
@@ -107,6 +112,9 @@ public interface NodeMonitor {
    * change while the roles' thread is stuck, so it cannot show this.
    */
   Optional<String> whyStuck();
+
+  /** Returns the roles whose storage work has taken {@link #HUNG_AFTER} or longer. */
+  List<Role> hungRoles();
 
   /** Returns the files outside the data directory that do not answer this process. */
   List<String> hangingFiles();

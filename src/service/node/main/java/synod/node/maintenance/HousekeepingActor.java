@@ -100,6 +100,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private final Runnable stopListening;
   private final Runnable stopWatchingReplica;
 
+  /** The roles that were hung at the previous look. */
+  private List<Role> hungRoles = List.of();
+
   private long lastId;
 
   /** The time until which a command of this actor may be in flight. */
@@ -195,6 +198,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   private Behavior<Message> onLook() {
+    logHungRoles();
     roles.learner().send(new LearnerMessage.Scrub(SCRUB_STEPS));
     ReplicaView replica = monitor.replica();
     boolean isBusy = node.now() < busyUntil;
@@ -223,6 +227,22 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       roles.learner().send(new LearnerMessage.ReportQuery(reports));
     }
     return this;
+  }
+
+  private void logHungRoles() {
+    List<Role> before = hungRoles;
+    hungRoles = monitor.hungRoles();
+    for (Role role : Role.values()) {
+      if (hungRoles.contains(role) && !before.contains(role)) {
+        LOG.warn(
+            "{} {} has waited for its disk for more than {} s. Check the disk of the data directory; the role continues when the disk answers",
+            node.name(),
+            role.label(),
+            NodeMonitor.HUNG_AFTER.toSeconds());
+      } else if (before.contains(role) && !hungRoles.contains(role)) {
+        LOG.info("{} {} no longer waits for its disk", node.name(), role.label());
+      }
+    }
   }
 
   private Behavior<Message> onTick() {

@@ -13,9 +13,6 @@ import synod.store.StateDigest;
  * Only one digest is computed at a time; requests that arrive meanwhile share the next digest.
  */
 final class Digests {
-  /** Bytes hashed per step, which takes about a millisecond. */
-  private static final long STEP_BYTES = 1L << 20;
-
   private final List<Consumer<ReplicaDigest>> waiting = new ArrayList<>();
   private final List<Consumer<ReplicaDigest>> asked = new ArrayList<>();
 
@@ -34,7 +31,8 @@ final class Digests {
     return current != null || !waiting.isEmpty();
   }
 
-  void step(KvStateMachine machine) {
+  /** Hashes about {@code maxBytes} more bytes, which takes a millisecond for each MiB. */
+  void step(KvStateMachine machine, long maxBytes) {
     if (current == null) {
       asked.addAll(waiting);
       waiting.clear();
@@ -43,7 +41,7 @@ final class Digests {
       current = machine.beginDigest();
     }
     current
-        .step(STEP_BYTES)
+        .step(maxBytes)
         .ifPresent(
             sha256 -> {
               current = null;

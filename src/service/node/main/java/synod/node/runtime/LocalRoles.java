@@ -2,9 +2,12 @@ package synod.node.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import synod.node.health.NodeMonitor;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
@@ -77,6 +80,20 @@ public final class LocalRoles {
 
   public RoleLifecycle lifecycle(Role role) {
     return requireNonNull(lifecycles.get(role));
+  }
+
+  /**
+   * Returns the roles whose storage work has taken {@link NodeMonitor#HUNG_AFTER} or longer.
+   *
+   * @param writeNanos how long the current write to the acceptor's log has taken
+   */
+  public List<Role> hung(long writeNanos) {
+    return Arrays.stream(Role.values())
+        .filter(
+            role ->
+                Math.max(lifecycle(role).offloadedNanos(), role == Role.ACCEPTOR ? writeNanos : 0)
+                    >= NodeMonitor.HUNG_AFTER.toNanos())
+        .toList();
   }
 
   /** Permanently stops the roles that write to stable storage, after a storage failure. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
@@ -55,6 +56,9 @@ public final class RoleLifecycle {
 
   /** The latest blocking work whose completion the role has not yet seen. */
   private volatile CompletionStage<?> lastBlocking = CompletableFuture.completedStage(null);
+
+  /** The time at which the running role offloaded its current work; null if there is none. */
+  private volatile @Nullable Long offloadedAt;
 
   /** Why the storage that this role writes to has failed; null if it hasn't. */
   private volatile @Nullable RuntimeException storageFailure;
@@ -150,6 +154,24 @@ public final class RoleLifecycle {
    */
   public CompletionStage<?> lastBlocking() {
     return lastBlocking;
+  }
+
+  /** Starts the clock of {@link #offloadedNanos}, and returns the work extended to stop it. */
+  public <T> Supplier<T> timed(Supplier<T> work) {
+    offloadedAt = node.now();
+    return () -> {
+      try {
+        return work.get();
+      } finally {
+        offloadedAt = null;
+      }
+    };
+  }
+
+  /** How long the offloaded work has taken so far, including its wait for a thread; 0 if none. */
+  long offloadedNanos() {
+    Long since = offloadedAt;
+    return since == null ? 0 : node.now() - since;
   }
 
   /** Stops the role permanently because its storage has failed, even if it is between lives. */

@@ -18,7 +18,7 @@ public record Trouble(String text, boolean isOutage, @Nullable RoleNotUp roleNot
    * A role that is not up. It holds labels, so that a later release can add roles and states.
    *
    * @param role a {@link synod.paxos.Role#label}
-   * @param state a {@link RoleState#label}
+   * @param state a {@link RoleState#label}, or {@code blocked} if the role's storage work hangs
    * @param byChaos whether chaos has stopped the role
    */
   public record RoleNotUp(String role, String state, boolean byChaos) {}

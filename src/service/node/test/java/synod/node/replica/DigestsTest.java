@@ -28,12 +28,12 @@ class DigestsTest {
     Queue<ReplicaDigest> late = new ArrayDeque<>();
 
     digests.ask(early::add);
-    digests.step(machine);
+    digests.step(machine, 1 << 20);
     digests.ask(late::add);
     int steps = 1;
     for (long slot = 2; digests.isWanted(); slot++, steps++) {
       machine.apply(slot, List.of(Entry.NO_OP));
-      digests.step(machine);
+      digests.step(machine, 1 << 20);
     }
 
     assertThat(steps).isGreaterThan(10);
@@ -49,11 +49,11 @@ class DigestsTest {
     KvStateMachine machine = new KvStateMachine(store);
     Queue<ReplicaDigest> asker = new ArrayDeque<>();
     digests.ask(asker::add);
-    digests.step(machine);
+    digests.step(machine, 1 << 20);
     digests.interrupt();
     machine.apply(1, List.of(Entry.NO_OP));
     while (digests.isWanted()) {
-      digests.step(machine);
+      digests.step(machine, 1 << 20);
     }
     assertThat(asker.remove().sha256()).isEqualTo(machine.digest());
   }

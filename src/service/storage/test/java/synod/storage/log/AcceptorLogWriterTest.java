@@ -77,6 +77,16 @@ class AcceptorLogWriterTest {
   }
 
   @Test
+  void aWriteIsTimedUntilTheDiskAnswers() throws Exception {
+    write(1);
+    log.awaitBegun();
+    assertThat(writer.writeNanos()).isPositive();
+    log.turns.release();
+    awaitDurable();
+    assertThat(writer.writeNanos()).isZero();
+  }
+
+  @Test
   void aBarrierRunsBehindAllEarlierWritesAndWritesNothing() throws Exception {
     write(1);
     log.awaitBegun();

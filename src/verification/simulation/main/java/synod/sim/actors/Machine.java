@@ -51,7 +51,7 @@ final class Machine {
               synod.readers.long-reads = ${synod.storage-dispatcher}
               synod.sim.dispatcher {
                 type = Dispatcher
-                executor = "synod.node.runtime.VirtualExecutor"
+                executor = "synod.actorkit.internal.VirtualExecutor"
                 throughput = 1
                 starts-system = off
                 waits-for-disk = off
@@ -125,11 +125,8 @@ final class Machine {
 
   /** Runs a task that may have to wait for the disk, occasionally for a long time. */
   void executeWaiting(Runnable turn) {
-    if (sim.random().nextInt(100) == 0) {
-      host.later(sim.random().nextLong(LONGEST_WAIT), () -> execute(turn));
-    } else {
-      execute(turn);
-    }
+    long wait = sim.random().nextInt(100) == 0 ? sim.random().nextLong(LONGEST_WAIT) : 0;
+    host.afterStorageWait(wait, () -> execute(turn));
   }
 
   /**

@@ -4,7 +4,7 @@ import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
-import synod.node.runtime.VirtualScheduler;
+import synod.actorkit.internal.VirtualScheduler;
 
 /**
  * Runs Akka's timers in virtual time, using the simulated process's clock. Akka instantiates this

@@ -84,6 +84,10 @@ public final class Nemesis {
         sim.nodes().forEach(node -> node.pause(pause));
       }
       case FAILED_WRITE -> victim.disk().failNextWrite(true);
+      case HUNG_STORAGE -> {
+        victim.hangStorageWork();
+        sim.duringFaults(lasting, victim::resumeStorageWork);
+      }
       case LOW_SPACE -> {
         victim.setLowSpace(true);
         sim.duringFaults(victim.spaceCheckInterval() + lasting, () -> victim.setLowSpace(false));

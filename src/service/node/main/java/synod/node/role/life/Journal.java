@@ -1,5 +1,6 @@
 package synod.node.role.life;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,6 +14,7 @@ import synod.storage.NodeStorage;
  * Writes a role's records to the log, and holds back the replies that depend on them. A promise or
  * vote therefore never leaves the node before it is on disk. Not thread-safe.
  */
+@CheckReturnValue
 public final class Journal {
   /** All writes of a life up to this {@link Effect.Persist#id()} are durable. */
   public record Written(long life, long id) implements RoleProtocol.Internal {}
@@ -34,8 +36,28 @@ public final class Journal {
     this.mailbox = mailbox;
   }
 
-  /** Starts a write. The role receives {@link Written} when it is durable. */
-  public void write(Effect.Persist persist) {
+  /**
+   * Starts the writes among a core's effects. The role receives {@link Written} when a write is
+   * durable.
+   *
+   * @return the messages and events that need not wait for a write
+   */
+  public List<Effect.Released> write(List<Effect> effects) {
+    List<Effect.Released> atOnce = new ArrayList<>(effects.size());
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Persist recordsAndReplies) {
+        write(recordsAndReplies);
+      } else if (effect instanceof Effect.Publish event && isWriting()) {
+        // The events of earlier writes are waiting, and observers must see them in their order.
+        writing.add(new Effect.Persist(writing.getLast().id(), List.of(), List.of(event)));
+      } else {
+        atOnce.add((Effect.Released) effect);
+      }
+    }
+    return atOnce;
+  }
+
+  private void write(Effect.Persist persist) {
     Written written = new Written(life, persist.id());
     Runnable completion = () -> mailbox.accept(written);
     if (!persist.records().isEmpty()) {
@@ -48,20 +70,6 @@ public final class Journal {
       completion.run();
     }
     writing.add(persist);
-  }
-
-  /**
-   * Holds an event back until the writes in flight are durable. The events of these writes are
-   * waiting too, and observers must see a role's decisions in their order.
-   *
-   * @return false if the effect need not wait, because it is a message or nothing is being written
-   */
-  public boolean holdsBack(Effect effect) {
-    if (writing.isEmpty() || !(effect instanceof Effect.Publish event)) {
-      return false;
-    }
-    writing.add(new Effect.Persist(writing.getLast().id(), List.of(), List.of(event)));
-    return true;
   }
 
   /** Whether any write is in flight. */

@@ -299,7 +299,7 @@ public final class RoleLife {
    * Runs work on a storage thread and sends the outcome to the actor, which must then call {@link
    * #blockingEnded}. If the actor fails first, its next life waits for the work.
    */
-  public <T> void runBlocking(
+  <T> void runBlocking(
       Supplier<T> work, BiFunction<T, @Nullable Throwable, RoleProtocol.Internal> outcome) {
     ActorRef<RoleProtocol> self = context.getSelf();
     isBlocked = true;
@@ -337,7 +337,12 @@ public final class RoleLife {
     return role;
   }
 
-  public long number() {
-    return number;
+  RoleLifecycle lifecycle() {
+    return lifecycle;
+  }
+
+  /** Creates the journal for this life's writes, which sends their completions to the actor. */
+  public Journal newJournal() {
+    return new Journal(env.node().storage(), number, context.getSelf()::tell);
   }
 }

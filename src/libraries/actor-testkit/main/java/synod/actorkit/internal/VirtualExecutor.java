@@ -1,4 +1,4 @@
-package synod.node.runtime;
+package synod.actorkit.internal;
 
 import akka.dispatch.DispatcherPrerequisites;
 import akka.dispatch.ExecutorServiceConfigurator;

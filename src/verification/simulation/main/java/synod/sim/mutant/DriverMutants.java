@@ -1,0 +1,33 @@
+package synod.sim.mutant;
+
+import synod.node.message.RoleMessage;
+import synod.node.message.RoleProtocol;
+import synod.paxos.Message;
+import synod.sim.node.Mutant;
+import synod.sim.node.SimNode;
+
+/** Bugs in the loop around a core. Release 2.1.0 had both. */
+final class DriverMutants {
+  private DriverMutants() {}
+
+  /** A learner that has finished a digest begins another one, for which nobody has asked. */
+  static final class RepeatsItsDigest implements Mutant {
+    @Override
+    public void digestAnswered(SimNode node) {
+      node.here(() -> node.learner().ifPresent(learner -> learner.askForDigest(() -> {})));
+    }
+  }
+
+  /** A role that waits for its disk keeps every notice of chosen slots, as if it came only once. */
+  static final class QueuesEveryNotice implements Mutant {
+    private record Completion() implements RoleProtocol.Internal {}
+
+    @Override
+    public RoleProtocol asQueued(RoleProtocol message) {
+      return message instanceof RoleMessage.FromPeer sent
+              && sent.message() instanceof Message.Chosen
+          ? new Completion()
+          : message;
+    }
+  }
+}
