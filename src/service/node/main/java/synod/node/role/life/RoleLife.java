@@ -181,7 +181,10 @@ public final class RoleLife {
             .onMessage(RoleMessage.MembershipChanged.class, changed -> recover()));
   }
 
-  /** The reads and writes of earlier lives must end before the durable state is read. */
+  /**
+   * The reads and writes of earlier lives must end before the durable state is read. Their
+   * offloaded work may still start writes, so the barrier in the log follows that work.
+   */
   private Behavior<RoleProtocol> awaitingEarlierWork() {
     ActorRef<RoleProtocol> self = context.getSelf();
     lifecycle
