@@ -160,8 +160,8 @@ public final class ViewReader {
     if (isShort) {
       transfer.start(views.pin(), isOneKey);
     } else {
-      transfer
-          .awaitReader(); // No limit counts the views of queued reads, so the first step pins one.
+      // No limit counts the views of queued reads, so the first step pins one.
+      transfer.awaitReader();
     }
     return transfer.done();
   }

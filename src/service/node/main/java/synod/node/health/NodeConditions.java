@@ -69,7 +69,7 @@ public final class NodeConditions {
             .toList());
   }
 
-  private static Trouble hung(Role role) {
+  static Trouble hung(Role role) {
     return new Trouble(
         "the "
             + role.label()

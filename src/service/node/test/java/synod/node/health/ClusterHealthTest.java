@@ -237,6 +237,16 @@ class ClusterHealthTest {
   }
 
   @Test
+  void anAcceptorThatHangsDoesNotCountAsAVoter() {
+    node("n2").trouble = NodeConditions.hung(Role.ACCEPTOR);
+    node("n3").trouble = NodeConditions.hung(Role.LEARNER);
+
+    assertThat(findings()).containsExactly("not_ready n2", "not_ready n3");
+    assertThat(health().voting()).isEqualTo(4);
+    assertThat(health().failuresTolerated()).isOne();
+  }
+
+  @Test
   void theWordsOfAReportDecideNothing() {
     Trouble.RoleNotUp stopped = new Trouble.RoleNotUp("proposer", "down", true);
     node("n1").leads = false;
