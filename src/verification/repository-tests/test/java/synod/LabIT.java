@@ -8,13 +8,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import synod.testsupport.Repository;
 
 /** Uses {@code scripts/lab} as a student does. Each test begins with the shipped solution. */
@@ -63,20 +66,145 @@ class LabIT {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "Acceptor, records.add(new DurableRecord.Promised(ballot));, '', a promise is stored",
-    "Phase1, isAbove(known, isBelow(known, the highest vote in each slot wins",
-    "Phase2, vote.ballot().equals(ballot) &&, '', a vote with another ballot does not count",
-    "Learner, '.headMap(vote.ballot(), true)', '', a vote below the announced ballot is not learned"
-  })
-  void aMistakeIsNamedByItsRule(String type, String right, String wrong, String rule)
-      throws Exception {
-    edit(type, right, wrong);
+  /** A change of the shipped class: texts, each followed by its replacement. */
+  private static Arguments variant(String what, String type, String... edits) {
+    return Arguments.of(what, type, edits);
+  }
 
-    assertThat(run(1, lab, "scripts/lab", "check"))
-        .contains("Broken rule: " + rule, "\n-> ", "Expecting")
+  /** Each mistake is listed under the rule that must name it. */
+  static Stream<Arguments> mistakes() {
+    String isHigher = "vote.ballot().isAbove(known.ballot())";
+    return Stream.of(
+        variant(
+            "a promise is stored",
+            "Acceptor",
+            "records.add(new DurableRecord.Promised(ballot));",
+            ""),
+        variant(
+            "a higher ballot is promised",
+            "Acceptor",
+            "ballot.isAbove(promised)",
+            "ballot.round() > promised.round()"),
+        variant(
+            "the report is sent as it is",
+            "Acceptor",
+            "votes.from(request.from())",
+            "request.from(), votes.from(request.from()).entries(), 0, 1"),
+        variant(
+            "a vote for a no op is stored",
+            "Acceptor",
+            "!isRepeated(vote)",
+            "vote.value().length > 0 && !isRepeated(vote)"),
+        variant("the highest vote in each slot wins", "Phase1", "isAbove(known", "isBelow(known"),
+        variant(
+            "one higher vote wins against two lower votes",
+            "Phase1",
+            "if (known == null || " + isHigher + ")",
+            "seen.add(vote); int lead = Collections.frequency(seen, vote) - Collections.frequency(seen, known);"
+                + " if (lead > 0 || lead == 0 && "
+                + isHigher
+                + ")",
+            "  private final long from;",
+            "private final long from; private final java.util.List<Entry> seen = new java.util.ArrayList<>();"),
+        variant(
+            "a higher vote for the same value counts",
+            "Phase1",
+            isHigher,
+            isHigher + " && !java.util.Arrays.equals(vote.value(), known.value())"),
+        variant(
+            "a higher vote for a no op wins",
+            "Phase1",
+            isHigher,
+            isHigher + " && vote.value().length > 0"),
+        variant(
+            "a quorum has the size that is configured for phase 1",
+            "Phase1",
+            "quorums.isPhase1(promisedBy)",
+            "promisedBy.size() > quorums.acceptors().size() / 2"),
+        variant(
+            "a quorum has the size that is configured for phase 2",
+            "Phase2",
+            "isPhase2(",
+            "isPhase1("),
+        variant(
+            "a vote with another ballot does not count",
+            "Phase2",
+            "vote.ballot().equals(ballot) &&",
+            ""),
+        variant(
+            "a stale vote does not count later either",
+            "Phase2",
+            "if (vote.ballot().equals(ballot) &&",
+            "proposal.acceptedBy.add(acceptor);"
+                + " if (!vote.ballot().equals(ballot) || vote.slot() != slot) return false; if ("),
+        variant(
+            "the announcement begins at the leaders first slot",
+            "Phase2",
+            "Chosen(ballot, from,",
+            "Chosen(ballot, 1,"),
+        variant(
+            "a vote below the announced ballot is not learned",
+            "Learner",
+            ".headMap(vote.ballot(), true)",
+            ""),
+        variant(
+            "a no op is returned like any value",
+            "Learner",
+            "return Optional.of(value.entry());",
+            "return value.entry().value().length == 0 ? next() : Optional.of(value.entry());"));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("mistakes")
+  void aMistakeIsNamedByItsRule(String rule, String type, String[] edits) throws Exception {
+    edit(type, edits);
+
+    assertThat(check(1, type.toLowerCase(Locale.ROOT)))
+        .contains("FAIL  " + rule, "Broken rule: ", "\n-> ")
         .doesNotContain("\tat ");
+  }
+
+  @Test
+  void correctCodeOfAnotherShapePasses() throws Exception {
+    edit(
+        "Acceptor",
+        "ballot.isAbove(promised)",
+        "!ballot.equals(promised)",
+        "return new Response(records, new Message.Accepted(",
+        "return new Response(List.copyOf(records), new Message.Accepted(");
+    edit(
+        "Phase1",
+        "Entry known = highest.get(vote.slot());",
+        "highest.merge(vote.slot(), vote, (a, b) -> a.ballot().compareTo(b.ballot()) > 0 ? a : b);",
+        "known == null || vote.ballot().isAbove(known.ballot())",
+        "false",
+        "Collections.unmodifiableNavigableMap(highest)",
+        "new TreeMap<>(highest)");
+    edit(
+        "Phase2",
+        "if (vote.ballot().equals(ballot) &&",
+        "if (quorums.isPhase2(proposal.acceptedBy)) return true; if (vote.ballot().equals(ballot) &&",
+        "isChosen && slot > chosenUpTo",
+        "isChosen");
+    edit(
+        "Learner",
+        "vote.ballot().isAbove(known.entry().ballot())",
+        "!vote.ballot().isBelow(known.entry().ballot())",
+        "announcements.headMap(vote.ballot(), true).values()",
+        "announcements.values().stream().filter(a -> !a.ballot().isAbove(vote.ballot())).toList()");
+
+    for (String stage : List.of("acceptor", "phase1", "phase2", "learner", "network", "model")) {
+      check(0, stage);
+    }
+  }
+
+  @Test
+  void theNetworkNamesTheSlotAndTheBallotsOfADisagreement() throws Exception {
+    edit("Phase2", "vote == null ? Entry.NO_OP : vote.value()", "Entry.NO_OP");
+
+    assertThat(check(1, "network"))
+        .containsPattern("disagree about slot \\d+:\\R  \\w has applied .* at ballot \\d+\\.\\w")
+        .contains("scripts/lab check model");
   }
 
   @Test
@@ -130,11 +258,15 @@ class LabIT {
     }
   }
 
-  private static void edit(String type, String before, String after) throws IOException {
+  /** Takes texts that the class contains once, each followed by its replacement. */
+  private static void edit(String type, String... edits) throws IOException {
     Path file = lab.resolve("src/" + type + ".java");
     String text = Files.readString(file);
-    assertThat(text).containsOnlyOnce(before);
-    Files.writeString(file, text.replace(before, after));
+    for (int i = 0; i < edits.length; i += 2) {
+      assertThat(text).containsOnlyOnce(edits[i]);
+      text = text.replace(edits[i], edits[i + 1]);
+    }
+    Files.writeString(file, text);
   }
 
   private static String check(int exitCode, String stage) throws Exception {

@@ -26,6 +26,9 @@ final class Stages {
   private static final Set<String> WORLDS =
       Set.of("duel", "two-slots", "refusals", "votes", "slow-disks");
 
+  private static final String SEE_MODEL =
+      "\n\nA run has thousands of steps. For a short trace, try: scripts/lab check model";
+
   private Stages() {}
 
   /** Takes the names of the stages. Exits with 1 if one of them fails. */
@@ -39,7 +42,8 @@ final class Stages {
             case "phase1" -> checkRules("Phase1Test", RULE_LIMIT);
             case "phase2" -> checkRules("Phase2Test", RULE_LIMIT);
             case "learner" -> checkRules("LearnerTest", RULE_LIMIT);
-            case "network" -> checkRules("LossyNetworkTest", SEARCH_LIMIT);
+            case "network" ->
+                checkRules("LossyNetworkTest", SEARCH_LIMIT).map(found -> found + SEE_MODEL);
             case "model" -> checkWorlds();
             default -> throw new IllegalArgumentException("there is no stage " + stage);
           };

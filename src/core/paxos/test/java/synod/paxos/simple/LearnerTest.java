@@ -1,6 +1,7 @@
 package synod.paxos.simple;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.paxos.simple.Fixtures.EARLIER;
 import static synod.paxos.simple.Fixtures.HIGH;
 import static synod.paxos.simple.Fixtures.LOW;
 import static synod.paxos.simple.Fixtures.MIDDLE;
@@ -52,12 +53,25 @@ class LearnerTest {
     assertThat(learner.next()).isEmpty();
   }
 
+  /** §3: Each leader announces its own slots, so an earlier announcement may still be needed. */
+  @Test
+  void theAnnouncementOfAnyLowerBallotCounts() {
+    learner.announced(new Message.Chosen(LOW, 1, 1));
+    learner.announced(new Message.Chosen(MIDDLE, 2, 2));
+    learner.accepted(vote(1, HIGH, "x"));
+    learner.accepted(vote(2, HIGH, "y"));
+
+    assertThat(learner.next()).contains(vote(1, HIGH, "x"));
+    assertThat(learner.next()).contains(vote(2, HIGH, "y"));
+  }
+
   /** §2.1: Votes can arrive in any order. */
   @Test
   void theHighestVoteIsKept() {
     learner.accepted(vote(1, LOW, "old"));
     learner.accepted(vote(1, HIGH, "x"));
     learner.accepted(vote(1, MIDDLE, "old"));
+    learner.accepted(vote(1, EARLIER, "old"));
     learner.announced(new Message.Chosen(HIGH, 1, 1));
 
     assertThat(learner.next()).contains(vote(1, HIGH, "x"));
@@ -141,6 +155,27 @@ class LearnerTest {
     assertThat(learner.next()).contains(vote(1, LOW, "x"));
     assertThat(learner.next()).contains(vote(2, LOW, "y"));
     assertThat(learner.applied()).isEqualTo(2);
+  }
+
+  /** §3: A no-op takes a slot too. The state machine counts the slots, so it must get each one. */
+  @Test
+  void aNoOpIsReturnedLikeAnyValue() {
+    learner.accepted(vote(1, LOW, ""));
+    learner.announced(new Message.Chosen(LOW, 1, 1));
+    learner.chosen(vote(2, LOW, ""));
+
+    assertThat(learner.next()).contains(vote(1, LOW, ""));
+    assertThat(learner.next()).contains(vote(2, LOW, ""));
+  }
+
+  /** A node runs for years, so it must not keep the announcement of every past leader. */
+  @Test
+  void anAnnouncementIsRemovedWhenItsSlotsAreApplied() {
+    learner.accepted(vote(1, LOW, "x"));
+    learner.announced(new Message.Chosen(LOW, 1, 1));
+    learner.next();
+
+    assertThat(learner).extracting("announcements").isEqualTo(Map.of());
   }
 
   /** §2.1 and §3: Messages can be duplicated, but a command is executed once. */

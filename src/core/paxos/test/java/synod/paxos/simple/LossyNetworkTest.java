@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +42,14 @@ class LossyNetworkTest {
       for (Node one : nodes) {
         Node other = nodes.get((nodes.indexOf(one) + 1) % nodes.size());
         int common = Math.min(one.log.size(), other.log.size());
-        assertThat(one.log.subList(0, common))
-            .as("run %d", run)
-            .isEqualTo(other.log.subList(0, common));
+        for (int i = 0; i < common; i++) {
+          if (!Arrays.equals(one.log.get(i).value(), other.log.get(i).value())) {
+            throw new AssertionError(
+                String.format(
+                    "In run %d, two learners disagree about slot %d:%n  %s%n  %s",
+                    run, i + 1, one.describe(i), other.describe(i)));
+          }
+        }
         compared += common;
       }
     }
@@ -79,7 +85,7 @@ class LossyNetworkTest {
   private final class Node {
     private final String name;
     private final List<DurableRecord> disk = new ArrayList<>();
-    private final List<String> log = new ArrayList<>();
+    private final List<Entry> log = new ArrayList<>();
     private final Learner learner = new Learner(0, new HashMap<>());
     private final Map<Long, Phase2.Proposal> proposals = new HashMap<>();
     private Acceptor acceptor = new Acceptor(Ballot.NONE, new MemoryVotes());
@@ -89,6 +95,14 @@ class LossyNetworkTest {
 
     Node(String name) {
       this.name = name;
+    }
+
+    String describe(int index) {
+      Entry entry = log.get(index);
+      String value = entry.value().length == 0 ? "a no-op" : new String(entry.value(), UTF_8);
+      return String.format(
+          "%s has applied %s, from a vote in slot %d at ballot %s",
+          name, value, entry.slot(), entry.ballot());
     }
 
     void campaign() {
@@ -135,7 +149,7 @@ class LossyNetworkTest {
         learner.announced(slots);
       }
       for (Optional<Entry> next = learner.next(); next.isPresent(); next = learner.next()) {
-        log.add(new String(next.get().value(), UTF_8));
+        log.add(next.get());
       }
     }
 

@@ -7,7 +7,7 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 
 /** An acceptor's votes in a map. */
-final class MemoryVotes implements Acceptor.Votes {
+class MemoryVotes implements Acceptor.Votes {
   private final TreeMap<Long, Entry> votes = new TreeMap<>();
 
   @Override
