@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -195,8 +196,7 @@ class DeployScriptIT {
     Certificates.make(
         directory.resolve("certs"),
         NODES.stream().map(node -> node + "=" + network.address(node)).toArray(String[]::new));
-    for (String file :
-        List.of("tokens:write,members,backup write-0123456789", "token:write-0123456789")) {
+    for (String file : List.of("tokens:root write-0123456789", "token:write-0123456789")) {
       Path secret = directory.resolve(file.split(":")[0]);
       Files.writeString(secret, file.split(":")[1]);
       Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
@@ -229,6 +229,7 @@ class DeployScriptIT {
     assertThat(partly.exitCode()).isEqualTo(1);
     assertThat(line(partly, "n4")).contains("can't be reached: ssh: ");
     NODES.forEach(node -> assertThat(line(partly, node)).contains("installed in "));
+    assertThat(partly.said()).contains("repeat it with the same options: ", "install --certs ");
     assertThat(deploy(hosts, "install", "--verbose").exitCode()).isZero();
     assertThat(deploy(hosts, install).exitCode()).isZero();
     assertThat(
@@ -265,6 +266,10 @@ class DeployScriptIT {
     assertThat(client("n3", "get", "deployed")).isEqualTo("yes");
     assertThat(deploy(hosts, "logs").said())
         .contains("== n1 ", "n1 serves at https://", "n3 receives GET deployed");
+    assertThat(deploy(hosts, "collect", path("logs")).exitCode()).isZero();
+    assertThat(directory.resolve("logs/n3.log")).content().contains("n3 receives GET deployed");
+    assertThat(directory.resolve("logs").toFile().list())
+        .containsOnly("n1.log", "n2.log", "n3.log");
 
     kill("n2");
     Files.writeString(directory.resolve("m-n3/n3.log"), ""); // as logrotate does
@@ -393,7 +398,8 @@ class DeployScriptIT {
     Path etc = directory.resolve("m-n1/etc");
     Files.writeString(directory.resolve("first.conf"), "synod.first = 1");
     Files.writeString(directory.resolve("second.conf"), "synod.second = 2");
-    assertThat(deploy(one, "install", "--config", path("first.conf")).exitCode()).isZero();
+    assertThat(deploy(one, "install", "--config", path("first.conf")).said())
+        .contains("cannot start without TLS and tokens");
     assertThat(deploy(one, secured()).exitCode()).isZero();
     String settings = Files.readString(etc.resolve("node.conf"));
     assertThat(settings).contains("synod.first = 1\n", "security.tls", "tokens-file");
@@ -413,8 +419,52 @@ class DeployScriptIT {
   }
 
   @Test
+  void onlyTheProgramIsCopiedAndExposedKeysAreRemoved() throws IOException {
+    Path one = Files.writeString(directory.resolve("one.txt"), Files.readAllLines(hosts).get(1));
+    Path app = directory.resolve("m-n1/app");
+    Files.writeString(Files.createDirectories(app.resolve("certs")).resolve("ca.key"), "secret");
+    Files.writeString(app.resolve("id_rsa"), "-----BEGIN OPENSSH PRIVATE KEY-----");
+    Files.writeString(app.resolve("notes.txt"), "");
+    Path stray = Files.createTempFile(PackagedNodes.directory(), "stray", ".token");
+    try {
+      assertThat(deploy(one, secured()).said())
+          .contains("PRIVATE KEYS WERE EXPOSED", "n1 had certs/ca.key, id_rsa");
+    } finally {
+      Files.delete(stray);
+    }
+
+    assertThat(app.toFile().list())
+        .containsOnly(
+            "synod.jar",
+            "lib",
+            "scripts",
+            "application.conf",
+            "cluster.conf",
+            "LICENSE",
+            "NOTICE",
+            "licences");
+    for (String whole : List.of("lib", "scripts", "licences")) {
+      assertThat(app.resolve(whole).toFile().list())
+          .containsOnly(PackagedNodes.directory().resolve(whole).toFile().list());
+    }
+    assertThat(deploy(one, "install").said()).doesNotContain("EXPOSED");
+  }
+
+  @Test
+  void anOldJavaIsNamedWithAdviceThatNeedsNoRoot() throws IOException {
+    Path java = Files.createDirectories(directory.resolve("old/bin")).resolve("java");
+    assertThat(Files.createFile(java).toFile().setExecutable(true)).isTrue();
+    Files.writeString(directory.resolve("old/release"), "JAVA_VERSION=\"11.0.22\"\n");
+    String line = Files.readAllLines(hosts).get(1) + " java-home=" + path("old");
+
+    assertThat(deploy(Files.writeString(directory.resolve("one.txt"), line), secured()).said())
+        .contains("is version 11.0.22", "Java 17 or newer", "java-home=DIR")
+        .doesNotContain("apt install");
+  }
+
+  @Test
   void aNodeThatMayNotStartSaysWhy() throws IOException {
-    assertThat(deploy(hosts, "install").exitCode()).isZero();
+    assertThat(deploy(hosts, Arrays.copyOf(secured(), 3)).exitCode()).isZero();
 
     Ended started = deploy(hosts, "start");
 

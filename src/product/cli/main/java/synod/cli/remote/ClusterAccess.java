@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,9 @@ public final class ClusterAccess implements AutoCloseable {
   private static final Path INSTALLED = Path.of("/etc/synod/cluster.conf");
 
   private static final Duration IDENTITY_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Long enough for TCP to repeat its first packet twice. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
 
   @Option(
       names = "--node",
@@ -238,13 +242,25 @@ public final class ClusterAccess implements AutoCloseable {
   public SynodClient client(Duration timeout) {
     requireOwnCluster();
     if (client == null) {
-      if (refusesConnections()) {
+      if (only != null) {
+        requireReachable(addresses().get(0), timeout);
+      } else if (refusesConnections()) {
         List<String> urls = addresses().stream().map(HttpAddress::describe).toList();
         throw HttpNodes.unreachable(String.join(", ", urls));
       }
       client = connect(timeout);
     }
     return client;
+  }
+
+  /** A machine that is off refuses nothing, and the client has no other node to fail over to. */
+  private static void requireReachable(HttpAddress node, Duration timeout) {
+    if (!node.acceptsConnections(Collections.min(List.of(timeout, CONNECT_TIMEOUT)))) {
+      throw new RefusedException(
+          Reason.UNAVAILABLE,
+          "the node %s cannot be reached, so the command was not sent. Its process or its machine may be down. Leave out --node to use any node that runs"
+              .formatted(node.name()));
+    }
   }
 
   /** Whether connecting fails immediately for every selected node. */

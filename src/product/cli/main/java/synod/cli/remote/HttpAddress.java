@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.cli.io.Http;
@@ -93,12 +94,26 @@ public record HttpAddress(String name, String host, int port, boolean tls, boole
     }
   }
 
-  private boolean refusesAt(InetAddress address) {
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(address, port), (int) PROBE.toMillis());
+  /** Whether any of the host's addresses accepts a connection within the limit. */
+  boolean acceptsConnections(Duration limit) {
+    try {
+      return Http.addressesOf(host, limit).stream().anyMatch(at -> connect(at, limit).isEmpty());
+    } catch (ConnectException e) {
       return false;
+    }
+  }
+
+  private boolean refusesAt(InetAddress address) {
+    return connect(address, PROBE).filter(e -> !(e instanceof SocketTimeoutException)).isPresent();
+  }
+
+  /** Returns the failure, if there is one. */
+  private Optional<IOException> connect(InetAddress address, Duration limit) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(address, port), (int) Math.max(1, limit.toMillis()));
+      return Optional.empty();
     } catch (IOException e) {
-      return !(e instanceof SocketTimeoutException);
+      return Optional.of(e);
     }
   }
 

@@ -405,6 +405,10 @@ class OneShotIT {
           .isEqualTo(1);
       assertThat(complaint())
           .contains("not served within 1.2 s", "accepts no connection at http://" + busy);
+
+      // A machine that is off looks the same, and the cluster is not to blame for it.
+      assertThat(runAsIs("get", "k", "--http", busy, "--node", busy, "--timeout", "1m")).isOne();
+      assertThat(complaint()).contains(busy + " cannot be reached", "Leave out --node");
     } finally {
       for (Socket other : others) {
         other.close();
