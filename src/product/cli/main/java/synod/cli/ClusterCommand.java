@@ -324,7 +324,7 @@ final class ClusterCommand {
       name = "logs",
       description = {
         "Print the nodes' logs, merged by time.",
-        "By default, it shows failures, restarts and elections and, if the nodes run with --verbose, the quorum that chose each write."
+        "By default, it shows failures, restarts and elections and, if the nodes run with --verbose, the quorum that chose each write and the answer to each read."
       })
   void logs(@Mixin MergedLogs logs) {
     logs.print(this::logFiles, Streams.standard()::line, this::say);

@@ -21,6 +21,7 @@ class VerboseLogIT {
         SynodClient client = node.connectClient();
         SynodClient local = node.localClient()) {
       node.send("GET", "/health/ready", "");
+      node.send("GET", "/v1/keys/apple", "");
       client.put("apple", "secret").block();
       node.send("GET", "/v1/kv/apple", "");
       node.send("POST", "/v3/kv/deleterange", "{\"key\": \"YQo=\"}");
@@ -33,6 +34,8 @@ class VerboseLogIT {
           .map(line -> line.getFormattedMessage().replaceAll("(slot|after) [0-9.]+", "$1 N"))
           .map(line -> line.replaceAll(":[0-9]+ ", ":PORT "))
           .containsOnly(
+              "n1 receives GET /v1/keys/apple from 127.0.0.1:PORT (HTTP)",
+              "n1 answers GET /v1/keys/apple with status 404 after N ms",
               "n1 receives PUT apple (6 B) from 127.0.0.1:PORT (Java client)",
               "n1 forwards PUT apple to its own proposer",
               "n1 proposes PUT apple in slot N at 1.n1",

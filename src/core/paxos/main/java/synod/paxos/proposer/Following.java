@@ -69,7 +69,7 @@ final class Following implements ProposerState {
       return this;
     }
     hasLeader = false;
-    context.setCause("the leader " + node + " has stopped or refuses connections");
+    context.setCause("the leader " + node + " has stepped down or stopped");
     long turn =
         context.configuration().proposers().stream()
             .filter(other -> !other.equals(node) && other.compareTo(context.node) < 0)

@@ -50,6 +50,7 @@ public final class MergedLogs {
 
   private boolean hasSteps;
   private boolean hasShown;
+  private boolean hasExplainedSlots;
 
   /**
    * Prints the selected lines. Blocks, and with {@code --follow} ends only when it is cancelled.
@@ -68,7 +69,7 @@ public final class MergedLogs {
           say.accept(
               "if these logs come from several machines, their order is only as exact as the machines' clocks");
         }
-        merge(files, out);
+        merge(files, out, say);
       } finally {
         for (LogFile file : files) {
           file.close();
@@ -85,7 +86,8 @@ public final class MergedLogs {
     }
   }
 
-  private void merge(List<LogFile> files, Consumer<String> out) throws IOException {
+  private void merge(List<LogFile> files, Consumer<String> out, Consumer<String> say)
+      throws IOException {
     Predicate<LogFile.Line> filter = filter();
     while (true) {
       LogFile source = null;
@@ -102,6 +104,7 @@ public final class MergedLogs {
         hasSteps |= first.level().equals("DEBUG");
         if (filter.test(first)) {
           hasShown = true;
+          explainSlots(first, say);
           out.accept(first.text());
         }
       } else if (follows) {
@@ -109,6 +112,14 @@ public final class MergedLogs {
       } else {
         return;
       }
+    }
+  }
+
+  private void explainSlots(LogFile.Line line, Consumer<String> say) {
+    if (!hasExplainedSlots && line.message().contains(" is chosen in slot ")) {
+      hasExplainedSlots = true;
+      say.accept(
+          "the slot numbers have gaps, because the slots in between hold internal commands, such as those that open a client's session");
     }
   }
 

@@ -47,11 +47,34 @@ class MergedLogsIT {
         step("n1 skips PUT k in slot 2"),
         step("n2 skips PUT k in slot 2"));
 
+    assertThat(print()).containsExactly("n1 acceptor is up again", "n1 skips PUT k in slot 2");
+  }
+
+  @Test
+  void theStoryShowsReadsAndEachLossAndReturnOfANodeOnce() throws IOException {
+    log(
+        step("n3 is starting"),
+        step("n1 can reach all members except n3"),
+        step("n2 can reach all members except n3"),
+        step("n1 learns that PUT k is chosen in slot 4"),
+        step("n1 answers PUT k with ok after 1 ms"),
+        step("n2 answers GET k with a refusal (unavailable) after 1 ms"),
+        step("n1 answers GET k with 1 B after 1 ms"),
+        step("n3 is starting again"),
+        step("n3 learner is up"),
+        step("n3 acceptor is up"),
+        step("n2 can reach all members"),
+        step("n1 can reach all members"));
+
     assertThat(print())
         .containsExactly(
-            "n1 acceptor is restarted by its supervisor",
-            "n1 acceptor is up again",
-            "n1 skips PUT k in slot 2");
+            "n1 can reach all members except n3",
+            "n1 learns that PUT k is chosen in slot 4",
+            "n1 answers GET k with 1 B after 1 ms",
+            "n3 is starting again",
+            "n3 acceptor is up",
+            "n2 can reach all members");
+    assertThat(remarks).singleElement().asString().contains("gaps");
   }
 
   @Test
