@@ -229,7 +229,7 @@ class DeployScriptIT {
     assertThat(partly.exitCode()).isEqualTo(1);
     assertThat(line(partly, "n4")).contains("can't be reached: ssh: ");
     NODES.forEach(node -> assertThat(line(partly, node)).contains("installed in "));
-    assertThat(partly.said()).contains("repeat it with the same options: ", "install --certs ");
+    assertThat(partly.said()).contains("A new machine needs all the options");
     assertThat(deploy(hosts, "install", "--verbose").exitCode()).isZero();
     assertThat(deploy(hosts, install).exitCode()).isZero();
     assertThat(
@@ -419,7 +419,7 @@ class DeployScriptIT {
   }
 
   @Test
-  void onlyTheProgramIsCopiedAndExposedKeysAreRemoved() throws IOException {
+  void onlyTheProgramIsCopiedAndExposedKeysAreRemoved() throws Exception {
     Path one = Files.writeString(directory.resolve("one.txt"), Files.readAllLines(hosts).get(1));
     Path app = directory.resolve("m-n1/app");
     Files.writeString(Files.createDirectories(app.resolve("certs")).resolve("ca.key"), "secret");
@@ -464,7 +464,10 @@ class DeployScriptIT {
 
   @Test
   void aNodeThatMayNotStartSaysWhy() throws IOException {
-    assertThat(deploy(hosts, Arrays.copyOf(secured(), 3)).exitCode()).isZero();
+    assertThat(deploy(hosts, Arrays.copyOf(secured(), 3)).said())
+        .contains("without TLS and tokens");
+    Files.writeString(directory.resolve("off.conf"), "synod.security.allow-insecure = off");
+    assertThat(deploy(hosts, "install", "--config", path("off.conf")).exitCode()).isZero();
 
     Ended started = deploy(hosts, "start");
 
