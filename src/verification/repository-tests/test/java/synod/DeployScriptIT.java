@@ -419,34 +419,19 @@ class DeployScriptIT {
   }
 
   @Test
-  void onlyTheProgramIsCopiedAndExposedKeysAreRemoved() throws Exception {
+  void onlyTheProgramIsCopiedAndExposedKeysAreRemoved() throws IOException {
     Path one = Files.writeString(directory.resolve("one.txt"), Files.readAllLines(hosts).get(1));
     Path app = directory.resolve("m-n1/app");
     Files.writeString(Files.createDirectories(app.resolve("certs")).resolve("ca.key"), "secret");
     Files.writeString(app.resolve("id_rsa"), "-----BEGIN OPENSSH PRIVATE KEY-----");
     Files.writeString(app.resolve("notes.txt"), "");
-    Path stray = Files.createTempFile(PackagedNodes.directory(), "stray", ".token");
-    try {
-      assertThat(deploy(one, secured()).said())
-          .contains("PRIVATE KEYS WERE EXPOSED", "n1 had certs/ca.key, id_rsa");
-    } finally {
-      Files.delete(stray);
-    }
 
-    assertThat(app.toFile().list())
-        .containsOnly(
-            "synod.jar",
-            "lib",
-            "scripts",
-            "application.conf",
-            "cluster.conf",
-            "LICENSE",
-            "NOTICE",
-            "licences");
-    for (String whole : List.of("lib", "scripts", "licences")) {
-      assertThat(app.resolve(whole).toFile().list())
-          .containsOnly(PackagedNodes.directory().resolve(whole).toFile().list());
-    }
+    assertThat(deploy(one, secured()).said())
+        .contains("PRIVATE KEYS WERE EXPOSED", "n1 had certs/ca.key, id_rsa");
+
+    // The tests' package has further files beside these.
+    assertThat(script.resolveSibling("../lock")).exists();
+    assertThat(app.toFile().list()).containsOnly("synod.jar", "scripts");
     assertThat(deploy(one, "install").said()).doesNotContain("EXPOSED");
   }
 

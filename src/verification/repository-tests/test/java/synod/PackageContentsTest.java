@@ -56,6 +56,14 @@ class PackageContentsTest {
   }
 
   @Test
+  void deployInstallsEveryShippedScript() throws IOException {
+    String deploy = Files.readString(Repository.path("scripts/deploy"));
+
+    assertThat(deploy.replaceFirst("(?s).*PROGRAM_FILES=.*?\\{(.*?)}.*", "$1").split(","))
+        .containsExactlyInAnyOrderElementsOf(scripts());
+  }
+
+  @Test
   void theProductMentionsOnlyScriptsThatItContains() throws IOException {
     List<Path> files = new ArrayList<>(program());
     files.addAll(below("src/product/dist/main"));
