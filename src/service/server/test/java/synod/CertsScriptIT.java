@@ -39,6 +39,20 @@ class CertsScriptIT {
     assertThat(certs("n1=[::1]").said()).contains("n1: kept");
   }
 
+  /** Releases up to 2.1 made such a CA. */
+  @Test
+  void aCaWithAnEllipticCurveKeepsIssuingCertificates() throws Exception {
+    String command =
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=old"
+            + " -keyout ca.key -out ca.crt";
+    Process openssl = new ProcessBuilder(command.split(" ")).directory(directory.toFile()).start();
+    assertThat(openssl.waitFor()).isZero();
+
+    assertThat(certs("n1=127.0.0.1").said()).contains("ca: kept", "n1: made");
+    // The script verifies a certificate that it keeps.
+    assertThat(certs("n1=127.0.0.1").said()).contains("n1: kept");
+  }
+
   @Test
   void keysAreReadableOnlyByTheirOwner() throws IOException {
     certs("n1=127.0.0.1");
