@@ -5,8 +5,11 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,8 +23,8 @@ import synod.torture.machine.Shell;
 
 /**
  * How the connections of a cluster are secured: not at all, or with mutual TLS for clients and
- * peers. All servers listen on 127.0.0.1 and share one certificate, and all clients share another.
- * Thread-safe.
+ * peers. All servers listen on 127.0.0.1 and share one certificate, and all clients share another,
+ * except for the {@link #distinctClients}. Thread-safe.
  */
 public final class Security {
   /** Plaintext for all connections. */
@@ -51,18 +54,89 @@ public final class Security {
     Identity client =
         new Identity(directory.resolve("client.crt"), directory.resolve("client.key"));
     try {
-      SslContext grpc =
-          GrpcSslContexts.forClient()
-              .trustManager(ca.toFile())
-              .keyManager(client.certificate().toFile(), client.key().toFile())
-              .build();
-      // The connections stand for separate processes, which cannot resume each other's sessions.
-      if (grpc.sessionContext() instanceof OpenSslSessionContext sessions) {
-        sessions.setSessionCacheEnabled(false);
-      }
-      return new Security(directory, Tls.trusting(ca, Optional.of(client)), grpc);
+      return new Security(
+          directory, Tls.trusting(ca, Optional.of(client)), grpcContext(ca, client));
     } catch (IOException e) {
-      throw new CommandFailedException("the certificates can't be used: " + Causes.message(e), e);
+      throw unusable(e);
+    }
+  }
+
+  private static SslContext grpcContext(Path ca, Identity client) throws IOException {
+    SslContext grpc =
+        GrpcSslContexts.forClient()
+            .trustManager(ca.toFile())
+            .keyManager(client.certificate().toFile(), client.key().toFile())
+            .build();
+    // The connections stand for separate processes, which cannot resume each other's sessions.
+    if (grpc.sessionContext() instanceof OpenSslSessionContext sessions) {
+      sessions.setSessionCacheEnabled(false);
+    }
+    return grpc;
+  }
+
+  private static CommandFailedException unusable(IOException e) {
+    return new CommandFailedException("the certificates can't be used: " + Causes.message(e), e);
+  }
+
+  /**
+   * Returns TLS contexts that each have a certificate of their own; none without TLS. A server
+   * checks the signature of a shared certificate only once, which would flatter it. The
+   * certificates have the same key, which makes no difference to a server.
+   *
+   * @throws CommandFailedException with the reason for a failure
+   */
+  public List<SslContext> distinctClients(int count) {
+    if (directory == null) {
+      return List.of();
+    }
+    try {
+      List<SslContext> contexts = new ArrayList<>();
+      for (Path certificate : issue(count)) {
+        Identity client = new Identity(certificate, directory.resolve("client.key"));
+        contexts.add(grpcContext(directory.resolve("ca.crt"), client));
+      }
+      return contexts;
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  /**
+   * Signs all certificates in one process, because {@code scripts/certs} would take many minutes.
+   */
+  private List<Path> issue(int count) throws IOException {
+    Path work = Files.createTempDirectory(directory, "clients");
+    Path issued = Files.createDirectory(work.resolve("issued"));
+    Files.createFile(work.resolve("index"));
+    Files.writeString(
+        work.resolve("ca.conf"),
+        """
+        [ca]
+        default_ca = own
+        [own]
+        certificate = ../ca.crt
+        private_key = ../ca.key
+        database = index
+        new_certs_dir = issued
+        rand_serial = yes
+        unique_subject = no
+        default_md = sha256
+        default_days = 1
+        policy = names
+        x509_extensions = client
+        [names]
+        commonName = supplied
+        [client]
+        extendedKeyUsage = clientAuth
+        """);
+    String commands =
+        "cd \"$0\" && openssl req -new -key ../client.key -subj /CN=client -out r"
+            + " && openssl ca -config ca.conf -batch -notext -out /dev/null -infiles \"$@\"";
+    List<String> command = new ArrayList<>(List.of("sh", "-c", commands, work.toString()));
+    command.addAll(Collections.nCopies(count, "r"));
+    Shell.run(command);
+    try (Stream<Path> certificates = Files.list(issued)) {
+      return certificates.toList();
     }
   }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.bench.cluster.NoServers;
 import synod.bench.cluster.Retry;
 import synod.bench.report.FigureReport;
+import synod.cli.io.CancellableWaits;
 import synod.client.RangeQuery;
 import synod.junit.SynodExtension;
 import synod.junit.SynodNode;
@@ -48,6 +49,21 @@ class FleetRunIT {
     assertThat(figures.findValue("lostLeases").asInt())
         .isPositive()
         .isEqualTo(figures.findValue("registeredAgents").asInt());
+  }
+
+  /** Without a quorum, log time stands still, so the keys outlive their TTL. */
+  @Test
+  void leasesThatTheirClientsHaveGivenUpAreCounted() throws Exception {
+    Duration ttl = Duration.ofSeconds(10);
+    JsonNode figures =
+        run(
+            ttl,
+            () -> {
+              SYNOD.nodes().forEach(SynodNode::stop);
+              CancellableWaits.pause(ttl);
+            });
+
+    assertThat(figures.findValue("lostLeases").asInt()).isEqualTo(AGENTS);
   }
 
   private static boolean keysAreGone() {
