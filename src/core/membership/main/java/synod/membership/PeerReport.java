@@ -28,6 +28,8 @@ import synod.bytes.CodecException;
  * @param echoes what the sender has concluded from the reports of other nodes
  * @param condition details for the cluster's health and for admission control, opaque to the core
  * @param observations what the sender has seen of the members' disks and connections
+ * @param founding the members of epoch 0 if the sender's learner is still in that epoch although
+ *     {@code members} are of a later one; otherwise null. Releases before 2.2 never send them
  */
 public record PeerReport(
     Member self,
@@ -44,7 +46,8 @@ public record PeerReport(
     long poll,
     List<Echo> echoes,
     byte[] condition,
-    PeerObservations observations) {
+    PeerObservations observations,
+    @Nullable Members founding) {
 
   /** Maximum number of list elements in a report. */
   private static final int MAX_ELEMENTS = 10_000;
@@ -98,7 +101,8 @@ public record PeerReport(
         number,
         latest,
         condition,
-        observations);
+        observations,
+        founding);
   }
 
   /** Returns the text with which a report endorses a node: {@code NAME@HOST:PORT}. */
@@ -137,6 +141,9 @@ public record PeerReport(
                 .bool(echo.isCompared)
                 .optional(echo.fork, ByteWriter::varint));
     observations.write(to.bytes(condition));
+    if (founding != null) {
+      to.optional(founding, (out, each) -> each.write(out));
+    }
     return to.toBytes();
   }
 
@@ -163,6 +170,7 @@ public record PeerReport(
         from.list(
             in -> new Echo(in.varint(), in.varint(), in.bool(), in.optional(ByteReader::varint))),
         from.bytes(),
-        PeerObservations.read(from));
+        PeerObservations.read(from),
+        from.remaining() > 0 ? from.optional(Members::read) : null);
   }
 }

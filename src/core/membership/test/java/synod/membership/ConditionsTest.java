@@ -265,6 +265,7 @@ class ConditionsTest {
         0,
         List.of(new PeerReport.Echo(1, 1, true, null)),
         new byte[0],
-        PeerObservations.NONE);
+        PeerObservations.NONE,
+        null);
   }
 }

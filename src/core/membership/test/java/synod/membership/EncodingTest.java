@@ -73,7 +73,8 @@ class EncodingTest {
           8,
           List.of(new PeerReport.Echo(1, 2, true, 3L), new PeerReport.Echo(4, 5, false, null)),
           new byte[] {1, 2},
-          new PeerObservations(21, List.of(new DiskPosition("d2", 4, 22)), List.of("w")));
+          new PeerObservations(21, List.of(new DiskPosition("d2", 4, 22)), List.of("w")),
+          null);
 
   private static LeaderHistory leaderHistory() {
     Replica replica = new Replica();
@@ -99,7 +100,8 @@ class EncodingTest {
             0,
             List.of(),
             new byte[0],
-            PeerObservations.NONE);
+            PeerObservations.NONE,
+            FIRST);
     for (PeerReport sent : List.of(REPORT, empty)) {
       assertThat(PeerReport.decode(sent.encode())).usingRecursiveComparison().isEqualTo(sent);
     }

@@ -36,15 +36,40 @@ class PeerEvidenceTest {
   private final LocalState local =
       new LocalState(
           Epoch.FIRST, progress(AUTHOR, 10), 0, Optional.empty(), Optional.empty(), new byte[0]);
-  private final Membership core =
-      new Membership(
-          settings(),
-          NodeRecord.empty("n1").in(NodeRecord.Stage.FORMED, MEMBERS, "n1"),
-          PROCESS,
-          0,
-          () -> "new",
-          () -> "next");
+  private Membership core =
+      start(NodeRecord.empty("n1").in(NodeRecord.Stage.FORMED, MEMBERS, "n1"));
   private long now;
+
+  private static Membership start(NodeRecord stored) {
+    return new Membership(settings(), stored, PROCESS, 0, () -> "new", () -> "next");
+  }
+
+  /** n1 announced epoch 1, and lost its disk before any other learner had reached that epoch. */
+  @Test
+  void anEmptyNodeMayLeadEpochZeroIfItsPeersHaveOnlyHeardOfTheNextEpoch() {
+    Members heard =
+        new Members(
+            "cluster",
+            "",
+            1,
+            12,
+            0,
+            MEMBERS.nodes(),
+            List.of(),
+            MEMBERS.quorums(),
+            MEMBERS.votes(),
+            MEMBERS.addedAs());
+    core = start(NodeRecord.empty("empty"));
+
+    for (; now <= 2 * settings().silence(); now += settings().reportInterval()) {
+      receive(heard, N2, MemberState.Kind.VOTING, progress(AUTHOR, 10));
+      receive(heard, N3, MemberState.Kind.VOTING, progress(AUTHOR, 10));
+    }
+
+    assertThat(core.view().members()).isEqualTo(heard);
+    assertThat(core.view().configuration(Epoch.FIRST).proposers()).contains("n1");
+    assertThat(core.view().state().mayVote()).isFalse();
+  }
 
   @Test
   void aDiskThatAMemberHasSeenFurtherAheadGetsANewId() {
@@ -121,7 +146,8 @@ class PeerEvidenceTest {
             0,
             List.of(new PeerReport.Echo(PROCESS, 0, true, null)),
             new byte[0],
-            new PeerObservations(0, List.of(seen), List.of()));
+            new PeerObservations(0, List.of(seen), List.of()),
+            cluster.epoch() > 0 ? MEMBERS : null);
     List<MembershipEffect> effects = core.received(node.address(), report, local, now);
     while (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
       effects = core.saved(local, now);

@@ -43,6 +43,7 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
+        1092,
         1581,
         1920,
         165019216356L,

@@ -94,7 +94,8 @@ class ClusterHealthTest {
           0,
           List.of(),
           condition.encode(),
-          PeerObservations.NONE);
+          PeerObservations.NONE,
+          null);
     }
   }
 

@@ -124,6 +124,7 @@ class NodeConditionTest {
             0,
             List.of(),
             condition,
-            PeerObservations.NONE));
+            PeerObservations.NONE,
+            null));
   }
 }
