@@ -64,6 +64,8 @@ public final class Security {
   private static SslContext grpcContext(Path ca, Identity client) throws IOException {
     SslContext grpc =
         GrpcSslContexts.forClient()
+            // PKCS 12 would spend 100 ms on encrypting the key in memory, for each agent.
+            .keyStoreType("JKS")
             .trustManager(ca.toFile())
             .keyManager(client.certificate().toFile(), client.key().toFile())
             .build();
