@@ -41,7 +41,10 @@ class FailoverTest {
           kill(leader);
           assertThat(cluster.replace(leader)).isLessThan(10 + 3 * roundTrip);
           cluster.run(5_000);
-          assertThat(cluster.campaigns).singleElement().asString().contains("refuses connections");
+          assertThat(cluster.campaigns)
+              .singleElement()
+              .asString()
+              .contains("has stepped down or stopped");
         });
   }
 
