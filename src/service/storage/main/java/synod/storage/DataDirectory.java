@@ -17,7 +17,7 @@ import synod.storage.file.Identity;
 import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
-import synod.storage.log.AcceptorStorage;
+import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.Checkpoints;
@@ -38,7 +38,7 @@ import synod.store.StoredPosition;
  * <pre>
  * LOCK         locked by the process that uses the directory; holds its process id
  * identity     the node and cluster that the data belongs to ({@link Identity})
- * acceptor/    the log: votes, chosen values and the proposer's round ({@link AcceptorStorage})
+ * acceptor/    the log: votes, chosen values and the proposer's round ({@link WriteAheadLog})
  * state/       the learner's state ({@link StateStorage})
  * checkpoints/ copies of the state for other nodes ({@link Checkpoints})
  * incoming/    the snapshot that is being fetched ({@link IncomingSnapshot})
@@ -193,8 +193,8 @@ public final class DataDirectory implements AutoCloseable {
    *
    * @throws StorageRefusedException if the log or the state is missing, corrupt or has lost writes
    */
-  public AcceptorStorage openAcceptor() {
-    AcceptorStorage log = AcceptorStorage.read(path.resolve(ACCEPTOR), damage::report, failures);
+  public WriteAheadLog openAcceptor() {
+    WriteAheadLog log = WriteAheadLog.read(path.resolve(ACCEPTOR), damage::report, failures);
     try {
       requireStateAt(log, path, appliedSlot());
     } catch (RuntimeException e) {
@@ -223,7 +223,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws StorageRefusedException if a state that ends at the given slot is older than the log
    *     requires
    */
-  static void requireStateAt(AcceptorStorage log, Path path, long applied) {
+  static void requireStateAt(WriteAheadLog log, Path path, long applied) {
     if (applied < log.stateSlot()) {
       throw StorageRefusedException.damage(
           "data directory "

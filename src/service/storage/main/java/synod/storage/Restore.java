@@ -21,7 +21,7 @@ import synod.storage.file.Identity;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
-import synod.storage.log.AcceptorStorage;
+import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.SnapshotException;
@@ -185,9 +185,9 @@ public final class Restore {
         Renumbering.require(state, revisions);
       }
       step.accept("trim the acceptor's log");
-      try (AcceptorStorage acceptor = AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR))) {
-        acceptor.stateIsDurable(slot);
-        acceptor.write(List.of(new DurableRecord.Trimmed(slot + 1)));
+      try (WriteAheadLog wal = WriteAheadLog.open(data.resolve(DataDirectory.ACCEPTOR))) {
+        wal.stateIsDurable(slot);
+        wal.write(List.of(new DurableRecord.Trimmed(slot + 1)));
       }
       step.accept("identify");
       // Nodes form a cluster only if their origins are equal, and so are their states.

@@ -16,7 +16,7 @@ import synod.storage.file.ClusterId;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
-import synod.storage.log.AcceptorStorage;
+import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.task.TaskFailures;
@@ -55,8 +55,8 @@ public final class StoppedNode {
             "data directory " + data + " is damaged; use another member: " + damage.get());
       }
       try (StateStorage state = StateStorage.open(copyOfState(data, scratch));
-          AcceptorStorage log =
-              AcceptorStorage.read(
+          WriteAheadLog log =
+              WriteAheadLog.read(
                   data.resolve(DataDirectory.ACCEPTOR), reason -> {}, new TaskFailures());
           ReadViews views = new ReadViews()) {
         DataDirectory.requireStateAt(log, data, StoredPosition.read(state).applied());
@@ -87,7 +87,7 @@ public final class StoppedNode {
   }
 
   /** Applies the log up to its first gap. */
-  private static void replay(AcceptorStorage log, KvStateMachine machine) {
+  private static void replay(WriteAheadLog log, KvStateMachine machine) {
     while (true) {
       long next = machine.applied() + 1;
       List<byte[]> values = log.values(next, PART_BYTES);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.NodeRecord;
 import synod.storage.file.Identity;
-import synod.storage.log.AcceptorStorage;
+import synod.storage.log.WriteAheadLog;
 
 class DamagedDataTest {
   private static final NodeRecord NEXT = NodeRecord.empty("next");
@@ -47,7 +47,7 @@ class DamagedDataTest {
         assertThatThrownBy(() -> DamagedData.finish(data, secondCrash)).hasMessage("crash");
 
         try (DataDirectory opened = DataDirectory.open(data, "synod", "n1");
-            AcceptorStorage log = opened.openAcceptor()) {
+            WriteAheadLog log = opened.openAcceptor()) {
           assertThat(opened.identity().membership()).isEqualTo(NEXT);
           assertThat(log.lastSlot()).isZero();
         }

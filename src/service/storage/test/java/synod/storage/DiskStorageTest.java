@@ -26,7 +26,7 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Snapshot;
 import synod.storage.file.DescriptorBudget;
 import synod.storage.file.TransientStorageFailure;
-import synod.storage.log.AcceptorStorage;
+import synod.storage.log.WriteAheadLog;
 import synod.storage.task.MaintenanceTask;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
@@ -172,7 +172,7 @@ class DiskStorageTest {
     CompletableFuture<Void> written = new CompletableFuture<>();
     storage.barrier(() -> written.complete(null));
     written.get(10, TimeUnit.SECONDS);
-    return ((AcceptorStorage) storage.acceptorLog()).chosen().upTo();
+    return ((WriteAheadLog) storage.acceptorLog()).chosen().upTo();
   }
 
   @Test

@@ -18,7 +18,7 @@ import synod.storage.file.DescriptorBudget;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
-import synod.storage.log.AcceptorStorage;
+import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.StateNode;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.KvStateMachine;
@@ -48,13 +48,13 @@ class RestoreTest {
     String origin = BackupFile.verify(backup).summary().fingerprint();
     restore();
     try (DataDirectory directory = open();
-        AcceptorStorage acceptor = directory.openAcceptor();
+        WriteAheadLog wal = directory.openAcceptor();
         StateStorage state = directory.openState(DescriptorBudget.ofProcess(100))) {
       assertThat(directory.identity().membership().stage()).isEqualTo(NodeRecord.Stage.EMPTY);
       assertThat(directory.identity().clusterId()).isEmpty();
       assertThat(directory.identity().membership().origin()).isEqualTo(origin);
       assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
-      assertThat(acceptor.trimmedBelow()).isEqualTo(3);
+      assertThat(wal.trimmedBelow()).isEqualTo(3);
       Renumbering.carryOut(state, 1_000);
       assertThat(StoredPosition.read(state).revision()).isEqualTo(1_000_000);
       directory.identity().save(TestRecords.formed(directory.identity().membership(), "id-2"));

@@ -15,7 +15,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DescriptorBudget;
-import synod.storage.log.AcceptorStorage;
+import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.Replica;
 import synod.store.StoredPosition;
@@ -44,7 +44,7 @@ class StoppedNodeTest {
     Path data = temporary.resolve("n1");
     Path scratch = Files.createDirectory(temporary.resolve("scratch"));
     try (DataDirectory directory = DataDirectory.open(data, "synod", "n1");
-        AcceptorStorage log = directory.openAcceptor()) {
+        WriteAheadLog log = directory.openAcceptor()) {
       directory.openState(DescriptorBudget.ofProcess(100)).close();
       log.write(records);
       assertThatThrownBy(() -> StoppedNode.backUp(data, scratch)).hasMessageContaining("in use");

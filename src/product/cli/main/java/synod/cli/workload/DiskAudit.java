@@ -15,7 +15,7 @@ import synod.model.internal.Query;
 import synod.paxos.learner.ChosenLog;
 import synod.storage.DataDirectory;
 import synod.storage.file.DurableFiles;
-import synod.storage.log.AcceptorStorage;
+import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.KvStateMachine;
 
@@ -50,7 +50,7 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
       throws IOException {
     List<String> names = List.copyOf(directories.keySet());
     List<StateStorage> states = new ArrayList<>();
-    List<AcceptorStorage> logs = new ArrayList<>();
+    List<WriteAheadLog> logs = new ArrayList<>();
     Path copies = Files.createTempDirectory("synod-audit");
     try {
       List<KvStateMachine> machines = new ArrayList<>();
@@ -58,7 +58,7 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
         Path copy = copy(node.getValue(), copies.resolve(node.getKey()));
         StateStorage state = StateStorage.openBriefly(copy.resolve(StateStorage.DIRECTORY));
         states.add(state);
-        AcceptorStorage log = AcceptorStorage.open(copy.resolve(DataDirectory.ACCEPTOR));
+        WriteAheadLog log = WriteAheadLog.open(copy.resolve(DataDirectory.ACCEPTOR));
         logs.add(log);
         KvStateMachine machine = new KvStateMachine(state);
         log.replay(machine.applied(), machine::apply);
@@ -72,7 +72,7 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
       return audits;
     } finally {
       states.forEach(StateStorage::close);
-      logs.forEach(AcceptorStorage::close);
+      logs.forEach(WriteAheadLog::close);
       DurableFiles.deleteTree(copies);
     }
   }

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  * mark, a truncated or deleted log would look like a log that was never written.
  *
  * <p>For a RocksDB database, the recorded file is the manifest. For an {@linkplain
- * synod.storage.log.AcceptorStorage acceptor's log}, it is the first segment.
+ * synod.storage.log.WriteAheadLog acceptor's log}, it is the first segment.
  *
  * <p>A database or log is created by writing an initial mark, which requires no data. From then on,
  * a missing mark is damage.
@@ -139,7 +139,7 @@ public final class AcknowledgedMark implements AutoCloseable {
 
   /**
    * For a database, the length of the manifest {@link #fileNumber} when the mark was last advanced.
-   * For a log, the {@linkplain synod.storage.log.AcceptorStorage#stateSlot slot} that the learner's
+   * For a log, the {@linkplain synod.storage.log.WriteAheadLog#stateSlot slot} that the learner's
    * state must have reached.
    */
   public long extent() {

@@ -42,12 +42,12 @@ class AcceptorCrashIT {
     }
     assertThat(acknowledged).isGreaterThanOrEqualTo(80);
     try (DataDirectory directory = open(path);
-        AcceptorStorage storage = directory.openAcceptor()) {
-      assertThat(storage.lastSlot()).isGreaterThanOrEqualTo(acknowledged);
-      for (long slot = 1; slot <= storage.lastSlot(); slot++) {
-        Ballot ballot = storage.entry(slot).orElseThrow().ballot();
-        assertThat(storage.entry(slot)).contains(Writer.entry(slot, ballot, bytes));
-        assertThat(storage.promised()).isGreaterThanOrEqualTo(ballot);
+        WriteAheadLog wal = directory.openAcceptor()) {
+      assertThat(wal.lastSlot()).isGreaterThanOrEqualTo(acknowledged);
+      for (long slot = 1; slot <= wal.lastSlot(); slot++) {
+        Ballot ballot = wal.entry(slot).orElseThrow().ballot();
+        assertThat(wal.entry(slot)).contains(Writer.entry(slot, ballot, bytes));
+        assertThat(wal.promised()).isGreaterThanOrEqualTo(ballot);
       }
     }
   }
@@ -66,18 +66,18 @@ class AcceptorCrashIT {
     public static void main(String[] arguments) {
       int bytes = Integer.parseInt(arguments[1]);
       long haltAfter = Long.parseLong(arguments[2]);
-      AcceptorStorage storage = open(Path.of(arguments[0])).openAcceptor();
-      Ballot ballot = new Ballot(storage.promised().round() + 1, "n1", 1);
-      AcceptorLogWriter writer =
-          new AcceptorLogWriter(
+      WriteAheadLog wal = open(Path.of(arguments[0])).openAcceptor();
+      Ballot ballot = new Ballot(wal.promised().round() + 1, "n1", 1);
+      WalWriter writer =
+          new WalWriter(
               "log",
-              storage,
+              wal,
               PaxosSettings.FULL_BUFFER_BYTES,
               Writer::fail,
               (writes, records, nanos) -> {});
       AtomicLong durable = new AtomicLong();
       writer.write(List.of(new Promised(ballot)), () -> {});
-      for (long slot = storage.lastSlot() + 1; ; slot++) {
+      for (long slot = wal.lastSlot() + 1; ; slot++) {
         long written = slot;
         writer.write(
             List.of(new Accepted(entry(slot, ballot, bytes))),

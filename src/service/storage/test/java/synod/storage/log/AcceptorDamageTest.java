@@ -41,7 +41,7 @@ class AcceptorDamageTest {
   @TempDir Path temporary;
   private Path original;
   private Path copy;
-  private AcceptorStorage storage;
+  private WriteAheadLog wal;
 
   @BeforeEach
   void open() {
@@ -51,17 +51,17 @@ class AcceptorDamageTest {
   }
 
   private void open(int segmentBytes) {
-    if (storage != null) {
-      storage.close();
+    if (wal != null) {
+      wal.close();
       Directories.delete(original);
     }
-    storage = AcceptorStorage.open(original, segmentBytes);
-    storage.write(List.of(new Promised(BALLOT)));
+    wal = WriteAheadLog.open(original, segmentBytes);
+    wal.write(List.of(new Promised(BALLOT)));
   }
 
   @AfterEach
   void close() {
-    storage.close();
+    wal.close();
   }
 
   @Test
@@ -124,7 +124,7 @@ class AcceptorDamageTest {
    */
   @Test
   void aValueThatLooksLikeALogHidesNothingAndProvesNothing() {
-    try (AcceptorStorage other = AcceptorStorage.open(temporary.resolve("other"), SMALL)) {
+    try (WriteAheadLog other = WriteAheadLog.open(temporary.resolve("other"), SMALL)) {
       other.write(List.of(new Promised(BALLOT)));
       for (long slot = 1; slot <= 40; slot++) {
         other.write(List.of(new Accepted(entry(slot, 20))));
@@ -135,7 +135,7 @@ class AcceptorDamageTest {
     accept(1, 5, 20);
     byte[] mark = mark();
     int before = written();
-    storage.write(List.of(new Accepted(new Entry(6, BALLOT, value))));
+    wal.write(List.of(new Accepted(new Entry(6, BALLOT, value))));
     int after = written();
     byte[] all = log();
     for (int sector = 0; sector < after; sector += Frames.SECTOR) {
@@ -155,12 +155,12 @@ class AcceptorDamageTest {
     int before = written();
     accept(6, 6, 600);
     take(zeroed(log(), (before / Frames.SECTOR + 1) * Frames.SECTOR, SMALL), mark);
-    try (AcceptorStorage after = AcceptorStorage.open(copy, SMALL)) {
+    try (WriteAheadLog after = WriteAheadLog.open(copy, SMALL)) {
       after.write(List.of(new Accepted(entry(6, 10))));
       after.write(List.of(new Accepted(entry(7, 10))));
       Directories.copy(copy, temporary.resolve("second"));
     }
-    try (AcceptorStorage second = AcceptorStorage.open(temporary.resolve("second"), SMALL)) {
+    try (WriteAheadLog second = WriteAheadLog.open(temporary.resolve("second"), SMALL)) {
       assertThat(second.lastSlot()).isEqualTo(7);
       assertThat(second.entry(6)).contains(entry(6, 10));
     }
@@ -244,7 +244,7 @@ class AcceptorDamageTest {
   void aLostFileIsNoticedWhicheverItIsAndEveryTime() throws IOException {
     open(PAGE);
     accept(1, 300, 100);
-    storage.write(List.of(new Trimmed(100)));
+    wal.write(List.of(new Trimmed(100)));
     List<Path> files = Directories.files(original, LOG + "|" + AcknowledgedMark.FILE);
     assertThat(files).hasSizeGreaterThan(5);
     for (Path file : files) {
@@ -270,7 +270,7 @@ class AcceptorDamageTest {
     open(PAGE);
     accept(1, 200, 100);
     Directories.copy(original, temporary.resolve("before"));
-    storage.write(List.of(new Trimmed(150)));
+    wal.write(List.of(new Trimmed(150)));
     take();
     for (Path file : Directories.files(temporary.resolve("before"), LOG)) {
       Path kept = copy.resolve(file.getFileName());
@@ -285,7 +285,7 @@ class AcceptorDamageTest {
 
   private void accept(long from, long to, int bytes) {
     for (long slot = from; slot <= to; slot++) {
-      storage.write(List.of(new Accepted(entry(slot, bytes))));
+      wal.write(List.of(new Accepted(entry(slot, bytes))));
     }
   }
 
@@ -340,17 +340,17 @@ class AcceptorDamageTest {
   }
 
   private void assertHolds(Path log, long lastSlot) {
-    try (AcceptorStorage after = AcceptorStorage.open(log, SMALL)) {
+    try (WriteAheadLog after = WriteAheadLog.open(log, SMALL)) {
       assertThat(after.promised()).isEqualTo(BALLOT);
       assertThat(after.lastSlot()).isEqualTo(lastSlot);
       for (long slot = 1; slot <= lastSlot; slot++) {
-        assertThat(after.entry(slot)).isEqualTo(storage.entry(slot));
+        assertThat(after.entry(slot)).isEqualTo(wal.entry(slot));
       }
     }
   }
 
   private static void assertRefused(Path log) {
-    assertThatThrownBy(() -> AcceptorStorage.open(log, SMALL).close())
+    assertThatThrownBy(() -> WriteAheadLog.open(log, SMALL).close())
         .isInstanceOf(StorageRefusedException.class)
         .hasMessageContaining(log.toString());
   }

@@ -44,9 +44,9 @@ class FailingDiskIT {
         .containsExactly("durable 1", "failed once", "refused again")
         .as("slot 1 is acknowledged, what came after the failure is not");
     try (DataDirectory directory = open(path);
-        AcceptorStorage storage = directory.openAcceptor()) {
-      assertThat(storage.lastSlot()).isEqualTo(1);
-      storage.write(List.of(new Accepted(entry(2, 10))));
+        WriteAheadLog wal = directory.openAcceptor()) {
+      assertThat(wal.lastSlot()).isEqualTo(1);
+      wal.write(List.of(new Accepted(entry(2, 10))));
     }
   }
 
@@ -74,12 +74,12 @@ class FailingDiskIT {
 
   static final class AcceptorWriter {
     public static void main(String[] arguments) throws Exception {
-      AcceptorStorage storage = open(Path.of(arguments[0])).openAcceptor();
+      WriteAheadLog wal = open(Path.of(arguments[0])).openAcceptor();
       CountDownLatch failed = new CountDownLatch(1);
-      AcceptorLogWriter writer =
-          new AcceptorLogWriter(
+      WalWriter writer =
+          new WalWriter(
               "log",
-              storage,
+              wal,
               PaxosSettings.FULL_BUFFER_BYTES,
               cause -> {
                 System.out.println(cause instanceof StorageFailure ? "failed once" : "" + cause);
@@ -106,7 +106,7 @@ class FailingDiskIT {
       writer.barrier(() -> System.out.println("behind a failed write"));
       failed.await();
       try {
-        storage.write(List.of(new Accepted(entry(2, 10))));
+        wal.write(List.of(new Accepted(entry(2, 10))));
       } catch (StorageFailure e) {
         System.out.println("refused again");
       }

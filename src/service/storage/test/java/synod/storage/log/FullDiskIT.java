@@ -103,7 +103,7 @@ class FullDiskIT {
     Ballot ballot = new Ballot(1, "n1", 7);
     Path filler;
     int written = 0;
-    try (AcceptorStorage log = AcceptorStorage.open(directory)) {
+    try (WriteAheadLog log = WriteAheadLog.open(directory)) {
       log.write(List.of(new DurableRecord.Promised(ballot)));
       filler = fill(MEBIBYTE);
       List<DurableRecord> next = accepted(ballot, written + 1);
@@ -120,7 +120,7 @@ class FullDiskIT {
       Files.delete(filler);
       log.write(next);
     }
-    try (AcceptorStorage log = AcceptorStorage.open(directory)) {
+    try (WriteAheadLog log = WriteAheadLog.open(directory)) {
       assertThat(log.entries(1, Integer.MAX_VALUE)).hasSize(written + 1);
     }
   }

@@ -49,7 +49,7 @@ class FullFileTableIT {
     public static void main(String[] arguments) throws Exception {
       Programs.loadPackagesOf(Causes.class, TransientStorageFailure.class);
       // Use files so small that a new file is needed every few writes.
-      AcceptorStorage log = AcceptorStorage.open(Path.of(arguments[0]).resolve("log"), 1 << 16);
+      WriteAheadLog log = WriteAheadLog.open(Path.of(arguments[0]).resolve("log"), 1 << 16);
       log.write(List.of(new Promised(BALLOT)));
       for (int i = 0; i < 20; i++) {
         isServed(log); // loads the classes, which also needs file descriptors
@@ -73,7 +73,7 @@ class FullFileTableIT {
       System.out.println("all there");
     }
 
-    private static boolean isServed(AcceptorStorage log) {
+    private static boolean isServed(WriteAheadLog log) {
       try {
         Entry entry = new Entry(written + 1, BALLOT, new byte[10_000]);
         log.write(List.of(new Accepted(entry)));

@@ -100,21 +100,21 @@ class LastFrameTest {
     Directories.write(file, bytes);
 
     byte[] before;
-    try (AcceptorStorage storage = open(log)) {
-      assertThat(storage.lastSlot()).isZero();
+    try (WriteAheadLog wal = open(log)) {
+      assertThat(wal.lastSlot()).isZero();
       before = Directories.read(file);
-      storage.write(vote(2));
+      wal.write(vote(2));
     }
     Directories.write(file, torn(before, Directories.read(file), 0b1110));
     Directories.write(mark, behind);
 
-    try (AcceptorStorage storage = open(log)) {
-      assertThat(storage.lastSlot()).isZero();
+    try (WriteAheadLog wal = open(log)) {
+      assertThat(wal.lastSlot()).isZero();
     }
   }
 
   private static int endOfFirstFrame() {
-    int size = RecordCodec.size(RecordCodec.encode(AcceptorState.NONE.records()));
+    int size = RecordCodec.size(RecordCodec.encode(WalMetadata.NONE.records()));
     return (int) Frames.end(LogSegment.FILE_HEADER, size);
   }
 
@@ -122,16 +122,16 @@ class LastFrameTest {
   private Path withOneVote() {
     Path log = temporary.resolve("log");
     byte[] mark;
-    try (AcceptorStorage storage = open(log)) {
+    try (WriteAheadLog wal = open(log)) {
       mark = Directories.read(log.resolve(AcknowledgedMark.FILE));
-      storage.write(vote(1));
+      wal.write(vote(1));
     }
     Directories.write(log.resolve(AcknowledgedMark.FILE), mark);
     return log;
   }
 
-  private static AcceptorStorage open(Path log) {
-    return AcceptorStorage.open(log, FILE);
+  private static WriteAheadLog open(Path log) {
+    return WriteAheadLog.open(log, FILE);
   }
 
   private static List<DurableRecord> vote(int content) {

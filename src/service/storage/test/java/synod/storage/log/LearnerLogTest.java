@@ -31,26 +31,26 @@ class LearnerLogTest {
 
   @TempDir Path directory;
   private final Deque<Write> queue = new ArrayDeque<>();
-  private AcceptorStorage storage;
+  private WriteAheadLog wal;
   private LearnerLog log;
 
   private record Write(List<DurableRecord> records, Runnable onDurable) {}
 
   @BeforeEach
   void open() {
-    storage = AcceptorStorage.open(directory, SEGMENT_BYTES);
+    wal = WriteAheadLog.open(directory, SEGMENT_BYTES);
     log =
         new LearnerLog(
-            storage.chosen(),
-            storage.trimmedBelow(),
+            wal.chosen(),
+            wal.trimmedBelow(),
             PaxosSettings.FULL_BUFFER_BYTES,
-            storage,
+            wal,
             (records, done) -> queue.add(new Write(records, done)));
   }
 
   @AfterEach
   void close() {
-    storage.close();
+    wal.close();
   }
 
   @Test
@@ -83,7 +83,7 @@ class LearnerLogTest {
     assertThat(LogSegment.file(directory, 1)).doesNotExist();
     assertThat(LogSegment.file(directory, 15)).doesNotExist();
     assertThat(replay(0)).isEmpty();
-    assertThat(storage.entry(20)).contains(entry(20, LOW, LARGE));
+    assertThat(wal.entry(20)).contains(entry(20, LOW, LARGE));
   }
 
   @Test
@@ -107,7 +107,7 @@ class LearnerLogTest {
     crash();
 
     assertThat(replay(0)).containsExactly("chosen");
-    assertThat(storage.entry(1)).contains(entry(1, MIDDLE, "other"));
+    assertThat(wal.entry(1)).contains(entry(1, MIDDLE, "other"));
   }
 
   @Test
@@ -120,7 +120,7 @@ class LearnerLogTest {
     crash();
 
     assertThat(replay(0)).containsExactly("one", "two");
-    assertThat(storage.entries(1, 1000)).containsExactly(entry(1, LOW, "stale"));
+    assertThat(wal.entries(1, 1000)).containsExactly(entry(1, LOW, "stale"));
   }
 
   @Test
@@ -160,7 +160,7 @@ class LearnerLogTest {
     log.write(List.of(new DurableRecord.Trimmed(6)), () -> {});
     complete();
     crash();
-    assertThat(storage.entries(1, 1000)).isEmpty();
+    assertThat(wal.entries(1, 1000)).isEmpty();
     assertThat(replay(0)).hasSize(5);
 
     log.release(5, false);
@@ -176,13 +176,13 @@ class LearnerLogTest {
     acceptAndChoose(5);
     log.release(4, false);
     complete();
-    assertThat(storage.entries(1, 1 << 20)).hasSize(5);
+    assertThat(wal.entries(1, 1 << 20)).hasSize(5);
 
     log.release(5, true);
     complete();
 
     assertThat(files()).isEqualTo(1);
-    assertThat(storage.trimmedBelow()).isEqualTo(1);
+    assertThat(wal.trimmedBelow()).isEqualTo(1);
   }
 
   @Test
@@ -254,7 +254,7 @@ class LearnerLogTest {
   private void complete() {
     while (!queue.isEmpty()) {
       Write next = queue.remove();
-      storage.write(next.records());
+      wal.write(next.records());
       next.onDurable().run();
     }
   }

@@ -31,7 +31,7 @@ class RecycledFilesTest {
 
   @TempDir Path temporary;
   private Path directory;
-  private AcceptorStorage log;
+  private WriteAheadLog log;
   private int fileBytes;
   private int valueBytes;
   private long slot;
@@ -40,7 +40,7 @@ class RecycledFilesTest {
     fileBytes = files;
     valueBytes = values;
     directory = temporary.resolve("log");
-    log = AcceptorStorage.open(directory, fileBytes);
+    log = WriteAheadLog.open(directory, fileBytes);
     log.write(List.of(new DurableRecord.Promised(BALLOT)));
   }
 
@@ -85,7 +85,7 @@ class RecycledFilesTest {
     Path copy =
         crashed(file, spliced(before, Arrays.mismatch(lost, after) & -Frames.HEADER, after), mark);
 
-    assertThatThrownBy(() -> AcceptorStorage.open(copy, fileBytes).close())
+    assertThatThrownBy(() -> WriteAheadLog.open(copy, fileBytes).close())
         .isInstanceOf(StorageRefusedException.class);
   }
 
@@ -198,7 +198,7 @@ class RecycledFilesTest {
   }
 
   private void assertHolds(Path copy, long lastSlot) {
-    try (AcceptorStorage after = AcceptorStorage.open(copy, fileBytes)) {
+    try (WriteAheadLog after = WriteAheadLog.open(copy, fileBytes)) {
       assertThat(after.lastSlot()).isEqualTo(lastSlot);
       assertThat(after.entries(1, 10_000))
           .isEqualTo(log.entries(1, 10_000).stream().filter(e -> e.slot() <= lastSlot).toList());

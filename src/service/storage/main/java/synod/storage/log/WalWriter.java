@@ -27,7 +27,7 @@ import synod.storage.file.TransientStorageFailure;
  * the {@link synod.paxos.acceptor.GatedAcceptor} and the {@link LearnerLog} limit the bytes that
  * they queue, and the proposer queues one round at a time.
  */
-public final class AcceptorLogWriter implements AutoCloseable {
+public final class WalWriter implements AutoCloseable {
   private static final Write STOP = new Write(List.of(), () -> {});
 
   /** The delay between attempts to write a batch. */
@@ -90,7 +90,7 @@ public final class AcceptorLogWriter implements AutoCloseable {
    * @param onFailure called once, by the writing thread, with the failure that stopped it; must not
    *     throw
    */
-  public AcceptorLogWriter(
+  public WalWriter(
       String name,
       DurableLog log,
       int bufferBytes,

@@ -14,11 +14,11 @@ import synod.paxos.learner.ChosenRange;
  * @param lastSlot the highest slot ever accepted, 0 if there is none
  * @param chosen the slots that the learner can read
  */
-record AcceptorState(
+record WalMetadata(
     Ballot promised, long round, long lastSlot, long trimmedBelow, ChosenRange chosen) {
 
   /** The state of an empty log. */
-  static final AcceptorState NONE = new AcceptorState(Ballot.NONE, 0, 0, 1, ChosenRange.NONE);
+  static final WalMetadata NONE = new WalMetadata(Ballot.NONE, 0, 0, 1, ChosenRange.NONE);
 
   /**
    * Returns the state after these records, which are written atomically.
@@ -26,7 +26,7 @@ record AcceptorState(
    * @throws synod.paxos.InvariantViolation if the promise, round or trim point would decrease, or
    *     if an entry is accepted at a ballot other than the promise or below the trim point
    */
-  AcceptorState after(List<DurableRecord> records) {
+  WalMetadata after(List<DurableRecord> records) {
     Ballot nextPromised = promised;
     long nextRound = round;
     long nextLast = lastSlot;
@@ -65,7 +65,7 @@ record AcceptorState(
         "accepted at %s, above the promise of %s",
         highestAccepted,
         nextPromised);
-    return new AcceptorState(nextPromised, nextRound, nextLast, nextTrimmed, nextChosen);
+    return new WalMetadata(nextPromised, nextRound, nextLast, nextTrimmed, nextChosen);
   }
 
   private static void requireNotBelow(Ballot ballot, Ballot promised, String what) {

@@ -26,7 +26,7 @@ import synod.storage.Directories;
  * crashes.
  */
 @Tag("slow")
-class AcceptorStorageModelTest {
+class WriteAheadLogModelTest {
   private sealed interface Step {}
 
   private record Promise(int rounds, String proposer) implements Step {}
@@ -81,7 +81,7 @@ class AcceptorStorageModelTest {
   private static final class World implements AutoCloseable {
     private final Path base;
     private int life;
-    private AcceptorStorage storage;
+    private WriteAheadLog wal;
     private Ballot promised = Ballot.NONE;
     private long round;
     private long trimmedBelow = 1;
@@ -89,12 +89,12 @@ class AcceptorStorageModelTest {
 
     World(Path base) {
       this.base = base;
-      storage = open();
+      wal = open();
     }
 
     /** Opens the storage with files so small that most steps need a new file. */
-    private AcceptorStorage open() {
-      return AcceptorStorage.open(path(), 50_000);
+    private WriteAheadLog open() {
+      return WriteAheadLog.open(path(), 50_000);
     }
 
     private Path path() {
@@ -127,7 +127,7 @@ class AcceptorStorageModelTest {
       } else if (step instanceof Reopen reopen) {
         reopen(reopen.crash());
       }
-      storage.write(records);
+      wal.write(records);
     }
 
     private void raise(List<DurableRecord> records, int rounds, String proposer) {
@@ -142,21 +142,21 @@ class AcceptorStorageModelTest {
         life++;
         Directories.copy(before, path());
       }
-      storage.close();
-      storage = open();
+      wal.close();
+      wal = open();
     }
 
     void compare() {
-      assertThat(storage.promised()).isEqualTo(promised);
-      assertThat(storage.round()).isEqualTo(round);
-      assertThat(storage.trimmedBelow()).isEqualTo(trimmedBelow);
+      assertThat(wal.promised()).isEqualTo(promised);
+      assertThat(wal.round()).isEqualTo(round);
+      assertThat(wal.trimmedBelow()).isEqualTo(trimmedBelow);
       if (!entries.isEmpty()) {
-        assertThat(storage.lastSlot()).isEqualTo(entries.lastKey());
+        assertThat(wal.lastSlot()).isEqualTo(entries.lastKey());
       }
-      assertThat(storage.entries(1, Integer.MAX_VALUE)).containsExactlyElementsOf(entries.values());
+      assertThat(wal.entries(1, Integer.MAX_VALUE)).containsExactlyElementsOf(entries.values());
       for (long slot = 1; slot <= 60; slot += 7) {
-        assertThat(storage.entry(slot).orElse(null)).isEqualTo(entries.get(slot));
-        assertThat(storage.entries(slot, 50_000)).isEqualTo(window(slot, 50_000));
+        assertThat(wal.entry(slot).orElse(null)).isEqualTo(entries.get(slot));
+        assertThat(wal.entries(slot, 50_000)).isEqualTo(window(slot, 50_000));
       }
     }
 
@@ -175,7 +175,7 @@ class AcceptorStorageModelTest {
 
     @Override
     public void close() {
-      storage.close();
+      wal.close();
     }
   }
 }

@@ -21,19 +21,19 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 
 @Timeout(20)
-class AcceptorLogWriterTest {
+class WalWriterTest {
   private final SlowLog log = new SlowLog();
   private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
   private final List<String> batches = Collections.synchronizedList(new ArrayList<>());
   private final List<String> delays = Collections.synchronizedList(new ArrayList<>());
   private final List<Long> completed = Collections.synchronizedList(new ArrayList<>());
-  private final AcceptorLogWriter writer =
-      new AcceptorLogWriter(
+  private final WalWriter writer =
+      new WalWriter(
           "test-log-writer",
           log,
           PaxosSettings.FULL_BUFFER_BYTES,
           failures::add,
-          new AcceptorLogWriter.Listener() {
+          new WalWriter.Listener() {
             @Override
             public void written(int writes, int records, long nanos) {
               batches.add(writes + "/" + records);

@@ -25,33 +25,33 @@ import synod.storage.DataDirectory;
 import synod.storage.Directories;
 import synod.storage.file.StorageFailure;
 
-class AcceptorStorageTest {
+class WriteAheadLogTest {
   private static final Ballot LOW = new Ballot(1, "n1", 7);
   private static final Ballot HIGH = new Ballot(2, "n2", -9);
 
   @TempDir Path temporary;
   private DataDirectory directory;
-  private AcceptorStorage storage;
+  private WriteAheadLog wal;
 
   @BeforeEach
   void open() {
     directory = DataDirectory.open(temporary.resolve("n1"), "synod", "n1");
-    storage = directory.openAcceptor();
+    wal = directory.openAcceptor();
   }
 
   @AfterEach
   void close() {
-    storage.close();
+    wal.close();
     directory.close();
   }
 
   @Test
   void anEmptyLogHasPromisedNothing() {
-    assertThat(storage.promised()).isEqualTo(Ballot.NONE);
-    assertThat(storage.round()).isZero();
-    assertThat(storage.lastSlot()).isZero();
-    assertThat(storage.entry(1)).isEmpty();
-    assertThat(storage.entries(1, 1000)).isEmpty();
+    assertThat(wal.promised()).isEqualTo(Ballot.NONE);
+    assertThat(wal.round()).isZero();
+    assertThat(wal.lastSlot()).isZero();
+    assertThat(wal.entry(1)).isEmpty();
+    assertThat(wal.entries(1, 1000)).isEmpty();
   }
 
   @Test
@@ -61,12 +61,12 @@ class AcceptorStorageTest {
     write(new Promised(LOW), new Accepted(first), new Round(5));
     write(new Promised(HIGH), new Accepted(third));
     for (int i = 0; i < 2; i++) {
-      assertThat(storage.promised()).isEqualTo(HIGH);
-      assertThat(storage.round()).isEqualTo(5);
-      assertThat(storage.lastSlot()).isEqualTo(3);
-      assertThat(storage.entry(1)).contains(first);
-      assertThat(storage.entry(2)).isEmpty();
-      assertThat(storage.entries(1, 1000)).containsExactly(first, third);
+      assertThat(wal.promised()).isEqualTo(HIGH);
+      assertThat(wal.round()).isEqualTo(5);
+      assertThat(wal.lastSlot()).isEqualTo(3);
+      assertThat(wal.entry(1)).contains(first);
+      assertThat(wal.entry(2)).isEmpty();
+      assertThat(wal.entries(1, 1000)).containsExactly(first, third);
       reopen();
     }
   }
@@ -76,7 +76,7 @@ class AcceptorStorageTest {
     write(new Promised(LOW), new Accepted(entry(1, LOW, 10)));
     Entry later = entry(1, HIGH, 20);
     write(new Promised(HIGH), new Accepted(later));
-    assertThat(storage.entries(1, 1000)).containsExactly(later);
+    assertThat(wal.entries(1, 1000)).containsExactly(later);
   }
 
   @Test
@@ -85,12 +85,12 @@ class AcceptorStorageTest {
     for (long slot = 1; slot <= 300; slot++) {
       write(new Accepted(entry(slot, LOW, 10)));
     }
-    assertThat(slots(storage.entries(1, 30))).containsExactly(1L, 2L, 3L);
-    assertThat(slots(storage.entries(1, 31))).containsExactly(1L, 2L, 3L, 4L);
-    assertThat(slots(storage.entries(254, 0))).containsExactly(254L);
-    assertThat(slots(storage.entries(255, 25))).containsExactly(255L, 256L, 257L);
-    assertThat(slots(storage.entries(299, 1000))).containsExactly(299L, 300L);
-    assertThat(storage.entries(301, 1000)).isEmpty();
+    assertThat(slots(wal.entries(1, 30))).containsExactly(1L, 2L, 3L);
+    assertThat(slots(wal.entries(1, 31))).containsExactly(1L, 2L, 3L, 4L);
+    assertThat(slots(wal.entries(254, 0))).containsExactly(254L);
+    assertThat(slots(wal.entries(255, 25))).containsExactly(255L, 256L, 257L);
+    assertThat(slots(wal.entries(299, 1000))).containsExactly(299L, 300L);
+    assertThat(wal.entries(301, 1000)).isEmpty();
   }
 
   @Test
@@ -100,11 +100,11 @@ class AcceptorStorageTest {
       write(new Accepted(entry(slot, LOW, 1 << 20)));
     }
     reopen();
-    assertThat(storage.lastSlot()).isEqualTo(40);
+    assertThat(wal.lastSlot()).isEqualTo(40);
     for (long slot = 1; slot <= 40; slot++) {
-      assertThat(storage.entry(slot)).contains(entry(slot, LOW, 1 << 20));
+      assertThat(wal.entry(slot)).contains(entry(slot, LOW, 1 << 20));
     }
-    assertThat(storage.entries(1, 3 << 20)).hasSize(3);
+    assertThat(wal.entries(1, 3 << 20)).hasSize(3);
   }
 
   @Test
@@ -116,15 +116,15 @@ class AcceptorStorageTest {
     assertRefused(new Accepted(entry(1, new Ballot(3, "n1", 0), 1)));
     assertRefused(new Promised(new Ballot(4, "n1", 0)), new Accepted(entry(1, HIGH, 1)));
     reopen();
-    assertThat(storage.promised()).isEqualTo(HIGH);
-    assertThat(storage.round()).isEqualTo(5);
-    assertThat(storage.lastSlot()).isZero();
+    assertThat(wal.promised()).isEqualTo(HIGH);
+    assertThat(wal.round()).isEqualTo(5);
+    assertThat(wal.lastSlot()).isZero();
   }
 
   @Test
   void writingNothingIsNothing() {
     write();
-    assertThat(storage.promised()).isEqualTo(Ballot.NONE);
+    assertThat(wal.promised()).isEqualTo(Ballot.NONE);
   }
 
   @Test
@@ -137,9 +137,9 @@ class AcceptorStorageTest {
     write(new Trimmed(40));
     assertThat(files()).isEqualTo(1);
     for (int i = 0; i < 2; i++) {
-      assertThat(storage.entry(39)).isEmpty();
-      assertThat(slots(storage.entries(1, 1000))).containsExactly(40L);
-      assertThat(storage.promised()).isEqualTo(LOW);
+      assertThat(wal.entry(39)).isEmpty();
+      assertThat(slots(wal.entries(1, 1000))).containsExactly(40L);
+      assertThat(wal.promised()).isEqualTo(LOW);
       reopen();
     }
   }
@@ -155,10 +155,10 @@ class AcceptorStorageTest {
     Path obstacle = Files.createDirectories(leftover.resolve("obstacle"));
 
     reopen();
-    assertThat(slots(storage.entries(1, 1000))).containsExactly(40L);
+    assertThat(slots(wal.entries(1, 1000))).containsExactly(40L);
 
     Files.delete(obstacle);
-    storage.retryTrim();
+    wal.retryTrim();
     assertThat(leftover).doesNotExist();
   }
 
@@ -181,11 +181,11 @@ class AcceptorStorageTest {
 
   @Test
   void onceClosedItFailsWithoutHarm() {
-    storage.close();
-    assertThatThrownBy(() -> storage.entry(1)).isInstanceOf(StorageFailure.class);
-    assertThatThrownBy(() -> storage.entries(1, 1)).isInstanceOf(StorageFailure.class);
+    wal.close();
+    assertThatThrownBy(() -> wal.entry(1)).isInstanceOf(StorageFailure.class);
+    assertThatThrownBy(() -> wal.entries(1, 1)).isInstanceOf(StorageFailure.class);
     assertThatThrownBy(() -> write(new Round(1))).isInstanceOf(StorageFailure.class);
-    storage.close();
+    wal.close();
   }
 
   private void assertRefused(DurableRecord... records) {
@@ -193,7 +193,7 @@ class AcceptorStorageTest {
   }
 
   private void write(DurableRecord... records) {
-    storage.write(List.of(records));
+    wal.write(List.of(records));
   }
 
   private void reopen() {
