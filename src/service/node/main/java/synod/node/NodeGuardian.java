@@ -264,7 +264,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     Role role = requireNonNull(roleOf.get(ended.getRef()));
     roles.lifecycle(role).ended("it ended with an error that this node's log may show");
     if (role == Role.LEARNER) {
-      node.storage().learnerLog().abandon();
+      node.storage().walAppender().abandon();
     }
     if (role == Role.LEARNER && roles.proposer().actor() != null) {
       // A leader needs the local learner to supply chosen values to the other nodes.

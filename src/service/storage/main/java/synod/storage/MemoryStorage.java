@@ -9,7 +9,7 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.storage.file.DiskUse;
-import synod.storage.log.LearnerLog;
+import synod.storage.log.WalAppender;
 import synod.storage.snapshot.ImmediateSnapshotStore;
 import synod.storage.snapshot.SnapshotStore;
 import synod.storage.task.TaskFailures;
@@ -26,15 +26,15 @@ public class MemoryStorage implements NodeStorage {
   private final TaskFailures failures = new TaskFailures();
   private final SnapshotStore snapshots = new ImmediateSnapshotStore(state);
   private final Executor completions;
-  private final LearnerLog learnerLog;
+  private final WalAppender walAppender;
   private volatile NodeRecord membership;
 
   /** The executor must run the completions of writes in the order of their submission. */
   public MemoryStorage(NodeRecord membership, Executor completions) {
     this.membership = membership;
     this.completions = completions;
-    learnerLog =
-        new LearnerLog(
+    walAppender =
+        new WalAppender(
             log.chosen(),
             log.trimmedBelow(),
             PaxosSettings.FULL_BUFFER_BYTES,
@@ -66,8 +66,8 @@ public class MemoryStorage implements NodeStorage {
   }
 
   @Override
-  public LearnerLog learnerLog() {
-    return learnerLog;
+  public WalAppender walAppender() {
+    return walAppender;
   }
 
   @Override
@@ -77,7 +77,7 @@ public class MemoryStorage implements NodeStorage {
 
   @Override
   public void write(List<DurableRecord> records, Runnable onDurable) {
-    learnerLog.write(records, onDurable);
+    walAppender.write(records, onDurable);
   }
 
   @Override

@@ -6,7 +6,7 @@ import synod.membership.NodeRecord;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.file.DiskUse;
-import synod.storage.log.LearnerLog;
+import synod.storage.log.WalAppender;
 import synod.storage.snapshot.SnapshotStore;
 import synod.storage.task.TaskFailures;
 import synod.store.backend.OrderedStore;
@@ -30,7 +30,7 @@ public interface NodeStorage {
   AcceptorLog acceptorLog();
 
   /** The chosen values, which share the acceptor's log. Usable whether or not an acceptor runs. */
-  LearnerLog learnerLog();
+  WalAppender walAppender();
 
   /** The highest round that this node's proposer has used. */
   long round();

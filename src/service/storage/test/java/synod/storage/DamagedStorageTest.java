@@ -93,7 +93,7 @@ class DamagedStorageTest {
     opened("a").close();
     Path old = Directories.copy(data().resolve("state"), directory.resolve("old"));
     DiskStorage storage = written();
-    storage.learnerLog().release(DiskStorageTest.taken(storage).slot() + 1, false);
+    storage.walAppender().release(DiskStorageTest.taken(storage).slot() + 1, false);
     storage.close();
     Directories.delete(data().resolve("checkpoints"));
     opened("a").close();

@@ -164,7 +164,7 @@ class DiskStorageTest {
 
   private static void learn(DiskStorage storage, long slot) {
     KvStateMachine machine = new KvStateMachine(storage.state());
-    storage.learnerLog().append(List.of(new Entry(slot, Ballot.NONE, Entry.NO_OP)));
+    storage.walAppender().append(List.of(new Entry(slot, Ballot.NONE, Entry.NO_OP)));
     machine.apply(slot, noOps(1));
   }
 

@@ -11,7 +11,7 @@ import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Snapshot;
 import synod.storage.file.TransientStorageFailure;
-import synod.storage.log.LearnerLog;
+import synod.storage.log.WalAppender;
 import synod.storage.snapshot.SnapshotStore;
 import synod.storage.task.MaintenanceTask;
 import synod.storage.task.TaskFailures;
@@ -31,7 +31,7 @@ final class LearnerSnapshots {
   private final NodeContext node;
   private final RoleRef<LearnerMessage> learner;
   private final SnapshotStore store;
-  private final LearnerLog log;
+  private final WalAppender log;
   private final TaskFailures failures;
 
   /** When the latest snapshot was started or has failed. The snapshot thread sets it too. */
@@ -41,7 +41,7 @@ final class LearnerSnapshots {
     this.node = node;
     this.learner = learner;
     this.store = node.storage().snapshots();
-    this.log = node.storage().learnerLog();
+    this.log = node.storage().walAppender();
     this.failures = node.storage().failures();
     this.attemptedAt = node.now();
   }

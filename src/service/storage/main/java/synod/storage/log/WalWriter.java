@@ -24,7 +24,7 @@ import synod.storage.file.TransientStorageFailure;
  * until it is durable, which callers see as a stalled disk.
  *
  * <p>Thread-safe. The queue is unbounded, because roles cannot block. While the disk is stalled,
- * the {@link synod.paxos.acceptor.GatedAcceptor} and the {@link LearnerLog} limit the bytes that
+ * the {@link synod.paxos.acceptor.GatedAcceptor} and the {@link WalAppender} limit the bytes that
  * they queue, and the proposer queues one round at a time.
  */
 public final class WalWriter implements AutoCloseable {

@@ -22,7 +22,7 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.learner.ChosenRange;
 
 /** Tests the learner's records in real files. The test controls when queued writes are executed. */
-class LearnerLogTest {
+class WalAppenderTest {
   private static final Ballot LOW = new Ballot(1, "a", 0);
   private static final Ballot MIDDLE = new Ballot(2, "b", 0);
   private static final Ballot HIGH = new Ballot(3, "c", 0);
@@ -32,7 +32,7 @@ class LearnerLogTest {
   @TempDir Path directory;
   private final Deque<Write> queue = new ArrayDeque<>();
   private WriteAheadLog wal;
-  private LearnerLog log;
+  private WalAppender log;
 
   private record Write(List<DurableRecord> records, Runnable onDurable) {}
 
@@ -40,7 +40,7 @@ class LearnerLogTest {
   void open() {
     wal = WriteAheadLog.open(directory, SEGMENT_BYTES);
     log =
-        new LearnerLog(
+        new WalAppender(
             wal.chosen(),
             wal.trimmedBelow(),
             PaxosSettings.FULL_BUFFER_BYTES,
@@ -211,7 +211,7 @@ class LearnerLogTest {
 
   @Test
   void aRunOfLargeLearnedValuesIsNotOneWrite() {
-    byte[] large = new byte[LearnerLog.WRITE_BYTES];
+    byte[] large = new byte[WalAppender.WRITE_BYTES];
 
     log.append(List.of(new Entry(1, LOW, large), new Entry(2, LOW, large)));
 

@@ -24,7 +24,7 @@ import synod.paxos.learner.ChosenRange;
  * <p>This object belongs to the process, not to a role, so it is unaffected when a role stops.
  * Thread-safe. Only {@link #values} and {@link #replay} block.
  */
-public final class LearnerLog implements ChosenLog {
+public final class WalAppender implements ChosenLog {
   /** The total size of learned values that triggers a write without waiting for another role. */
   static final int WRITE_BYTES = 1 << 20;
 
@@ -83,7 +83,7 @@ public final class LearnerLog implements ChosenLog {
    * @param writer queues an atomic write after all earlier ones, and runs the callback once it is
    *     durable; must not block
    */
-  public LearnerLog(
+  public WalAppender(
       ChosenRange range,
       long trimmedBelow,
       int bufferBytes,
