@@ -345,7 +345,7 @@ public final class RoleLife {
   }
 
   /** Creates the journal for this life's writes, which sends their completions to the actor. */
-  public Journal newJournal() {
-    return new Journal(env.node().storage(), number, context.getSelf()::tell);
+  public RolePersister newPersister() {
+    return new RolePersister(env.node().storage(), number, context.getSelf()::tell);
   }
 }

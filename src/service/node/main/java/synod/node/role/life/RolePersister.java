@@ -15,7 +15,7 @@ import synod.storage.NodeStorage;
  * vote therefore never leaves the node before it is on disk. Not thread-safe.
  */
 @CheckReturnValue
-public final class Journal {
+public final class RolePersister {
   /** All writes of a life up to this {@link Effect.Persist#id()} are durable. */
   public record Written(long life, long id) implements RoleProtocol.Internal {}
 
@@ -30,7 +30,7 @@ public final class Journal {
    * @param life the number of the role's current life
    * @param mailbox queues a message for the role; called on any thread
    */
-  public Journal(NodeStorage storage, long life, Consumer<Written> mailbox) {
+  public RolePersister(NodeStorage storage, long life, Consumer<Written> mailbox) {
     this.storage = storage;
     this.life = life;
     this.mailbox = mailbox;
