@@ -377,7 +377,7 @@ class ArchitectureTest {
               "LearnerStatus|LogPosition|ReplicaView|ReplicaSize|LogTime|AccessControl",
               "LearnerPublishers"),
           entry("LearnerPublishers", "LearnerActor|LearnerReplica|LearnerFacts"),
-          entry("RoleStatus", "LocalRoles|RoleLifecycle"),
+          entry("RoleStatus", "LocalRoles|RoleRestartState"),
           entry("MembershipView", "MembershipPublishers"),
           entry("AdmissionLimits", "MembershipPublishers|PeerConditions"),
           entry("UsersElsewhere", "MembershipPublishers|ReportedUsers"),
@@ -489,7 +489,10 @@ class ArchitectureTest {
                 && access.getOrigin().getName().equals("createReceive"));
     return !setsUp
         && (access.getName().equals("getContext")
-            || access.getTargetOwner().getName().matches(".*\\.(ActorContext|ActorHost|RoleLife)"));
+            || access
+                .getTargetOwner()
+                .getName()
+                .matches(".*\\.(ActorContext|ActorHost|RoleInstance)"));
   }
 
   private static boolean readsExtension(JavaAccess<?> access) {

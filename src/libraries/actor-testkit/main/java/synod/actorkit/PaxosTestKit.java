@@ -373,7 +373,7 @@ public final class PaxosTestKit implements AutoCloseable {
       throw new IllegalStateException(what + " is running; call stop or crash before restart");
     }
     trace.action("restart " + what);
-    roles.forEach(role -> target.roles.lifecycle(role).endDowntime());
+    roles.forEach(role -> target.roles.restartState(role).endDowntime());
     settle();
     // The supervisor delays the restart of a role that has only just stopped.
     runUntil(() -> roles.stream().allMatch(target::isUp));

@@ -262,7 +262,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       return this;
     }
     Role role = requireNonNull(roleOf.get(ended.getRef()));
-    roles.lifecycle(role).ended("it ended with an error that this node's log may show");
+    roles.restartState(role).ended("it ended with an error that this node's log may show");
     if (role == Role.LEARNER) {
       node.storage().walAppender().abandon();
     }
@@ -271,7 +271,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       getContext().stop(roles.proposer().actor());
       String why = wiring.summary().role(Role.LEARNER).detail();
       roles
-          .lifecycle(Role.PROPOSER)
+          .restartState(Role.PROPOSER)
           .ended("it can't lead without this node's learner, which failed: " + why);
     }
     return this;
@@ -284,7 +284,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         (actor, role) -> {
           if (role == Role.ACCEPTOR || role == Role.PROPOSER) {
             getContext().stop(actor);
-            roles.lifecycle(role).ended(reason);
+            roles.restartState(role).ended(reason);
           }
         });
     stopNode(reason);
@@ -304,7 +304,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     }
     CompletableFuture.allOf(
             roleOf.values().stream()
-                .map(role -> roles.lifecycle(role).lastBlocking().toCompletableFuture())
+                .map(role -> roles.restartState(role).lastBlocking().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .whenComplete((ended, failure) -> rolesEnded.complete(Done.done()));
     return this;

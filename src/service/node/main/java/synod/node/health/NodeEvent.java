@@ -73,7 +73,7 @@ public sealed interface NodeEvent {
   record RoleFailedForGood(String node, Role role, String reason) implements RoleChange {}
 
   /** A role has recovered from its durable state, or has started for the first time (life 1). */
-  record RoleResumed(String node, Role role, long life) implements RoleChange {}
+  record RoleResumed(String node, Role role, long generation) implements RoleChange {}
 
   /** The cluster has formed, or this node has discovered the existing cluster. */
   record Formed(String node, String clusterId, MemberState.Kind state) implements NodeEvent {}

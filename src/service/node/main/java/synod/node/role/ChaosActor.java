@@ -110,7 +110,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
       Duration downtime = orderedDowntime(kill.downtime());
       ChaosResult done =
           new ChaosResult(true, target + " is stopped for " + Durations.readable(downtime));
-      roles.lifecycle(role).orderStop(downtime).thenRun(() -> kill.replyTo().tell(done));
+      roles.restartState(role).orderStop(downtime).thenRun(() -> kill.replyTo().tell(done));
     }
     return this;
   }
@@ -137,7 +137,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     boolean isStopped = isStopped(role);
     if (isStopped) {
       LOG.info("{} {} is brought back early, on request", node.name(), role.label());
-      roles.lifecycle(role).endDowntime();
+      roles.restartState(role).endDowntime();
     }
     restart
         .replyTo()
@@ -172,7 +172,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     if (!schedule.roles().isEmpty()) {
       logSeed();
     }
-    stopped.forEach(role -> roles.lifecycle(role).endDowntime());
+    stopped.forEach(role -> roles.restartState(role).endDowntime());
     change.replyTo().tell(new ChaosResult(true, answer));
     return this;
   }

@@ -25,12 +25,12 @@ public final class LocalRoles {
   private final RoleRef<AcceptorMessage> acceptor = new RoleRef<>();
   private final RoleRef<LearnerMessage> learner = new RoleRef<>();
   private final RoleRef<GatewayMessage> gateway = new RoleRef<>();
-  private final Map<Role, RoleLifecycle> lifecycles = new EnumMap<>(Role.class);
+  private final Map<Role, RoleRestartState> restartStates = new EnumMap<>(Role.class);
   private final AtomicBoolean isViewAwaited = new AtomicBoolean();
 
   public LocalRoles(NodeContext node, Publisher<Map<Role, RoleStatus>> statuses) {
     for (Role role : Role.values()) {
-      lifecycles.put(role, new RoleLifecycle(node, role, get(role), statuses));
+      restartStates.put(role, new RoleRestartState(node, role, get(role), statuses));
     }
   }
 
@@ -78,8 +78,8 @@ public final class LocalRoles {
     }
   }
 
-  public RoleLifecycle lifecycle(Role role) {
-    return requireNonNull(lifecycles.get(role));
+  public RoleRestartState restartState(Role role) {
+    return requireNonNull(restartStates.get(role));
   }
 
   /**
@@ -91,20 +91,21 @@ public final class LocalRoles {
     return Arrays.stream(Role.values())
         .filter(
             role ->
-                Math.max(lifecycle(role).offloadedNanos(), role == Role.ACCEPTOR ? writeNanos : 0)
+                Math.max(
+                        restartState(role).offloadedNanos(), role == Role.ACCEPTOR ? writeNanos : 0)
                     >= NodeMonitor.HUNG_AFTER.toNanos())
         .toList();
   }
 
   /** Permanently stops the roles that write to stable storage, after a storage failure. */
   public void storageLost(RuntimeException cause) {
-    lifecycle(Role.ACCEPTOR).storageLost(cause);
-    lifecycle(Role.PROPOSER).storageLost(cause);
+    restartState(Role.ACCEPTOR).storageLost(cause);
+    restartState(Role.PROPOSER).storageLost(cause);
   }
 
   /** Permanently stops the learner, after damage was found. */
   public void replicaLost(RuntimeException cause) {
-    lifecycle(Role.LEARNER).storageLost(cause);
+    restartState(Role.LEARNER).storageLost(cause);
   }
 
   /**
@@ -113,7 +114,7 @@ public final class LocalRoles {
    * @param reason the cause of the delay; empty when the delay is over
    */
   public void votingDelayed(String reason) {
-    lifecycle(Role.ACCEPTOR).delayed(reason);
-    lifecycle(Role.PROPOSER).delayed(reason);
+    restartState(Role.ACCEPTOR).delayed(reason);
+    restartState(Role.PROPOSER).delayed(reason);
   }
 }

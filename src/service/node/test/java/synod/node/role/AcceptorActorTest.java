@@ -94,7 +94,7 @@ class AcceptorActorTest {
 
     acceptor.tell(new RoleMessage.Stop(Duration.ofDays(1_000)));
     TestCluster.await(() -> !node.facts.monitor.summary().isUp(Role.ACCEPTOR), "it is down");
-    node.roles.lifecycle(Role.ACCEPTOR).endDowntime();
+    node.roles.restartState(Role.ACCEPTOR).endDowntime();
     node.awaitRestart(Role.ACCEPTOR);
 
     TestCluster.await(
@@ -106,7 +106,7 @@ class AcceptorActorTest {
     acceptor.tell(new RoleMessage.Stop(Duration.ofDays(1_000)));
 
     CompletionStage<Void> stopped =
-        node.roles.lifecycle(Role.ACCEPTOR).orderStop(Duration.ofMillis(100));
+        node.roles.restartState(Role.ACCEPTOR).orderStop(Duration.ofMillis(100));
 
     node.awaitRestart(Role.ACCEPTOR);
     assertThat(stopped).isCompleted();

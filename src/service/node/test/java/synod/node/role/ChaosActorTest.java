@@ -62,7 +62,7 @@ class ChaosActorTest {
   void startRoles() {
     for (Role role : Role.values()) {
       roles.get(role).bind(kit.system().ignoreRef());
-      roles.lifecycle(role).resumed(1);
+      roles.restartState(role).resumed(1);
     }
   }
 
@@ -153,7 +153,7 @@ class ChaosActorTest {
   void onlySwitchingItOffBringsBackAStoppedRole() {
     TestProbe<ProposerMessage> proposer = kit.createTestProbe();
     roles.proposer().bind(proposer.getRef());
-    roles.lifecycle(Role.PROPOSER).stopped(MINUTE);
+    roles.restartState(Role.PROPOSER).stopped(MINUTE);
     ActorRef<ChaosMessage> chaos =
         kit.spawn(ChaosActor.create(node, roles, facts.monitor::summary));
 
@@ -162,7 +162,7 @@ class ChaosActorTest {
     configure(chaos, Set.of());
 
     proposer.expectMessage(new RoleMessage.DowntimeOver());
-    assertThat(roles.lifecycle(Role.PROPOSER).downtimeLeft()).isZero();
+    assertThat(roles.restartState(Role.PROPOSER).downtimeLeft()).isZero();
   }
 
   @Test
@@ -177,10 +177,10 @@ class ChaosActorTest {
 
     configured(chaos);
     answers.expectNoMessage(Duration.ZERO);
-    roles.lifecycle(Role.PROPOSER).stopped(Duration.ofSeconds(3));
+    roles.restartState(Role.PROPOSER).stopped(Duration.ofSeconds(3));
     assertThat(answers.receiveMessage().accepted()).isTrue();
 
-    roles.lifecycle(Role.PROPOSER).failedPermanently("its disk is broken");
+    roles.restartState(Role.PROPOSER).failedPermanently("its disk is broken");
     chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, null, answers.getRef()));
     ChaosResult refused = answers.receiveMessage();
     assertThat(refused.accepted()).isFalse();

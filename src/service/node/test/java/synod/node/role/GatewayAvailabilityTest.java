@@ -36,7 +36,7 @@ import synod.node.message.GatewayMessage;
 import synod.node.peer.Peers;
 import synod.node.request.Requests;
 import synod.node.role.life.RoleEnvironment;
-import synod.node.role.life.RoleLife;
+import synod.node.role.life.RoleInstance;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;
@@ -225,14 +225,14 @@ class GatewayAvailabilityTest {
   @Test
   void whileTheLearnerLacksFilesClientsAreSentElsewhereAtOnce() {
     roles
-        .lifecycle(Role.LEARNER)
-        .failed(new TransientStorageFailure("no files", null), RoleLife.STORAGE_RETRY);
+        .restartState(Role.LEARNER)
+        .failed(new TransientStorageFailure("no files", null), RoleInstance.STORAGE_RETRY);
     assertThat(read())
         .isCompletedWithValue(
             new Outcome.Refused(
                 Reason.UNAVAILABLE, "the learner of this node has to wait: no files"));
 
-    roles.lifecycle(Role.LEARNER).resumed(2);
+    roles.restartState(Role.LEARNER).resumed(2);
     CompletableFuture<Outcome> later = read();
     answer();
     assertThat(later).isCompletedWithValueMatching(Outcome.Answered.class::isInstance);
@@ -241,7 +241,7 @@ class GatewayAvailabilityTest {
   @Test
   void theNodesOwnRequestsAreAnsweredWhileTheGatewayIsDown() {
     facts.update(view -> TestViews.serving(view, Ballot.NONE));
-    roles.lifecycle(Role.GATEWAY).stopped(Duration.ofSeconds(1));
+    roles.restartState(Role.GATEWAY).stopped(Duration.ofSeconds(1));
 
     assertThat(read())
         .isCompletedWithValue(

@@ -185,7 +185,7 @@ final class EventJson {
       json.put("role", failed.role().label()).put("reason", shown(failed.reason()));
       return "role-failed-permanently";
     } else if (event instanceof NodeEvent.RoleResumed resumed) {
-      json.put("role", resumed.role().label()).put("life", resumed.life());
+      json.put("role", resumed.role().label()).put("life", resumed.generation());
       return "role-up";
     } else if (event instanceof NodeEvent.Formed formed) {
       json.put("clusterId", formed.clusterId());

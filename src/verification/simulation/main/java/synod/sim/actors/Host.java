@@ -335,7 +335,7 @@ final class Host extends Computer {
       sim.trace().say("%s  %s", this, event);
     }
     if (event instanceof NodeEvent.RoleResumed resumed && resumed.role() == Role.PROPOSER) {
-      proposerIncarnation = resumed.life();
+      proposerIncarnation = resumed.generation();
     } else if (event instanceof NodeEvent.RoleFailed failed
         && !failed.reason().equals(WatchedStore.NO_FILE)) {
       failed(failed.role(), failed.reason());

@@ -5,7 +5,7 @@ import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.TypedActorContext;
 import synod.log.Log;
 import synod.node.message.RoleProtocol;
-import synod.node.runtime.RoleLifecycle;
+import synod.node.runtime.RoleRestartState;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Role;
 import synod.storage.file.StorageFailure;
@@ -16,12 +16,12 @@ final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtoc
   private static final Log LOG = Log.of(FailureReporter.class);
 
   private final Role role;
-  private final RoleLifecycle lifecycle;
+  private final RoleRestartState restartState;
 
   FailureReporter(RoleEnvironment env, Role role) {
     super(RoleProtocol.class);
     this.role = role;
-    this.lifecycle = env.roles().lifecycle(role);
+    this.restartState = env.roles().restartState(role);
   }
 
   @Override
@@ -32,15 +32,15 @@ final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtoc
     try {
       return target.apply(context, message);
     } catch (InvariantViolation | StorageFailure fatal) {
-      lifecycle.failedPermanently(String.valueOf(fatal.getMessage()));
+      restartState.failedPermanently(String.valueOf(fatal.getMessage()));
       throw fatal;
     } catch (TransientStorageFailure shortage) {
-      lifecycle.failed(shortage, RoleLife.STORAGE_RETRY);
+      restartState.failed(shortage, RoleInstance.STORAGE_RETRY);
       throw shortage;
     } catch (IntendedRestart restart) {
       throw restart;
     } catch (RuntimeException failure) {
-      lifecycle.failed(failure);
+      restartState.failed(failure);
       LOG.error("the {} has thrown this exception:", role.label(), failure);
       throw failure;
     }

@@ -17,22 +17,22 @@ import synod.storage.NodeStorage;
 @CheckReturnValue
 public final class RolePersister {
   /** All writes of a life up to this {@link Effect.Persist#id()} are durable. */
-  public record Written(long life, long id) implements RoleProtocol.Internal {}
+  public record Written(long generation, long id) implements RoleProtocol.Internal {}
 
   private final NodeStorage storage;
-  private final long life;
+  private final long generation;
   private final Consumer<Written> mailbox;
 
   /** Writes in flight, with the effects that are waiting for them. */
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
 
   /**
-   * @param life the number of the role's current life
+   * @param generation the number of the role's current life
    * @param mailbox queues a message for the role; called on any thread
    */
-  public RolePersister(NodeStorage storage, long life, Consumer<Written> mailbox) {
+  public RolePersister(NodeStorage storage, long generation, Consumer<Written> mailbox) {
     this.storage = storage;
-    this.life = life;
+    this.generation = generation;
     this.mailbox = mailbox;
   }
 
@@ -58,7 +58,7 @@ public final class RolePersister {
   }
 
   private void write(Effect.Persist persist) {
-    Written written = new Written(life, persist.id());
+    Written written = new Written(generation, persist.id());
     Runnable completion = () -> mailbox.accept(written);
     if (!persist.records().isEmpty()) {
       storage.write(persist.records(), completion);
@@ -79,7 +79,7 @@ public final class RolePersister {
 
   /** Whether a write is from this life, and not from before a restart. */
   public boolean isOwn(Written written) {
-    return written.life() == life;
+    return written.generation() == generation;
   }
 
   /** Returns the replies and events that were waiting for a write, in their original order. */

@@ -26,7 +26,7 @@ import synod.storage.file.TransientStorageFailure;
  * The state of a role that is preserved across restarts of its actor. This class also reports in
  * the node's facts and events whether the role is up. Thread-safe.
  */
-public final class RoleLifecycle {
+public final class RoleRestartState {
   /** The downtime after the second unexpected failure in a row. Each further failure doubles it. */
   private static final Duration BACKOFF_MIN = Duration.ofMillis(100);
 
@@ -40,7 +40,7 @@ public final class RoleLifecycle {
   private final RoleRef<? super RoleMessage> address;
   private final Publisher<Map<Role, RoleStatus>> statuses;
 
-  private long lives;
+  private long generations;
 
   /** The stops that an operator waits for, by their downtime. */
   private final Map<Duration, CompletableFuture<Void>> orderedStops = new LinkedHashMap<>();
@@ -63,7 +63,7 @@ public final class RoleLifecycle {
   /** Why the storage that this role writes to has failed; null if it hasn't. */
   private volatile @Nullable RuntimeException storageFailure;
 
-  RoleLifecycle(
+  RoleRestartState(
       NodeContext node,
       Role role,
       RoleRef<? super RoleMessage> address,
@@ -77,8 +77,8 @@ public final class RoleLifecycle {
   // Between lives
 
   /** Returns the number of the role's next life, starting at 1. */
-  public synchronized long nextLife() {
-    return ++lives;
+  public synchronized long nextGeneration() {
+    return ++generations;
   }
 
   /** The remaining downtime of a restarted role in nanoseconds; 0 if there is none. */
@@ -249,8 +249,8 @@ public final class RoleLifecycle {
     publish(old -> old.in(RoleState.RECOVERING));
   }
 
-  public void resumed(long life) {
+  public void resumed(long generation) {
     publish(old -> old.in(RoleState.UP));
-    node.events().publish(new NodeEvent.RoleResumed(node.name(), role, life));
+    node.events().publish(new NodeEvent.RoleResumed(node.name(), role, generation));
   }
 }

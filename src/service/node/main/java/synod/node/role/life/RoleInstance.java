@@ -24,7 +24,7 @@ import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.message.RoleProtocol;
 import synod.node.runtime.NodeDispatchers;
-import synod.node.runtime.RoleLifecycle;
+import synod.node.runtime.RoleRestartState;
 import synod.paxos.Role;
 import synod.text.Durations;
 
@@ -39,8 +39,8 @@ import synod.text.Durations;
  * <p>Until the role is running, it loses the messages of other actors, like a crashed process. The
  * actor is restarted rather than respawned, so that its address stays valid.
  */
-public final class RoleLife {
-  private static final Log LOG = Log.of(RoleLife.class);
+public final class RoleInstance {
+  private static final Log LOG = Log.of(RoleInstance.class);
 
   /**
    * Delay before the supervisor restarts a role. The restarted actor then waits for the rest of the
@@ -59,7 +59,7 @@ public final class RoleLife {
 
   /** Durable state that has been read, from which the actor's thread creates the running role. */
   private interface Recovered {
-    Behavior<RoleProtocol> run(RoleLife life);
+    Behavior<RoleProtocol> run(RoleInstance instance);
   }
 
   /**
@@ -67,11 +67,11 @@ public final class RoleLife {
    *
    * @param failure an unhandled failure of an earlier life's last blocking work
    */
-  private record EarlierWorkEnded(long life, @Nullable Throwable failure)
+  private record EarlierWorkEnded(long generation, @Nullable Throwable failure)
       implements RoleProtocol.Internal {}
 
   /** The role has read its durable state. The state is valid only if there is no failure. */
-  private record Loaded(long life, Recovered state, @Nullable Throwable failure)
+  private record Loaded(long generation, Recovered state, @Nullable Throwable failure)
       implements RoleProtocol.Internal {}
 
   private final ActorContext<RoleProtocol> context;
@@ -79,7 +79,7 @@ public final class RoleLife {
   private final Executor storageThreads;
   private final RoleEnvironment env;
   private final Role role;
-  private final RoleLifecycle lifecycle;
+  private final RoleRestartState restartState;
   private final Supplier<Recovered> recovery;
 
   /** Distinguishes completion messages for this life from those for earlier lives. */
@@ -100,21 +100,21 @@ public final class RoleLife {
       RoleEnvironment env,
       Role role,
       Supplier<S> load,
-      BiFunction<RoleLife, S, Behavior<RoleProtocol>> run) {
+      BiFunction<RoleInstance, S, Behavior<RoleProtocol>> run) {
     Supplier<Recovered> recovery =
         () -> {
           S state = load.get();
-          return life -> run.apply(life, state);
+          return instance -> run.apply(instance, state);
         };
     Behavior<RoleProtocol> stages =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new RoleLife(context, timers, env, role, recovery).start()));
+                    timers -> new RoleInstance(context, timers, env, role, recovery).start()));
     return Behaviors.intercept(() -> new FailureReporter(env, role), stages).narrow();
   }
 
-  private RoleLife(
+  private RoleInstance(
       ActorContext<RoleProtocol> context,
       TimerScheduler<RoleProtocol> timers,
       RoleEnvironment env,
@@ -125,13 +125,13 @@ public final class RoleLife {
     this.storageThreads = context.getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
     this.env = env;
     this.role = role;
-    this.lifecycle = env.roles().lifecycle(role);
+    this.restartState = env.roles().restartState(role);
     this.recovery = recovery;
-    this.number = lifecycle.nextLife();
+    this.number = restartState.nextGeneration();
   }
 
   private Behavior<RoleProtocol> start() {
-    long downtime = lifecycle.downtimeLeft();
+    long downtime = restartState.downtimeLeft();
     if (number > 1) {
       LOG.info(
           "{} {} is restarted by its supervisor{}",
@@ -142,12 +142,12 @@ public final class RoleLife {
               : "");
     }
     Behavior<RoleProtocol> first = downtime > 0 ? down(Duration.ofNanos(downtime)) : recover();
-    RuntimeException storageFailure = lifecycle.storageFailure();
+    RuntimeException storageFailure = restartState.storageFailure();
     if (storageFailure != null) {
       // Resend StorageLost: the original may have been lost between two lives.
       context.getSelf().tell(new RoleMessage.StorageLost(storageFailure));
     }
-    lifecycle.orderedStops().forEach(context.getSelf()::tell);
+    restartState.orderedStops().forEach(context.getSelf()::tell);
     return first;
   }
 
@@ -164,13 +164,13 @@ public final class RoleLife {
             // A random stop must not shorten the downtime that an operator has ordered.
             .onMessage(
                 RoleMessage.Stop.class,
-                stop -> !lifecycle.orderedStops().contains(stop),
+                stop -> !restartState.orderedStops().contains(stop),
                 alreadyStopped -> Behaviors.same()));
   }
 
   /** Starts recovery as soon as the role may participate. */
   private Behavior<RoleProtocol> recover() {
-    lifecycle.recovering();
+    restartState.recovering();
     return isExcluded() ? standingBy() : awaitingEarlierWork();
   }
 
@@ -187,7 +187,7 @@ public final class RoleLife {
    */
   private Behavior<RoleProtocol> awaitingEarlierWork() {
     ActorRef<RoleProtocol> self = context.getSelf();
-    lifecycle
+    restartState
         .lastBlocking()
         .whenComplete(
             (done, failure) -> {
@@ -203,7 +203,9 @@ public final class RoleLife {
     return notRunning(
         ReceiveBuilder.<RoleProtocol>create()
             .onMessage(
-                EarlierWorkEnded.class, ended -> ended.life() == number, this::onEarlierWorkEnded));
+                EarlierWorkEnded.class,
+                ended -> ended.generation() == number,
+                this::onEarlierWorkEnded));
   }
 
   private Behavior<RoleProtocol> onEarlierWorkEnded(EarlierWorkEnded ended) {
@@ -216,13 +218,13 @@ public final class RoleLife {
     runBlocking(recovery, (state, failure) -> new Loaded(number, state, failure));
     return notRunning(
         ReceiveBuilder.<RoleProtocol>create()
-            .onMessage(Loaded.class, loaded -> loaded.life() == number, this::onLoaded));
+            .onMessage(Loaded.class, loaded -> loaded.generation() == number, this::onLoaded));
   }
 
   private Behavior<RoleProtocol> onLoaded(Loaded loaded) {
     blockingEnded(loaded.failure());
     Behavior<RoleProtocol> running = loaded.state().run(this);
-    lifecycle.resumed(number);
+    restartState.resumed(number);
     return running;
   }
 
@@ -256,7 +258,7 @@ public final class RoleLife {
 
   /** Fails, so that the supervisor restarts the role as it would after any other failure. */
   private Behavior<RoleProtocol> onStop(RoleMessage.Stop stop) {
-    lifecycle.stopped(stop.downtime());
+    restartState.stopped(stop.downtime());
     throw new IntendedRestart("stopped by chaos for " + Durations.readable(stop.downtime()));
   }
 
@@ -274,7 +276,7 @@ public final class RoleLife {
    */
   private Behavior<RoleProtocol> onExcluded() {
     onEnd();
-    lifecycle.recovering();
+    restartState.recovering();
     return standingBy();
   }
 
@@ -291,7 +293,8 @@ public final class RoleLife {
     Runnable action = cleanup;
     cleanup = null;
     if (action != null && isBlocked) {
-      lifecycle.blocks(lifecycle.lastBlocking().whenComplete((result, failure) -> action.run()));
+      restartState.blocks(
+          restartState.lastBlocking().whenComplete((result, failure) -> action.run()));
     } else if (action != null) {
       action.run();
     }
@@ -306,7 +309,7 @@ public final class RoleLife {
       Supplier<T> work, BiFunction<T, @Nullable Throwable, RoleProtocol.Internal> outcome) {
     ActorRef<RoleProtocol> self = context.getSelf();
     isBlocked = true;
-    lifecycle.blocks(
+    restartState.blocks(
         CompletableFuture.supplyAsync(work, storageThreads)
             .whenComplete((result, failure) -> self.tell(outcome.apply(result, failure))));
   }
@@ -314,7 +317,7 @@ public final class RoleLife {
   /** Records that the blocking work has ended, and throws its failure, if there is one. */
   void blockingEnded(@Nullable Throwable failure) {
     isBlocked = false;
-    lifecycle.blockingEnded();
+    restartState.blockingEnded();
     if (failure != null) {
       Throwable thrown = Causes.unwrap(failure);
       if (thrown instanceof Error error) {
@@ -340,8 +343,8 @@ public final class RoleLife {
     return role;
   }
 
-  RoleLifecycle lifecycle() {
-    return lifecycle;
+  RoleRestartState restartState() {
+    return restartState;
   }
 
   /** Creates the journal for this life's writes, which sends their completions to the actor. */

@@ -10,20 +10,20 @@ import synod.node.role.SingleNode;
 import synod.paxos.Role;
 import synod.storage.file.TransientStorageFailure;
 
-class RoleLifecycleTest {
+class RoleRestartStateTest {
   @RegisterExtension final SingleNode node = new SingleNode();
-  private final RoleLifecycle lifecycle = node.roles.lifecycle(Role.LEARNER);
+  private final RoleRestartState restartState = node.roles.restartState(Role.LEARNER);
 
   /** Lets the role fail and come back, and returns its downtime in milliseconds. */
   private long fail() {
-    lifecycle.failed(new IllegalStateException("a bug"));
+    restartState.failed(new IllegalStateException("a bug"));
     return comeBack();
   }
 
   private long comeBack() {
-    Duration downtime = Duration.ofNanos(lifecycle.downtimeLeft());
+    Duration downtime = Duration.ofNanos(restartState.downtimeLeft());
     node.pass(downtime);
-    lifecycle.resumed(lifecycle.nextLife());
+    restartState.resumed(restartState.nextGeneration());
     return downtime.toMillis();
   }
 
@@ -41,9 +41,9 @@ class RoleLifecycleTest {
   @Test
   void chaosAndShortagesDoNotCountAndKeepTheirDowntime() {
     for (long backoff : new long[] {0, 100, 200}) {
-      lifecycle.stopped(Duration.ofMillis(7));
+      restartState.stopped(Duration.ofMillis(7));
       assertThat(comeBack()).isEqualTo(7);
-      lifecycle.failed(new TransientStorageFailure("no files", null), Duration.ofMillis(9));
+      restartState.failed(new TransientStorageFailure("no files", null), Duration.ofMillis(9));
       assertThat(comeBack()).isEqualTo(9);
       assertThat(fail()).isEqualTo(backoff);
     }
