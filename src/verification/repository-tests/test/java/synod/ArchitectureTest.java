@@ -274,7 +274,7 @@ class ArchitectureTest {
 
   /** Visibility cannot hide the workarounds, or the classes that Akka creates by name. */
   @ArchTest
-  static final ArchRule theAkkaTransportHasOneEntrance =
+  static final ArchRule theAkkaTransportHasOneEntryPoint =
       noClasses()
           .that()
           .resideOutsideOfPackage("synod.node.peer.akka..")
@@ -430,10 +430,10 @@ class ArchitectureTest {
 
   /** A request that bypassed the entrance would skip its admission checks. */
   @ArchTest
-  static final ArchRule theGatewayHasOneEntrance =
+  static final ArchRule onlyTheRequestServiceReachesTheGateway =
       noClasses()
           .that()
-          .doNotHaveFullyQualifiedName("synod.node.request.Requests")
+          .doNotHaveFullyQualifiedName("synod.node.request.RequestService")
           .should()
           .accessTargetWhere(
               DescribedPredicate.<JavaAccess<?>>describe(

@@ -19,12 +19,12 @@ import synod.model.request.Outcome;
 import synod.node.health.ClusterHealth;
 import synod.node.health.NodeMonitor;
 import synod.node.message.MembersMessage;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 
 /**
  * Answers the Java client's queries about the cluster itself, which need no quorum. Thread-safe.
  */
-final class ClusterQueries implements Requests.ClusterAnswers {
+final class ClusterQueries implements RequestService.ClusterAnswers {
   /** Longer than the one second for which a poll waits for the other nodes. */
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
 

@@ -17,7 +17,7 @@ import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.request.RequestLog;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.runtime.ReaderThreads;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
@@ -63,7 +63,7 @@ public final class LocalWorker implements Worker {
   private void execute(
       Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     NodeApi nodeApi = replica.api();
-    Requests requests = nodeApi.requests();
+    RequestService requests = nodeApi.requests();
     Optional<Outcome> tooShort = requests.refusalOfTtl(operation);
     if (tooShort.isPresent()) {
       whenDone.accept(tooShort.get());

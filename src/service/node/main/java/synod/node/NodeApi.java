@@ -3,7 +3,7 @@ package synod.node;
 import synod.node.admin.NodeAdmin;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeMonitor;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.store.ReadViews;
 
 /**
@@ -17,7 +17,7 @@ import synod.store.ReadViews;
  */
 public record NodeApi(
     NodeConfig config,
-    Requests requests,
+    RequestService requests,
     ReadViews views,
     NodeMonitor monitor,
     NodeAdmin admin,

@@ -35,7 +35,7 @@ import synod.node.peer.Peers;
 import synod.node.peer.RelayActor;
 import synod.node.peer.akka.AkkaTransport;
 import synod.node.peer.channel.NodeLoops;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.role.ChaosActor;
 import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
@@ -80,7 +80,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** The objects that the guardian creates for use by non-actor code. */
   record Started(
-      Requests requests,
+      RequestService requests,
       ActorRef<MembersMessage> membership,
       ActorRef<ChaosMessage> chaos,
       CompletionStage<Done> rolesEnded) {}
@@ -90,7 +90,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final LocalRoles roles;
   private final Peers peers;
   private final ActorRef<MembersMessage> membership;
-  private final Requests requests;
+  private final RequestService requests;
   private final ActorRef<ChaosMessage> chaos;
   private final Map<ActorRef<?>, Role> roleOf = new HashMap<>();
 

@@ -32,7 +32,7 @@ import synod.node.message.ProposerMessage;
 import synod.node.peer.akka.AkkaTransport;
 import synod.node.replica.LearnerPublishers;
 import synod.node.request.RequestInputs;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.role.AcceptorActor;
 import synod.node.role.GatewayActor;
 import synod.node.role.LearnerActor;
@@ -286,7 +286,7 @@ public final class NodeWiring {
   }
 
   public Behavior<HousekeepingActor.Message> housekeepingActor(
-      RoleEnvironment env, Requests requests) {
+      RoleEnvironment env, RequestService requests) {
     return HousekeepingActor.create(
         env, requests, exceedsQuota, monitor, learner.replica().fact(), report::fire);
   }
@@ -295,9 +295,9 @@ public final class NodeWiring {
     return remoting.clusterActor(local, akka, this::summary);
   }
 
-  /** See the constructor of {@link Requests} for the parameters. */
-  public Requests requests(
-      LongSupplier nanoClock, Executor readers, Requests.ClusterAnswers cluster) {
+  /** See the constructor of {@link RequestService} for the parameters. */
+  public RequestService requests(
+      LongSupplier nanoClock, Executor readers, RequestService.ClusterAnswers cluster) {
     RequestInputs inputs =
         new RequestInputs(
             config,
@@ -310,6 +310,6 @@ public final class NodeWiring {
             membership.limits().fact(),
             learner.replica().fact(),
             learner.size().fact());
-    return new Requests(inputs, confirmation, events, nanoClock, readers, cluster);
+    return new RequestService(inputs, confirmation, events, nanoClock, readers, cluster);
   }
 }

@@ -26,7 +26,7 @@ import synod.node.message.RoleMessage;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.replica.LearnerPublishers;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.role.life.RoleEnvironment;
 import synod.node.state.AcceptorStatus;
 import synod.node.state.AdmissionLimits;
@@ -127,7 +127,7 @@ public final class TestFacts {
   }
 
   /** Returns an entrance that has no reader threads and answers no queries about the cluster. */
-  public Requests requests() {
+  public RequestService requests() {
     return wiring.requests(
         System::nanoTime,
         Runnable::run,

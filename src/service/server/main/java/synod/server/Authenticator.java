@@ -15,7 +15,7 @@ import synod.model.internal.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeApi;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.security.AccessTokens;
 import synod.node.state.AccessKnowledge;
 
@@ -31,7 +31,7 @@ public final class Authenticator {
   private static final Duration TOKEN_KEY_TIMEOUT = Duration.ofSeconds(5);
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final Requests requests;
+  private final RequestService requests;
   private final Executor loop;
   private final Optional<AccessTokens> tokens;
   private final AccessKnowledge knowledge;
@@ -42,7 +42,7 @@ public final class Authenticator {
   /**
    * @param loop queues a task on the event loop
    */
-  public Authenticator(NodeApi nodeApi, Requests requests, Executor loop, AuditLog audit) {
+  public Authenticator(NodeApi nodeApi, RequestService requests, Executor loop, AuditLog audit) {
     this.requests = requests;
     this.loop = loop;
     this.audit = audit;

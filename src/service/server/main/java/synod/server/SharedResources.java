@@ -6,7 +6,7 @@ import synod.node.NodeApi;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.health.NotReady;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.runtime.ReaderThreads;
 import synod.paxos.Role;
 import synod.server.metrics.ClientTraffic;
@@ -28,7 +28,7 @@ import synod.server.metrics.ClientTraffic;
 public record SharedResources(
     NodeApi nodeApi,
     EventLoop loop,
-    Requests requests,
+    RequestService requests,
     Authenticator authenticator,
     Origins origins,
     MemoryPools pools,
@@ -41,7 +41,7 @@ public record SharedResources(
       NodeApi nodeApi, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
     NodeConfig config = nodeApi.config();
     MemoryPools pools = MemoryPools.of(loop, config.admission().heap(), nodeApi.monitor().limits());
-    Requests requests = nodeApi.requests().forClients(nodeApi.threads().loops(), loop);
+    RequestService requests = nodeApi.requests().forClients(nodeApi.threads().loops(), loop);
     ReaderThreads threads = nodeApi.threads().readers();
     return new SharedResources(
         nodeApi,

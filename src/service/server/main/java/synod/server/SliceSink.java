@@ -51,8 +51,8 @@ public interface SliceSink<T> {
 
   /**
    * Whether the response is sent although the node {@linkplain
-   * synod.node.request.Requests#whyNotServing serves no data}. That is true only for the backup
-   * with which an operator saves the data of a fenced or diverged node.
+   * synod.node.request.RequestService#whyNotServing serves no data}. That is true only for the
+   * backup with which an operator saves the data of a fenced or diverged node.
    */
   default boolean isSalvage() {
     return false;

@@ -20,7 +20,7 @@ import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeMonitor;
 import synod.node.message.LearnerMessage;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
@@ -93,7 +93,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private final Runnable report;
   private final TimerScheduler<Message> timers;
   private final ActorRef<LearnerMessage.ReplicaReport> reports;
-  private final Requests requests;
+  private final RequestService requests;
 
   private final SpaceMaintenance space;
 
@@ -118,7 +118,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
       RoleEnvironment env,
-      Requests requests,
+      RequestService requests,
       Publisher<Boolean> exceedsQuota,
       NodeMonitor monitor,
       Fact<ReplicaView> replica,
@@ -169,7 +169,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
    */
   public static Behavior<Message> create(
       RoleEnvironment env,
-      Requests requests,
+      RequestService requests,
       Publisher<Boolean> exceedsQuota,
       NodeMonitor monitor,
       Fact<ReplicaView> replica,

@@ -34,7 +34,7 @@ import synod.node.TestViews;
 import synod.node.config.HeapBudget;
 import synod.node.message.GatewayMessage;
 import synod.node.peer.Peers;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.role.life.RoleEnvironment;
 import synod.node.role.life.RoleInstance;
 import synod.node.runtime.LocalRoles;
@@ -66,7 +66,7 @@ class GatewayAvailabilityTest {
   private final LocalRoles roles = facts.wiring.localRoles(node);
   private final Queue<Runnable> readers = new ArrayDeque<>();
   private final TestInbox<GatewayMessage> self = TestInbox.create();
-  private final Requests requests = facts.requests();
+  private final RequestService requests = facts.requests();
   private final TestInbox<Done> leaving = TestInbox.create();
   private KvStateMachine machine;
   private BehaviorTestKit<GatewayMessage> gateway;

@@ -18,7 +18,7 @@ import synod.model.request.Outcome;
 import synod.node.NodeApi;
 import synod.node.TestCluster;
 import synod.node.config.FreePorts;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.paxos.Role;
 
 /**
@@ -47,7 +47,7 @@ class AccessKnowledgeIT {
   }
 
   private static Outcome readStale(TestCluster cluster, Duration timeout) {
-    Requests requests = cluster.node("n1").api().requests();
+    RequestService requests = cluster.node("n1").api().requests();
     Operation read = new Operation.StaleRead(new Query.Revisions(), 0);
     return requests.submitAsNode(read, null, timeout).toCompletableFuture().join();
   }

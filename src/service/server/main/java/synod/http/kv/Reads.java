@@ -18,7 +18,7 @@ import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeMonitor;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.node.state.NodeSummary;
 import synod.paxos.Role;
 import synod.server.EventLoop;
@@ -48,7 +48,7 @@ public final class Reads {
   private static final int COPIES_OF_A_PAGE = 6;
 
   private final EventLoop loop;
-  private final Requests requests;
+  private final RequestService requests;
   private final ViewReader reader;
   private final NodeMonitor monitor;
   private final MemoryBudget budget;

@@ -22,7 +22,7 @@ import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.request.Requests;
+import synod.node.request.RequestService;
 import synod.server.LastSliceSink;
 import synod.server.SharedResources;
 import synod.server.ViewReader;
@@ -36,7 +36,7 @@ public final class Writes {
   /** Covers a previous value, its encoding, and a copy of the encoding. */
   private static final int COPIES_OF_A_VALUE = 3;
 
-  private final Requests requests;
+  private final RequestService requests;
   private final ReadViews views;
   private final ViewReader reader;
 

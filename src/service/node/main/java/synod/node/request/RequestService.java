@@ -53,7 +53,7 @@ import synod.store.ReadViews;
  * which time this node has applied all permission changes that precede the data. Writes are
  * authorized again when they are applied: see {@link AccessControl}.
  */
-public final class Requests {
+public final class RequestService {
   private static final Query REVISIONS = new Query.Revisions();
 
   /** Answers the queries about the cluster itself, which do not reach the gateway. */
@@ -85,7 +85,7 @@ public final class Requests {
    *     caught up
    * @param readers reads previous values from the disk
    */
-  public Requests(
+  public RequestService(
       RequestInputs inputs,
       Publisher<ReadConfirmation> confirmation,
       NodeEvents events,
@@ -104,7 +104,7 @@ public final class Requests {
         new Admission(inputs));
   }
 
-  private Requests(
+  private RequestService(
       RequestInputs inputs,
       Publisher<ReadConfirmation> confirmation,
       NodeEvents events,
@@ -133,9 +133,9 @@ public final class Requests {
    *
    * @param clients runs a task on the clients' loop, and at once if it is called there
    */
-  public Requests forClients(NodeLoops loops, Executor clients) {
+  public RequestService forClients(NodeLoops loops, Executor clients) {
     RequestHandoff across = new RequestHandoff(loops, clients);
-    return new Requests(
+    return new RequestService(
         inputs, confirmation, events, nanoClock, readers, cluster, clients, across, admission);
   }
 
