@@ -118,12 +118,12 @@ class EmbeddingIT {
     try (SynodReplica node =
             SynodReplica.builder("n1")
                 .dataDirectory(data)
-                .member("n1", "127.0.0.1", ports.akka(), ports.http())
+                .member("n1", "127.0.0.1", ports.peer(), ports.client())
                 .serveClients(true)
                 .start();
         SynodClient store = node.client()) {
       assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
-      int port = Ports.free(1).get(0).akka();
+      int port = Ports.free(1).get(0).peer();
       String instance = "reports@127.0.0.1:" + port;
       Process worker =
           start(
@@ -132,7 +132,7 @@ class EmbeddingIT {
               SHORT_LIVED,
               "-Dport=" + port,
               "-Dakka.cluster.seed-nodes.0=akka://" + instance,
-              "-Dakka.coordination.lease.synod.nodes.0=127.0.0.1:" + ports.http(),
+              "-Dakka.coordination.lease.synod.nodes.0=127.0.0.1:" + ports.client(),
               "-cp",
               "target/classes:target/lib/*",
               "example.Reports");

@@ -65,8 +65,8 @@ class ForeignProjectsIT {
                   "-jar",
                   "target/boot-1.jar",
                   newData(),
-                  "" + ports.akka(),
-                  "" + ports.http()))
+                  "" + ports.peer(),
+                  "" + ports.client()))
           .contains(STORED, "# TYPE jvm_", "<title>");
     }
   }

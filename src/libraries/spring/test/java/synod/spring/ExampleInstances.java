@@ -57,7 +57,7 @@ final class ExampleInstances implements AutoCloseable {
     for (String member : NAMES) {
       Ports own = ports.get(NAMES.indexOf(member));
       command.add(
-          "--synod.replica.members.%s=127.0.0.1:%d:%d".formatted(member, own.akka(), own.http()));
+          "--synod.replica.members.%s=127.0.0.1:%d:%d".formatted(member, own.peer(), own.client()));
     }
     startedAt.put(name, text().length());
     processes.start(name, new ProcessBuilder(command).directory(project.toFile()), log);

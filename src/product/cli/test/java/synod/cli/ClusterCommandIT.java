@@ -139,7 +139,7 @@ class ClusterCommandIT {
     DirectoryLock lock = DirectoryLock.acquire(data);
     try (lock;
         ServerSocket listener = new ServerSocket()) {
-      listener.bind(new InetSocketAddress("127.0.0.1", ports.get(0).http()));
+      listener.bind(new InetSocketAddress("127.0.0.1", ports.get(0).client()));
       assertThat(run("start")).isOne();
       assertThat(err.toString()).contains(running);
       assertThat(LocalCluster.exists(cluster())).isFalse();

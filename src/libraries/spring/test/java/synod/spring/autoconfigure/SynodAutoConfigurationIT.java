@@ -249,7 +249,7 @@ class SynodAutoConfigurationIT {
     candidate
         .withPropertyValues(
             "synod.replica.name=a",
-            "synod.replica.members.a=127.0.0.1:" + ports.akka() + ":" + ports.http(),
+            "synod.replica.members.a=127.0.0.1:" + ports.peer() + ":" + ports.client(),
             "synod.replica.data-directory=" + data,
             "synod.replica.serve-clients=true",
             "synod.replica.settings.timing.drain-time=1 ms")
@@ -259,7 +259,7 @@ class SynodAutoConfigurationIT {
               AbstractLeaderEvent first = events.next();
               CompletableFuture<Boolean> ledToTheEnd = new CompletableFuture<>();
               candidate
-                  .withPropertyValues("synod.client.endpoints[0]=127.0.0.1:" + ports.http())
+                  .withPropertyValues("synod.client.endpoints[0]=127.0.0.1:" + ports.client())
                   .run(
                       leader -> {
                         assertThat(leader).doesNotHaveBean(SynodReplica.class);
@@ -378,7 +378,7 @@ class SynodAutoConfigurationIT {
   }
 
   private static String unreachable() {
-    return "synod.client.endpoints=127.0.0.1:" + Ports.free(1).get(0).http();
+    return "synod.client.endpoints=127.0.0.1:" + Ports.free(1).get(0).client();
   }
 
   @Test
@@ -391,7 +391,7 @@ class SynodAutoConfigurationIT {
         application
             .withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class))
             .withPropertyValues(
-                "synod.client.endpoints=127.0.0.1:" + ports.http(),
+                "synod.client.endpoints=127.0.0.1:" + ports.client(),
                 "synod.client.request-timeout=30s",
                 "synod.client.ssl-bundle=store",
                 bundle + "truststore.certificate=file:" + lab.ca(),
@@ -400,7 +400,7 @@ class SynodAutoConfigurationIT {
     application
         .withPropertyValues(
             "synod.replica.name=a",
-            "synod.replica.members.a=127.0.0.1:" + ports.akka() + ":" + ports.http(),
+            "synod.replica.members.a=127.0.0.1:" + ports.peer() + ":" + ports.client(),
             "synod.replica.data-directory=" + directory,
             "synod.replica.serve-clients=true",
             security + "tls.certificate=" + lab.certificate("a"),

@@ -549,6 +549,6 @@ public final class LocalCluster {
   private static String node(String name, String host, Ports ports) {
     String etcd = ports.etcd() == 0 ? "" : ", etcd-port = " + ports.etcd();
     return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
-        .formatted(name, host, ports.akka(), ports.http(), etcd);
+        .formatted(name, host, ports.peer(), ports.client(), etcd);
   }
 }

@@ -108,11 +108,11 @@ public final class NewClusterOptions implements AutoCloseable {
     List<Integer> peers = asked("--peer-port", peerPort);
     List<Integer> clients = asked("--client-port", clientPort);
     boolean mayBeUsual = !freePorts && claimUsualPorts();
-    peers = peers.isEmpty() ? usualOrFree(usual.akka(), mayBeUsual) : peers;
-    clients = clients.isEmpty() ? usualOrFree(usual.http(), mayBeUsual) : clients;
+    peers = peers.isEmpty() ? usualOrFree(usual.peer(), mayBeUsual) : peers;
+    clients = clients.isEmpty() ? usualOrFree(usual.client(), mayBeUsual) : clients;
     List<Integer> etcd = usualOrFree(usual.etcd(), mayBeUsual);
     boolean hasMoved =
-        etcd.get(0) != usual.etcd() || (clientPort == null && clients.get(0) != usual.http());
+        etcd.get(0) != usual.etcd() || (clientPort == null && clients.get(0) != usual.client());
     if (hasMoved && !freePorts) {
       warn.accept("usual ports are taken, so this cluster gets free ones, and keeps them");
       warn.accept(NOT_OURS);
@@ -162,7 +162,7 @@ public final class NewClusterOptions implements AutoCloseable {
   private boolean claimUsualPorts() {
     try {
       // The port just below the peer ports is the default of scripts/deploy.
-      claim.bind(new InetSocketAddress(LocalCluster.LOOPBACK, usual.akka() - 2));
+      claim.bind(new InetSocketAddress(LocalCluster.LOOPBACK, usual.peer() - 2));
       return true;
     } catch (IOException taken) {
       return false;
@@ -183,8 +183,8 @@ public final class NewClusterOptions implements AutoCloseable {
           "%s%d nodes, not %d%s, or list more nodes in its cluster.conf"
               .formatted(has, cluster.nodes().size(), nodes, advice));
     }
-    if (differs(peerPort, first.peerPort(), usual.akka())
-        || differs(clientPort, first.clientPort(), usual.http())) {
+    if (differs(peerPort, first.peerPort(), usual.peer())
+        || differs(clientPort, first.clientPort(), usual.client())) {
       throw new CommandFailedException(
           "%sthe peer ports from %d and the client ports from %d, and keeps them%s"
               .formatted(has, first.peerPort(), first.clientPort(), advice));

@@ -42,20 +42,21 @@ class NewClusterOptionsIT {
       assertThat(warnings).isEmpty();
 
       Ports other = second.choosePorts(warnings::add).get(0);
-      assertThat(List.of(other.akka(), other.http(), other.etcd()))
-          .doesNotContain(usual.akka(), usual.http(), usual.etcd());
+      assertThat(List.of(other.peer(), other.client(), other.etcd()))
+          .doesNotContain(usual.peer(), usual.client(), usual.etcd());
     }
   }
 
   @Test
   void aTakenPortIsReplacedWithAWarningUnlessItWasAskedFor() throws IOException {
-    try (ServerSocket taken = new ServerSocket(usual.http(), 1, InetAddress.getLoopbackAddress());
+    try (ServerSocket taken =
+            new ServerSocket(usual.client(), 1, InetAddress.getLoopbackAddress());
         NewClusterOptions unasked = options("");
         NewClusterOptions asked = options("--client-port " + taken.getLocalPort())) {
-      assertThat(unasked.choosePorts(warnings::add).get(0).http()).isNotEqualTo(usual.http());
+      assertThat(unasked.choosePorts(warnings::add).get(0).client()).isNotEqualTo(usual.client());
       assertThat(warnings).last().asString().contains("README", "belong to something else");
       assertThatThrownBy(() -> asked.choosePorts(warnings::add))
-          .hasMessageContaining("--client-port: port " + usual.http() + " can't be used");
+          .hasMessageContaining("--client-port: port " + usual.client() + " can't be used");
     }
   }
 
@@ -63,7 +64,7 @@ class NewClusterOptionsIT {
   void optionsThatAnExistingClusterContradictsAreRefused(@TempDir Path directory) {
     LocalCluster cluster = LocalCluster.create(directory, List.of(usual), "", NodeLauncher.REAL);
 
-    options("--client-port " + usual.http()).requireMatch(cluster);
+    options("--client-port " + usual.client()).requireMatch(cluster);
     for (String line : List.of("--free-ports", "--client-port 1", "--peer-port 1")) {
       assertThatThrownBy(() -> options(line).requireMatch(cluster))
           .hasMessageContaining("and keeps them");

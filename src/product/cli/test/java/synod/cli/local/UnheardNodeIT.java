@@ -85,7 +85,7 @@ class UnheardNodeIT {
           quorum { phase1 = majority, phase2 = majority }
         }
         """
-            .formatted(leaders.akka(), leaders.http(), others.akka(), others.http()));
+            .formatted(leaders.peer(), leaders.client(), others.peer(), others.client()));
     Config config =
         ConfigFactory.parseString(
                 """
@@ -100,7 +100,7 @@ class UnheardNodeIT {
   }
 
   private HttpResponse<String> ready(Ports of) {
-    URI uri = URI.create("http://127.0.0.1:" + of.http() + "/health/ready");
+    URI uri = URI.create("http://127.0.0.1:" + of.client() + "/health/ready");
     try {
       return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     } catch (IOException | InterruptedException e) {

@@ -55,8 +55,8 @@ class EtcdClusterIT {
   private final Ports b = ports.get(1);
 
   private EtcdSettings settings(String name, Ports ports, String... more) {
-    String clients = "http://127.0.0.1:" + ports.http();
-    String peers = "http://127.0.0.1:" + ports.akka();
+    String clients = "http://127.0.0.1:" + ports.client();
+    String peers = "http://127.0.0.1:" + ports.peer();
     List<String> flags =
         List.of(
             "--name=" + name,
@@ -109,7 +109,7 @@ class EtcdClusterIT {
 
   private String post(String path, String body) throws Exception {
     return WEB.send(
-            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + a.http() + path))
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + a.client() + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build(),
             HttpResponse.BodyHandlers.ofString())
@@ -149,7 +149,7 @@ class EtcdClusterIT {
   void aMemberWithoutDataIsNotForcedOutOfItsCluster() {
     String both =
         "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
-            .formatted(a.akka(), b.akka());
+            .formatted(a.peer(), b.peer());
     assertForcingIsRefused(both);
     assertForcingIsRefused("--initial-cluster-state=existing");
     assertThat(directory).isEmptyDirectory();
@@ -173,13 +173,13 @@ class EtcdClusterIT {
     InetAddress loopback = InetAddress.getByName("127.0.0.1");
     EtcdSettings settings = settings("a", a);
     NodeConfig node = ConfigReader.read(settings.config(), "a");
-    try (ServerSocket stranger = new ServerSocket(a.http(), 1, loopback)) {
+    try (ServerSocket stranger = new ServerSocket(a.client(), 1, loopback)) {
       assertThatThrownBy(settings::checkClientPorts)
           .hasMessageContaining(":" + stranger.getLocalPort() + ", from --listen-client-urls");
       // The client URLs may have other hosts than the peer URL, which is all that the node knows.
       Addresses.check(node, true);
     }
-    try (ServerSocket stranger = new ServerSocket(a.akka(), 1, loopback)) {
+    try (ServerSocket stranger = new ServerSocket(a.peer(), 1, loopback)) {
       assertThatThrownBy(() -> Addresses.check(node, true))
           .hasMessageContaining(":" + stranger.getLocalPort() + ", from --listen-peer-urls");
     }
@@ -188,7 +188,7 @@ class EtcdClusterIT {
   @Test
   void restoredDataNeedsAListOfMembers() throws Exception {
     Files.createDirectories(directory.resolve("a/_restored"));
-    String alone = "a=http://127.0.0.1:" + a.akka();
+    String alone = "a=http://127.0.0.1:" + a.peer();
     assertThatThrownBy(settings("a", a)::config).hasMessageEndingWith("--initial-cluster " + alone);
     settings("a", a, "--initial-cluster=" + alone).config();
   }
@@ -197,10 +197,10 @@ class EtcdClusterIT {
   void aForcedMemberContinuesAloneWithItsData() throws Exception {
     String both =
         "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
-            .formatted(a.akka(), b.akka());
+            .formatted(a.peer(), b.peer());
     String key = "{\"key\":\"aw==\"}";
     try (Synod first = start(settings("a", a))) {
-      ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.akka()));
+      ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.peer()));
       try (Synod second = start(settings("b", b, both, "--initial-cluster-state=existing"))) {
         awaitTwoVotes(first);
         awaitTwoVotes(second);
@@ -228,7 +228,7 @@ class EtcdClusterIT {
   @Test
   void anAddedMemberFindsItsClusterAndGetsItsVote() throws Exception {
     String[] flags = {
-      "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d".formatted(a.akka(), b.akka()),
+      "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d".formatted(a.peer(), b.peer()),
       "--initial-cluster-state=existing"
     };
     try (Synod first = start(settings("a", a))) {
@@ -236,7 +236,7 @@ class EtcdClusterIT {
         awaitState(stranger, MemberState.Kind.APPLYING, "etcdctl member add");
       }
 
-      ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.akka()));
+      ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.peer()));
       try (Synod second = start(settings("b", b, flags))) {
         awaitTwoVotes(first);
         awaitTwoVotes(second);
@@ -248,10 +248,10 @@ class EtcdClusterIT {
       }
       assertThat(ask("list", "{}"))
           .as("the list while b is stopped")
-          .contains("\"name\":\"b\"", "\"clientURLs\":[\"http://127.0.0.1:" + b.http());
+          .contains("\"name\":\"b\"", "\"clientURLs\":[\"http://127.0.0.1:" + b.client());
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       Main.commandLine(new Streams(InputStream.nullInputStream(), out, Streams.Format.RAW))
-          .execute("health", "--http", "127.0.0.1:" + a.http(), "--can-stop", "b");
+          .execute("health", "--http", "127.0.0.1:" + a.client(), "--can-stop", "b");
       assertThat(out.toString(UTF_8)).contains("b cannot be stopped now");
     }
     // From now on the initial-cluster flags are not needed.
@@ -288,7 +288,7 @@ class EtcdClusterIT {
     Ports c = ports.get(2);
     String all =
         "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d,c=http://127.0.0.1:%d"
-            .formatted(a.akka(), b.akka(), c.akka());
+            .formatted(a.peer(), b.peer(), c.peer());
     List<CompletableFuture<Synod>> members =
         Stream.of(settings("a", a, all), settings("b", b, all), settings("c", c, all))
             .map(each -> Background.supply(() -> start(each)))
@@ -353,7 +353,7 @@ class EtcdClusterIT {
             "a",
             a,
             "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
-                .formatted(a.akka(), b.akka()),
+                .formatted(a.peer(), b.peer()),
             "--initial-cluster-state=existing");
     Supplier<NodeConfig> node = () -> ConfigReader.read(settings.config(), "a");
     assertThat(node.get().joining().formsCluster()).as("without data").isFalse();
@@ -368,7 +368,7 @@ class EtcdClusterIT {
 
   @Test
   void restoredDataIsProtectedFromEtcdBeforeTheFirstStart() throws Exception {
-    EtcdSettings settings = settings("a", a, "--initial-cluster=a=http://127.0.0.1:" + a.akka());
+    EtcdSettings settings = settings("a", a, "--initial-cluster=a=http://127.0.0.1:" + a.peer());
     Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
     settings.data().restore(BackupFile.verify(backup), Revisions.KEEP);
     assertThatThrownBy(this::runEtcd).isInstanceOf(IOException.class);

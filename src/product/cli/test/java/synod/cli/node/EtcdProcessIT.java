@@ -104,8 +104,8 @@ class EtcdProcessIT {
                 "--name=" + name,
                 // As with etcd, missing parents are created.
                 "--data-dir=" + directory.resolve("missing").resolve(name),
-                "--listen-client-urls=http://127.0.0.1:" + ports.http(),
-                "--listen-peer-urls=http://127.0.0.1:" + ports.akka(),
+                "--listen-client-urls=http://127.0.0.1:" + ports.client(),
+                "--listen-peer-urls=http://127.0.0.1:" + ports.peer(),
                 "--initial-cluster=" + members)
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve(name + ".log").toFile());
@@ -124,7 +124,7 @@ class EtcdProcessIT {
 
   private static String post(Ports ports, String path, String body) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.http() + path))
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.client() + path))
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
     HttpResponse<String> response =
@@ -139,7 +139,7 @@ class EtcdProcessIT {
     List<Ports> ports = Ports.free(2);
     String members =
         "a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
-            .formatted(ports.get(0).akka(), ports.get(1).akka());
+            .formatted(ports.get(0).peer(), ports.get(1).peer());
     Process a = start("a", ports.get(0), members);
     Process b = start("b", ports.get(1), members);
     assertThat(List.of(receive(), receive()))

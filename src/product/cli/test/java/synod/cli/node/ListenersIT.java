@@ -33,8 +33,8 @@ import synod.testsupport.GrpcProbe;
 class ListenersIT {
   private static final List<Ports> PORTS = Ports.free(2);
   private static final int GRPC = PORTS.get(0).etcd();
-  private static final int HTTP = PORTS.get(0).http();
-  private static final int METRICS = PORTS.get(1).http();
+  private static final int HTTP = PORTS.get(0).client();
+  private static final int METRICS = PORTS.get(1).client();
 
   private static Synod node;
 
@@ -43,7 +43,7 @@ class ListenersIT {
     List<String> flags =
         List.of(
             "--data-dir=" + directory,
-            "--listen-peer-urls=http://127.0.0.1:" + PORTS.get(0).akka(),
+            "--listen-peer-urls=http://127.0.0.1:" + PORTS.get(0).peer(),
             "--listen-client-urls=http://127.0.0.1:" + GRPC,
             "--listen-client-http-urls=http://127.0.0.1:" + HTTP,
             "--listen-metrics-urls=http://127.0.0.1:" + METRICS);

@@ -65,7 +65,7 @@ class NodeCommandIT {
 
   @Test
   void aPortInUseIsNamedWithItsSetting() throws IOException {
-    try (ServerSocket stranger = new ServerSocket(ports.http(), 1, loopback())) {
+    try (ServerSocket stranger = new ServerSocket(ports.client(), 1, loopback())) {
       assertThat(run("n1")).isEqualTo(1);
       assertThat(err.toString().lines())
           .singleElement()
@@ -74,7 +74,7 @@ class NodeCommandIT {
           .contains("client-port");
     }
     err.getBuffer().setLength(0);
-    try (ServerSocket stranger = new ServerSocket(ports.akka(), 1, loopback())) {
+    try (ServerSocket stranger = new ServerSocket(ports.peer(), 1, loopback())) {
       assertThat(run("n1")).isEqualTo(1);
       assertThat(err.toString())
           .contains("n1 can't listen on 127.0.0.1:" + stranger.getLocalPort())

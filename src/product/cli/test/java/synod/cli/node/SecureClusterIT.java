@@ -126,8 +126,8 @@ class SecureClusterIT {
           "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }\n"
               .formatted(
                   i,
-                  ports.get(i - 1).akka(),
-                  ports.get(i - 1).http(),
+                  ports.get(i - 1).peer(),
+                  ports.get(i - 1).client(),
                   i == 1 ? "acceptor, proposer, learner, gateway" : "learner, gateway"));
     }
     return text

@@ -118,7 +118,7 @@ final class ComparedServer implements AutoCloseable {
 
     Ports ports = Ports.free(1).get(0);
     url = "http://127.0.0.1:" + ports.etcd();
-    String peer = "http://127.0.0.1:" + ports.akka();
+    String peer = "http://127.0.0.1:" + ports.peer();
     List<String> command = new ArrayList<>(program);
     command.addAll(
         List.of(

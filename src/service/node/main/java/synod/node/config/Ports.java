@@ -6,14 +6,14 @@ import java.util.stream.IntStream;
 /**
  * The ports of a node in a local cluster.
  *
- * @param akka the peer port
- * @param http the client port
+ * @param peer the peer port
+ * @param client the client port
  * @param etcd the port for etcd clients; 0 for the default
  */
-public record Ports(int akka, int http, int etcd) {
+public record Ports(int peer, int client, int etcd) {
   /** Uses the default port for etcd clients. */
-  public Ports(int akka, int http) {
-    this(akka, http, 0);
+  public Ports(int peer, int client) {
+    this(peer, client, 0);
   }
 
   /** Returns ports that are currently free on this machine. */

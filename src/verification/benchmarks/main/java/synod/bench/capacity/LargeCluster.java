@@ -52,8 +52,8 @@ final class LargeCluster implements AutoCloseable {
     for (Ports free : Ports.free(plan.members())) {
       String member = name + ".m" + (ports.size() + 1);
       if (!notes.has(member + ".client-port")) {
-        notes.set(member + ".peer-port", free.akka());
-        notes.set(member + ".client-port", free.http());
+        notes.set(member + ".peer-port", free.peer());
+        notes.set(member + ".client-port", free.client());
       }
       ports.add(
           new Ports(

@@ -131,7 +131,7 @@ public final class Lab implements AutoCloseable {
   private Member member(String name, Ports ports) {
     Member.EtcdPort etcd = new Member.EtcdPort(ports.etcd(), true);
     return new Member(
-        name, machines.host(name), ports.akka(), ports.http(), etcd, EnumSet.allOf(Role.class));
+        name, machines.host(name), ports.peer(), ports.client(), etcd, EnumSet.allOf(Role.class));
   }
 
   private void list(List<Member> members) {
