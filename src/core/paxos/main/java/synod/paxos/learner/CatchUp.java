@@ -362,7 +362,7 @@ final class CatchUp {
     uselessAnswers = 0;
     effects.add(
         new Effect.Publish(
-            new ProtocolEvent.SnapshotFetched(snapshot.slot(), snapshot.bytes(), kept, peer)));
+            new ProtocolEvent.SnapshotFetchStarted(snapshot.slot(), snapshot.bytes(), kept, peer)));
     effects.addAll(transfer.advance(now));
   }
 
@@ -419,7 +419,8 @@ final class CatchUp {
     SnapshotTransfer dropped = transfer();
     effects.add(
         new Effect.Publish(
-            new ProtocolEvent.SnapshotDropped(dropped.snapshot().slot(), dropped.peer(), reason)));
+            new ProtocolEvent.SnapshotFetchAborted(
+                dropped.snapshot().slot(), dropped.peer(), reason)));
     state = new Idle();
   }
 }

@@ -158,13 +158,13 @@ final class EventJson {
     } else if (event instanceof ProtocolEvent.SnapshotTaken taken) {
       json.put("snapshotSlot", taken.slot()).put("bytes", taken.bytes());
       return "snapshot-taken";
-    } else if (event instanceof ProtocolEvent.SnapshotFetched fetched) {
-      json.put("snapshotSlot", fetched.slot()).put("bytes", fetched.bytes());
-      json.put("kept", fetched.kept()).put("peer", fetched.peer());
+    } else if (event instanceof ProtocolEvent.SnapshotFetchStarted started) {
+      json.put("snapshotSlot", started.slot()).put("bytes", started.bytes());
+      json.put("kept", started.kept()).put("peer", started.peer());
       return "snapshot-fetched";
-    } else if (event instanceof ProtocolEvent.SnapshotDropped dropped) {
-      json.put("snapshotSlot", dropped.slot()).put("peer", dropped.peer());
-      json.put("reason", shown(dropped.reason()));
+    } else if (event instanceof ProtocolEvent.SnapshotFetchAborted aborted) {
+      json.put("snapshotSlot", aborted.slot()).put("peer", aborted.peer());
+      json.put("reason", shown(aborted.reason()));
       return "snapshot-dropped";
     } else if (event instanceof ProtocolEvent.SnapshotInstalled installed) {
       json.put("snapshotSlot", installed.slot());
