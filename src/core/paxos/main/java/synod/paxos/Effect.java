@@ -100,7 +100,7 @@ public sealed interface Effect {
    * the current incarnation of the learner, unless the installation {@linkplain
    * synod.paxos.learner.FetchingLearner#snapshotFailed fails}.
    */
-  record InstallSnapshot(Snapshot snapshot) implements Effect {}
+  record VerifySnapshot(Snapshot snapshot) implements Effect {}
 
   /**
    * Reports an event to observers (log, metrics, tests). The protocol does not depend on these

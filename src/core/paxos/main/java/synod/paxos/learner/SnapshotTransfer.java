@@ -110,7 +110,7 @@ final class SnapshotTransfer {
     if (kept == snapshot.bytes()) {
       if (!installing) {
         installing = true;
-        effects.add(new Effect.InstallSnapshot(snapshot));
+        effects.add(new Effect.VerifySnapshot(snapshot));
       }
       return effects;
     }
