@@ -374,7 +374,7 @@ class ArchitectureTest {
           entry("ProposerStatus|ProposerLoad", "ProposerActor"),
           entry("GatewayLoad", "GatewayActor"),
           entry(
-              "LearnerStatus|LogPosition|ReplicaView|ReplicaSize|LogTime|AccessControl",
+              "LearnerStatus|AppliedLogStatus|ReplicaStats|ReplicaSize|LogTime|AccessControl",
               "LearnerPublishers"),
           entry("LearnerPublishers", "LearnerActor|LearnerReplica|LearnerFacts"),
           entry("RoleStatus", "LocalRoles|RoleRestartState"),

@@ -42,10 +42,10 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.state.AcceptorStatus;
 import synod.node.state.AccessKnowledge;
+import synod.node.state.AppliedLogStatus;
 import synod.node.state.DiskStatus;
 import synod.node.state.FactWaiters;
 import synod.node.state.GatewayLoad;
-import synod.node.state.LogPosition;
 import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ProposerStatus;
@@ -182,9 +182,9 @@ public final class NodeWiring {
         learner.status(),
         status -> List.of(status.leader(), status.isLeaderHeard()),
         this::announceSummary);
-    onChange(learner.position(), position -> position.reached().number(), report::fire);
-    onChange(learner.position(), position -> position.leaderHistory() == null, report::fire);
-    onChange(learner.position(), LogPosition::damage, report::fire);
+    onChange(learner.logStatus(), logStatus -> logStatus.reached().number(), report::fire);
+    onChange(learner.logStatus(), logStatus -> logStatus.leaderHistory() == null, report::fire);
+    onChange(learner.logStatus(), AppliedLogStatus::damage, report::fire);
     onChange(storageDamage, damage -> damage, report::fire);
     onChange(exceedsQuota, exceeds -> exceeds, report::fire);
     onChange(akka, status -> status.map(AkkaStatus::condition), report::fire);
@@ -282,7 +282,7 @@ public final class NodeWiring {
 
   Behavior<MembersMessage> membershipActor(RoleEnvironment env, Membership core) {
     return MembershipActor.create(
-        env, core, membership, learner.position().fact(), monitor, report);
+        env, core, membership, learner.logStatus().fact(), monitor, report);
   }
 
   public Behavior<HousekeepingActor.Message> housekeepingActor(

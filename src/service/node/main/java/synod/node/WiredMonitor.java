@@ -25,7 +25,7 @@ import synod.node.state.LogTime;
 import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ReplicaSize;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
 import synod.storage.task.MaintenanceTask;
 
@@ -73,7 +73,7 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
   }
 
   @Override
-  public ReplicaView replica() {
+  public ReplicaStats replica() {
     return wiring.learner.replica().get();
   }
 
@@ -114,7 +114,7 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
 
   @Override
   public Optional<String> damage() {
-    return wiring.learner.position().get().damage().or(wiring.storageDamage::get);
+    return wiring.learner.logStatus().get().damage().or(wiring.storageDamage::get);
   }
 
   @Override

@@ -11,7 +11,7 @@ import synod.model.KeyChange;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 
 /** Tests that a cluster compacts its history automatically. */
 class HistoryClusterIT {
@@ -36,7 +36,7 @@ class HistoryClusterIT {
       for (String name : List.of("n1", "n2", "n3")) {
         TestCluster.await(
             () -> {
-              ReplicaView replica = cluster.replica(name);
+              ReplicaStats replica = cluster.replica(name);
               return cluster.status(name).revision() == 121
                   && 121 - replica.compacted() <= revisions
                   && replica.historyBytes() <= bytes

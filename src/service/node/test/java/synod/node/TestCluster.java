@@ -56,7 +56,7 @@ import synod.node.message.ChaosMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
 import synod.node.state.NodeSummary;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
 import synod.storage.DamagedData;
 import synod.storage.file.DurableFiles;
@@ -291,7 +291,7 @@ public final class TestCluster implements AutoCloseable {
     return running.get(name);
   }
 
-  ReplicaView replica(String name) {
+  ReplicaStats replica(String name) {
     return node(name).api().monitor().replica();
   }
 

@@ -8,7 +8,7 @@ import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.node.state.NodeCondition;
 import synod.node.state.NodeSummary;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.node.state.Trouble;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
@@ -23,7 +23,7 @@ public final class NodeConditions {
   public static NodeCondition of(NodeConfig config, NodeMonitor monitor, long wallMillis) {
     Instant now = Instant.ofEpochMilli(wallMillis);
     NodeSummary view = monitor.summary();
-    ReplicaView replica = monitor.replica();
+    ReplicaStats replica = monitor.replica();
     DiskUse disk = monitor.disk().use();
     AccessControl access = monitor.access().control();
     boolean knowsUsers =

@@ -23,7 +23,7 @@ import synod.node.state.NodeCondition;
 import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ReplicaSize;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
 import synod.storage.task.MaintenanceTask;
 
@@ -62,7 +62,7 @@ public interface NodeMonitor {
 
   // The roles' facts
 
-  ReplicaView replica();
+  ReplicaStats replica();
 
   ReplicaSize replicaSize();
 

@@ -27,7 +27,7 @@ import synod.node.runtime.NodeContext;
 import synod.node.state.Fact;
 import synod.node.state.NodeSummary;
 import synod.node.state.Publisher;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
 import synod.storage.task.MaintenanceTask;
 
@@ -121,7 +121,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       RequestService requests,
       Publisher<Boolean> exceedsQuota,
       NodeMonitor monitor,
-      Fact<ReplicaView> replica,
+      Fact<ReplicaStats> replica,
       Runnable report) {
     super(context);
     this.node = env.node();
@@ -172,7 +172,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       RequestService requests,
       Publisher<Boolean> exceedsQuota,
       NodeMonitor monitor,
-      Fact<ReplicaView> replica,
+      Fact<ReplicaStats> replica,
       Runnable report) {
     return Behaviors.setup(
         context ->
@@ -200,7 +200,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private Behavior<Message> onLook() {
     logHungRoles();
     roles.learner().send(new LearnerMessage.Scrub(SCRUB_STEPS));
-    ReplicaView replica = monitor.replica();
+    ReplicaStats replica = monitor.replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();
     space.followRetention(replica);

@@ -10,7 +10,7 @@ import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
 import synod.node.state.Publisher;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.storage.DataDirectory;
 import synod.storage.file.DiskUse;
 import synod.storage.rocksdb.StateStorage;
@@ -49,7 +49,7 @@ final class SpaceMaintenance {
    * Whether a change of the replica must be handled before the next periodic check, because it
    * crosses a threshold of the quota or leaves history to delete. Thread-safe.
    */
-  boolean isUrgent(ReplicaView before, ReplicaView after) {
+  boolean isUrgent(ReplicaStats before, ReplicaStats after) {
     NodeConfig.Limits limits = node.config().limits();
     long from = before.dataBytes();
     long to = after.dataBytes();
@@ -59,7 +59,7 @@ final class SpaceMaintenance {
   }
 
   /** Checks this node's quota. The node's reports then make all gateways refuse or accept puts. */
-  void checkQuota(ReplicaView replica) {
+  void checkQuota(ReplicaStats replica) {
     exceedsQuota.publishIfChanged(
         node.config().limits().isOverQuota(replica.dataBytes(), exceedsQuota.get()));
   }
@@ -69,7 +69,7 @@ final class SpaceMaintenance {
    *
    * @return whether a step was due; if so, the next snapshot needs a new log entry
    */
-  boolean reclaimIfDue(ReplicaView replica) {
+  boolean reclaimIfDue(ReplicaStats replica) {
     DiskUse use = monitor.disk().use();
     long snapshotBytes = use.usedBytes().getOrDefault(DataDirectory.CHECKPOINTS, 0L);
     long bytes = replica.dataBytes() + replica.resultBytes();
@@ -86,7 +86,7 @@ final class SpaceMaintenance {
   }
 
   /** Advances the compaction schedule, which every node tracks. */
-  void followRetention(ReplicaView replica) {
+  void followRetention(ReplicaStats replica) {
     boolean isIndexFull =
         monitor.admission().heaps().isIndexFull(monitor.replicaSize().indexBytes());
     compactionDue =
@@ -95,7 +95,7 @@ final class SpaceMaintenance {
   }
 
   /** Returns a compaction command if the history is too long or space is needed. */
-  Optional<Command> compaction(ReplicaView replica) {
+  Optional<Command> compaction(ReplicaStats replica) {
     if (compactionDue > replica.compacted()) {
       return Optional.of(new Command.Compact(compactionDue));
     }
@@ -116,7 +116,7 @@ final class SpaceMaintenance {
   }
 
   /** Returns a command that deletes more compacted changes and obsolete results, if any remain. */
-  Optional<Command> sweep(ReplicaView replica) {
+  Optional<Command> sweep(ReplicaStats replica) {
     return replica.needsCleanup() ? Optional.of(new Command.Tick()) : Optional.empty();
   }
 

@@ -5,7 +5,7 @@ import synod.node.health.NodeEvent;
 import synod.node.runtime.NodeContext;
 import synod.node.state.LearnerStatus;
 import synod.node.state.ReplicaSize;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.paxos.learner.FetchingLearner;
 import synod.store.Epoch;
 import synod.store.KvStateMachine;
@@ -56,17 +56,17 @@ final class LearnerFacts {
 
   /** Records that every slot before an epoch has been applied durably. */
   void reached(Epoch epoch) {
-    published.position().update(position -> position.reaching(epoch));
+    published.logStatus().update(logStatus -> logStatus.reaching(epoch));
   }
 
   /** Publishes the leader history of the applied log. */
   void applied(LeaderHistory history) {
-    published.position().update(position -> position.withLeaderHistory(history));
+    published.logStatus().update(logStatus -> logStatus.withLeaderHistory(history));
   }
 
   /** Records why the replica must not serve. */
   void damaged(String reason) {
-    published.position().update(position -> position.withDamage(reason));
+    published.logStatus().update(logStatus -> logStatus.withDamage(reason));
   }
 
   private void showReplica(KvStateMachine machine) {
@@ -74,12 +74,12 @@ final class LearnerFacts {
         .size()
         .publishIfChanged(
             new ReplicaSize(machine.keyCount(), machine.leaseCount(), machine.indexBytes()));
-    ReplicaView seen = published.replica().get();
+    ReplicaStats seen = published.replica().get();
     Set<String> differing = machine.agreement().differing();
     published
         .replica()
         .publishIfChanged(
-            new ReplicaView(
+            new ReplicaStats(
                 node.formatVersion(),
                 machine.version(),
                 machine.compacted(),

@@ -3,12 +3,12 @@ package synod.node.replica;
 import io.prometheus.metrics.core.metrics.Histogram;
 import synod.model.internal.AccessControl;
 import synod.node.metrics.Instruments;
+import synod.node.state.AppliedLogStatus;
 import synod.node.state.LearnerStatus;
-import synod.node.state.LogPosition;
 import synod.node.state.LogTime;
 import synod.node.state.Publisher;
 import synod.node.state.ReplicaSize;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.store.Epoch;
 import synod.store.StoredPosition;
 import synod.store.backend.OrderedStore;
@@ -21,8 +21,8 @@ import synod.store.backend.OrderedStore;
  */
 public record LearnerPublishers(
     Publisher<LearnerStatus> status,
-    Publisher<LogPosition> position,
-    Publisher<ReplicaView> replica,
+    Publisher<AppliedLogStatus> logStatus,
+    Publisher<ReplicaStats> replica,
     Publisher<ReplicaSize> size,
     Publisher<LogTime> logTime,
     Publisher<AccessControl> users,
@@ -31,8 +31,8 @@ public record LearnerPublishers(
   public LearnerPublishers() {
     this(
         new Publisher<>(LearnerStatus.stored(0)),
-        new Publisher<>(LogPosition.INITIAL),
-        new Publisher<>(ReplicaView.INITIAL),
+        new Publisher<>(AppliedLogStatus.INITIAL),
+        new Publisher<>(ReplicaStats.INITIAL),
         new Publisher<>(ReplicaSize.NONE),
         new Publisher<>(LogTime.INITIAL),
         new Publisher<>(AccessControl.NONE),
@@ -48,7 +48,7 @@ public record LearnerPublishers(
     Epoch epoch = Epoch.load(state);
     if (epoch.number() > 0) {
       state.flush();
-      position.update(before -> before.reaching(epoch));
+      logStatus.update(before -> before.reaching(epoch));
     }
     // Response headers and watches need the revision even before the learner has started.
     status.publish(LearnerStatus.stored(StoredPosition.read(state).revision()));

@@ -9,7 +9,7 @@ import synod.node.state.AdmissionLimits;
 import synod.node.state.Fact;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaSize;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.node.state.RequestQueue;
 import synod.node.state.RoleStatus;
 import synod.paxos.Role;
@@ -31,5 +31,5 @@ public record RequestInputs(
     Fact<Map<Role, RoleStatus>> roles,
     AccessKnowledge access,
     Fact<AdmissionLimits> limits,
-    Fact<ReplicaView> replica,
+    Fact<ReplicaStats> replica,
     Fact<ReplicaSize> size) {}

@@ -13,7 +13,7 @@ import synod.node.config.NodeConfig;
  * @param whyNoPuts the limit that causes puts to be refused, and how to raise it; empty if they are
  *     accepted
  * @param overQuota the nodes that exceed their disk quota. Puts are refused while there are any
- * @param resultLimit the {@link ReplicaView#resultBytes} above which sessions must acknowledge
+ * @param resultLimit the {@link ReplicaStats#resultBytes} above which sessions must acknowledge
  *     results sooner
  */
 public record AdmissionLimits(

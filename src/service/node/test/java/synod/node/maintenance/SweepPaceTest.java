@@ -16,7 +16,7 @@ import synod.model.request.Request;
 import synod.node.TestViews;
 import synod.node.message.GatewayMessage;
 import synod.node.role.SingleNode;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.node.state.RequestQueue;
 import synod.paxos.Ballot;
 import synod.storage.task.MaintenanceTask;
@@ -66,7 +66,7 @@ class SweepPaceTest {
     node.facts
         .learner
         .replica()
-        .publish(new ReplicaView(version, version, 1, 0, 0, false, 0, false, Set.of()));
+        .publish(new ReplicaStats(version, version, 1, 0, 0, false, 0, false, Set.of()));
     node.pass(HousekeepingActor.INTERVAL);
 
     assertThat(node.disk.failures().repeated()).isEmpty();
@@ -89,7 +89,7 @@ class SweepPaceTest {
     node.facts
         .learner
         .replica()
-        .publish(new ReplicaView(version, version, 1, 0, 0, true, 0, false, Set.of()));
+        .publish(new ReplicaStats(version, version, 1, 0, 0, true, 0, false, Set.of()));
     node.kit.spawn(
         node.facts.wiring.housekeepingActor(node.env, node.facts.requests()),
         DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));

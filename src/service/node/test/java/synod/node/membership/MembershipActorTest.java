@@ -37,7 +37,7 @@ class MembershipActorTest {
     ActorRef<MembersMessage> actor = node.kit.spawn(node.facts.membershipActor(node.env));
     TestProbe<PollResult> asker = node.kit.createTestProbe();
 
-    node.facts.learner.position().update(position -> position.reaching(next.toEpoch()));
+    node.facts.learner.logStatus().update(logStatus -> logStatus.reaching(next.toEpoch()));
     actor.tell(new MembersMessage.Poll(asker.getRef()));
 
     RoleProgress reported = asker.receiveMessage().reports().get("n1").progress();

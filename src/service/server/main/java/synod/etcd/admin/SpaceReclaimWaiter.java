@@ -10,7 +10,7 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.node.health.NodeMonitor;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.server.SharedResources;
 
 /**
@@ -83,7 +83,7 @@ final class SpaceReclaimWaiter {
   private CompletionStage<Void> awaitSweep(long compacted) {
     long now = System.nanoTime();
     ledAt = monitor.summary().leadership().isHeard() ? now : ledAt;
-    ReplicaView replica = monitor.replica();
+    ReplicaStats replica = monitor.replica();
     Duration leaderTimeout = resources.nodeApi().config().timing().requestTimeoutMax();
     if (replica.compacted() >= compacted && !replica.sweeping()) {
       awaitAlarms(now + Math.min(CLEARED_WITHIN.toNanos(), call.timeout().toNanos() / 4));
@@ -100,7 +100,7 @@ final class SpaceReclaimWaiter {
   }
 
   private void awaitAlarms(long until) {
-    ReplicaView replica = monitor.replica();
+    ReplicaStats replica = monitor.replica();
     if (monitor.admission().overQuota().isEmpty()
         || resources.nodeApi().config().limits().isOverQuota(replica.dataBytes(), true)
         || System.nanoTime() - until >= 0) {

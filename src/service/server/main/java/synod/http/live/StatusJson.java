@@ -18,7 +18,7 @@ import synod.node.health.NodeMonitor;
 import synod.node.health.NotReady;
 import synod.node.maintenance.CredentialRenewal;
 import synod.node.state.NodeSummary;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.node.state.RoleStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -219,7 +219,7 @@ public record StatusJson(
     NodeConfig config = nodeApi.config();
     long nowMillis = System.currentTimeMillis();
     NodeSummary view = monitor.summary();
-    ReplicaView replica = monitor.replica();
+    ReplicaStats replica = monitor.replica();
     Map<String, RoleJson> roles = new LinkedHashMap<>();
     for (Role role : Role.values()) {
       if (view.roles().containsKey(role)) {

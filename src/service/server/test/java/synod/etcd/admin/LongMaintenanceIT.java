@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.http.ServerFixture;
-import synod.node.state.ReplicaView;
+import synod.node.state.ReplicaStats;
 import synod.testsupport.Background;
 
 /** Maintenance calls at a node whose compacted history takes long to delete. */
@@ -37,7 +37,7 @@ class LongMaintenanceIT {
     node.facts
         .learner
         .replica()
-        .publish(new ReplicaView(1, 1, 0, 0, 0, isSweeping, 0, false, Set.of()));
+        .publish(new ReplicaStats(1, 1, 0, 0, 0, isSweeping, 0, false, Set.of()));
   }
 
   /** Starts a call, and returns when the node has begun to handle it. */

@@ -154,19 +154,19 @@ final class Host extends Computer {
 
   @Override
   public LeaderHistory leaderHistory() {
-    return isUp() ? node().position().leaderHistory() : null;
+    return isUp() ? node().logStatus().leaderHistory() : null;
   }
 
   @Override
   public long epoch() {
-    return isUp() ? node().position().reached().number() : epoch;
+    return isUp() ? node().logStatus().reached().number() : epoch;
   }
 
   /** Reports to the rules if the process has entered an epoch. */
   void noticeEpoch() {
     if (epoch() > epoch) {
       epoch = epoch();
-      sim.watch().entered(this, node().position().reached());
+      sim.watch().entered(this, node().logStatus().reached());
     }
   }
 

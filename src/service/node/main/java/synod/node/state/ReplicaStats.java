@@ -17,7 +17,7 @@ import synod.model.internal.FormatVersion;
  * @param hasObsoleteResults whether results that no retry can request remain to be deleted
  * @param differing nodes whose state differed from this replica's state at the last comparison
  */
-public record ReplicaView(
+public record ReplicaStats(
     int programVersion,
     int clusterVersion,
     long compacted,
@@ -28,8 +28,8 @@ public record ReplicaView(
     boolean hasObsoleteResults,
     Set<String> differing) {
   /** The view until the replica has been opened. */
-  public static final ReplicaView INITIAL =
-      new ReplicaView(
+  public static final ReplicaStats INITIAL =
+      new ReplicaStats(
           FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, 0, false, Set.of());
 
   /** Whether records remain that only further log entries delete. */

@@ -12,21 +12,24 @@ import synod.store.LeaderHistory;
  * @param leaderHistory that of the applied log; null until the learner has replayed the log once
  * @param damage why the learner's replica must not serve, if the learner has found a reason
  */
-public record LogPosition(
+public record AppliedLogStatus(
     Epoch reached, @Nullable LeaderHistory leaderHistory, Optional<String> damage) {
   /** The position until the node's storage has been opened. */
-  public static final LogPosition INITIAL = new LogPosition(Epoch.FIRST, null, Optional.empty());
+  public static final AppliedLogStatus INITIAL =
+      new AppliedLogStatus(Epoch.FIRST, null, Optional.empty());
 
   /** Returns the position in an epoch, unless a later one has been reached. */
-  public LogPosition reaching(Epoch epoch) {
-    return epoch.number() > reached.number() ? new LogPosition(epoch, leaderHistory, damage) : this;
+  public AppliedLogStatus reaching(Epoch epoch) {
+    return epoch.number() > reached.number()
+        ? new AppliedLogStatus(epoch, leaderHistory, damage)
+        : this;
   }
 
-  public LogPosition withLeaderHistory(LeaderHistory applied) {
-    return new LogPosition(reached, applied, damage);
+  public AppliedLogStatus withLeaderHistory(LeaderHistory applied) {
+    return new AppliedLogStatus(reached, applied, damage);
   }
 
-  public LogPosition withDamage(String reason) {
-    return new LogPosition(reached, leaderHistory, Optional.of(reason));
+  public AppliedLogStatus withDamage(String reason) {
+    return new AppliedLogStatus(reached, leaderHistory, Optional.of(reason));
   }
 }
