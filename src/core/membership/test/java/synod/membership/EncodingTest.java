@@ -22,8 +22,8 @@ import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.store.Epoch;
+import synod.store.InMemoryReplica;
 import synod.store.LeaderHistory;
-import synod.store.Replica;
 
 /** Tests the encodings of what a node sends to its peers, stores and writes to the log. */
 class EncodingTest {
@@ -77,7 +77,7 @@ class EncodingTest {
           null);
 
   private static LeaderHistory leaderHistory() {
-    Replica replica = new Replica();
+    InMemoryReplica replica = new InMemoryReplica();
     replica.client().put("a", "1");
     return replica.machine.leaderHistory().recent();
   }

@@ -2,7 +2,7 @@ package synod.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -29,8 +29,8 @@ import synod.store.log.SessionCommand;
 class AccessControlTest {
   private static final Principal ANN = new Principal("ann", 1);
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   private static AccessControl access(long revision, Grant... grants) {
     TreeMap<String, User> users = new TreeMap<>();
@@ -61,9 +61,9 @@ class AccessControlTest {
   @Test
   void aWriteCheckedEarlierIsNotAppliedOnceTheRightIsGone() {
     begin(all("a", "c"));
-    assertThat(by(ANN, Replica.put("b", "1"))).isInstanceOf(Result.Applied.class);
+    assertThat(by(ANN, InMemoryReplica.put("b", "1"))).isInstanceOf(Result.Applied.class);
     client.apply(new Command.SetAccess(access(2, all("a", "b"))));
-    assertThat(by(ANN, Replica.put("b", "2"))).isEqualTo(denied(Verdict.DENIED));
+    assertThat(by(ANN, InMemoryReplica.put("b", "2"))).isEqualTo(denied(Verdict.DENIED));
     assertThat(replica.get("b").value()).isEqualTo(bytes("1"));
   }
 
@@ -74,8 +74,10 @@ class AccessControlTest {
   void whileItIsEnabledNothingIsAppliedThatNobodyHasSent() {
     begin();
     assertThat(client.put("a", "1")).isEqualTo(denied(Verdict.NO_USER));
-    assertThat(by(Principal.NOBODY, Replica.put("a", "1"))).isEqualTo(denied(Verdict.NO_USER));
-    assertThat(by(Principal.NODE, Replica.put("a", "1"))).isInstanceOf(Result.Applied.class);
+    assertThat(by(Principal.NOBODY, InMemoryReplica.put("a", "1")))
+        .isEqualTo(denied(Verdict.NO_USER));
+    assertThat(by(Principal.NODE, InMemoryReplica.put("a", "1")))
+        .isInstanceOf(Result.Applied.class);
     assertThat(client.apply(new Command.KeepAlive())).isEqualTo(new Result.Done());
   }
 
@@ -86,15 +88,16 @@ class AccessControlTest {
   @Test
   void aNodesOwnSessionIsForThatNodeAlone() {
     begin(all("a", "c"));
-    SessionCommand far = Replica.sent(client.session, 9_000, 8_999, new Command.KeepAlive());
+    SessionCommand far =
+        InMemoryReplica.sent(client.session, 9_000, 8_999, new Command.KeepAlive());
     byte[] fromOther = CommandCodec.encode(7, "n2", List.of(far));
     assertThat(replica.apply(EntryCodec.encode(replica.time, List.of(fromOther))))
         .containsExactly(new Result.SessionExpired());
-    Command named = new Command.Authorized(ANN, true, Replica.put("a", "1"));
-    assertThat(replica.applyOne(Replica.sent(client.session, 9_000, 8_999, named)))
+    Command named = new Command.Authorized(ANN, true, InMemoryReplica.put("a", "1"));
+    assertThat(replica.applyOne(InMemoryReplica.sent(client.session, 9_000, 8_999, named)))
         .isEqualTo(new Result.SessionExpired());
     replica.restart();
-    assertThat(by(ANN, Replica.put("a", "2"))).isInstanceOf(Result.Applied.class);
+    assertThat(by(ANN, InMemoryReplica.put("a", "2"))).isInstanceOf(Result.Applied.class);
   }
 
   @Test
@@ -108,24 +111,25 @@ class AccessControlTest {
     Principal bob = new Principal("bob", 1);
     for (Command command : List.of(new Command.KeepAlive(), new Command.CloseSession())) {
       assertThat(in(session, 9, bob, command)).isEqualTo(new Result.SessionExpired());
-      assertThat(replica.applyOne(Replica.sent(session, 9, 8, command)))
+      assertThat(replica.applyOne(InMemoryReplica.sent(session, 9, 8, command)))
           .isEqualTo(new Result.SessionExpired());
     }
-    assertThat(in(session, 1, ANN, Replica.put("a", "1"))).isInstanceOf(Result.Applied.class);
+    assertThat(in(session, 1, ANN, InMemoryReplica.put("a", "1")))
+        .isInstanceOf(Result.Applied.class);
     assertThat(in(session, 2, Principal.NODE, new Command.CloseSession()))
         .isEqualTo(new Result.Done());
   }
 
   private Result in(SessionId session, long sequence, Principal who, Command command) {
     Command by = new Command.Authorized(who, true, command);
-    return replica.applyOne(Replica.sent(session, sequence, sequence - 1, by));
+    return replica.applyOne(InMemoryReplica.sent(session, sequence, sequence - 1, by));
   }
 
   @Test
   void whoeverHasTheNameOfAFormerUserIsSomebodyElse() {
     begin(all("a", "c"));
     Principal former = new Principal("ann", 0);
-    assertThat(by(former, Replica.put("a", "1"))).isEqualTo(denied(Verdict.OUTDATED));
+    assertThat(by(former, InMemoryReplica.put("a", "1"))).isEqualTo(denied(Verdict.OUTDATED));
   }
 
   @Test
@@ -197,7 +201,7 @@ class AccessControlTest {
       assertThat(by(ANN, renew)).isEqualTo(denied(Verdict.DENIED));
       assertThat(by(ANN, putWithLease("a-more"))).isEqualTo(denied(Verdict.DENIED));
       assertThat(by(ANN, new Command.RevokeLease(7))).isEqualTo(denied(Verdict.DENIED));
-      by(Principal.NODE, Replica.put(foreign, "detached"));
+      by(Principal.NODE, InMemoryReplica.put(foreign, "detached"));
     }
   }
 

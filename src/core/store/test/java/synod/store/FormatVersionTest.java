@@ -14,8 +14,8 @@ class FormatVersionTest {
   /** A format version that exists only in tests. */
   private static final int NEXT = FormatVersion.LATEST + 1;
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @Test
   void aNewStoreHasEveryFeature() {
@@ -30,8 +30,10 @@ class FormatVersionTest {
   void aRaiseThatWasCheckedInAnEarlierEpochHasNoEffectEvenOnAnOldReplica() {
     SessionCommand change =
         new SessionCommand(1, null, 0, 0, new Command.Configure(0, new byte[1]));
-    SessionCommand raise = Replica.sent(client.session, 1, 0, new Command.RaiseVersion(NEXT, 0));
-    SessionCommand later = Replica.sent(client.session, 2, 0, new Command.RaiseVersion(NEXT, 0));
+    SessionCommand raise =
+        InMemoryReplica.sent(client.session, 1, 0, new Command.RaiseVersion(NEXT, 0));
+    SessionCommand later =
+        InMemoryReplica.sent(client.session, 2, 0, new Command.RaiseVersion(NEXT, 0));
 
     assertThat(replica.apply(change, raise)).endsWith(new Result.ConditionFailed(0));
     assertThat(replica.apply(later)).containsExactly(new Result.ConditionFailed(1));
@@ -49,8 +51,9 @@ class FormatVersionTest {
 
   @Test
   void aReplicaStopsAtAVersionThatItDoesNotKnowAndLeavesItsStoreAsItWas() {
-    SessionCommand raise = Replica.sent(client.session, 1, 0, new Command.RaiseVersion(NEXT, 0));
-    byte[] entry = Replica.entry(1_000_000, raise);
+    SessionCommand raise =
+        InMemoryReplica.sent(client.session, 1, 0, new Command.RaiseVersion(NEXT, 0));
+    byte[] entry = InMemoryReplica.entry(1_000_000, raise);
     assertThatThrownBy(() -> replica.apply(entry))
         .isInstanceOf(CodecException.class)
         .hasMessage(

@@ -2,7 +2,7 @@ package synod.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.opening;
+import static synod.store.InMemoryReplica.opening;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,7 +51,7 @@ class KvStateMachinePropertiesTest {
   @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
   void theStateMachineDoesWhatTheModelSays(@ForAll("logs") List<Part> parts) {
     Script script = new Script(parts);
-    Replica replica = new Replica();
+    InMemoryReplica replica = new InMemoryReplica();
     for (int i = 0; i < script.entries.size(); i++) {
       assertResults(replica, List.of(script.entries.get(i)), script.expected.get(i));
     }
@@ -63,7 +63,7 @@ class KvStateMachinePropertiesTest {
   @Property
   void whatATransactionReadIsReadAgainUntilItIsCompacted(@ForAll("logs") List<Part> parts) {
     Script script = new Script(parts);
-    Replica replica = new Replica();
+    InMemoryReplica replica = new InMemoryReplica();
     replica.machine.apply(1, script.entries);
     for (Model.Seen seen : script.model.seen) {
       List<Query.Range> queries = TransactionAnalysis.reads(seen.transaction(), seen.outcome());
@@ -108,7 +108,7 @@ class KvStateMachinePropertiesTest {
       @ForAll("logs") List<Part> parts,
       @ForAll("selections") @Size(10) List<Selection> selections) {
     Script script = new Script(parts);
-    Replica replica = new Replica();
+    InMemoryReplica replica = new InMemoryReplica();
     replica.machine.apply(1, script.entries);
     for (long revision = -1; revision <= script.model.revision + 1; revision++) {
       for (Selection selection : selections) {
@@ -125,8 +125,8 @@ class KvStateMachinePropertiesTest {
   @Property
   void groupingIsInvisible(@ForAll("logs") List<Part> parts, @ForAll Random random) {
     Script script = new Script(parts);
-    Replica oneByOne = new Replica();
-    Replica grouped = new Replica();
+    InMemoryReplica oneByOne = new InMemoryReplica();
+    InMemoryReplica grouped = new InMemoryReplica();
     for (int from = 0; from < script.entries.size(); ) {
       int to = from + 1 + random.nextInt(script.entries.size() - from);
       for (int i = from; i < to; i++) {
@@ -144,9 +144,9 @@ class KvStateMachinePropertiesTest {
   @Property
   void restartsAndCrashesAreInvisible(@ForAll("logs") List<Part> parts, @ForAll Random random) {
     Script script = new Script(parts);
-    Replica steady = new Replica();
+    InMemoryReplica steady = new InMemoryReplica();
     steady.machine.apply(1, script.entries);
-    Replica crashing = new Replica();
+    InMemoryReplica crashing = new InMemoryReplica();
     int last = script.entries.size();
     while (crashing.machine.applied() < last) {
       int from = (int) crashing.machine.applied();
@@ -176,7 +176,7 @@ class KvStateMachinePropertiesTest {
   void aStoreThatIsOpenedAnewAfterFailedCommitsIsSound(
       @ForAll("logs") List<Part> parts, @ForAll Random random) {
     Script script = new Script(parts);
-    Replica steady = new Replica();
+    InMemoryReplica steady = new InMemoryReplica();
     steady.machine.apply(1, script.entries);
     MemoryStore flaky =
         new MemoryStore() {
@@ -224,8 +224,8 @@ class KvStateMachinePropertiesTest {
   @Property
   void retriesAreAnsweredTheSameAndChangeNothing(
       @ForAll("commandLists") @Size(max = 20) List<List<Command>> commands, @ForAll Random random) {
-    Replica once = new Replica();
-    Replica repeating = new Replica();
+    InMemoryReplica once = new InMemoryReplica();
+    InMemoryReplica repeating = new InMemoryReplica();
     SessionCommand[] openings = {opening(DAY), opening(DAY), opening(DAY)};
     once.apply(openings);
     repeating.apply(openings);
@@ -241,7 +241,7 @@ class KvStateMachinePropertiesTest {
         long sequence = ++sequences[session];
         long known = Math.max(0, sequence - 1 - random.nextInt(20));
         acknowledged.merge(id, known, Math::max);
-        fresh.add(Replica.sent(id, sequence, known, command));
+        fresh.add(InMemoryReplica.sent(id, sequence, known, command));
       }
       sent.addAll(fresh);
       results.addAll(once.apply(fresh.toArray(SessionCommand[]::new)));
@@ -272,7 +272,7 @@ class KvStateMachinePropertiesTest {
   void theSumIsThatOfTheRecordsWhereverTheWalkStands(
       @ForAll("logs") List<Part> parts, @ForAll Random random) {
     Script script = new Script(parts);
-    Replica replica = new Replica();
+    InMemoryReplica replica = new InMemoryReplica();
     for (int i = 0; i < script.entries.size(); i++) {
       replica.machine.apply(i + 1, List.of(script.entries.get(i)));
       assertThat(replica.machine.scrub(random.nextInt(300)).orElse(true)).isTrue();
@@ -285,7 +285,7 @@ class KvStateMachinePropertiesTest {
   void aRecordChangedByAnythingButTheLogIsFound(
       @ForAll("logs") List<Part> parts, @ForAll Random random) {
     Script script = new Script(parts);
-    Replica replica = new Replica();
+    InMemoryReplica replica = new InMemoryReplica();
     replica.machine.apply(1, script.entries);
     List<OrderedStore.Change> records = new ArrayList<>();
     for (byte space : StoreKeys.replicated()) {
@@ -306,7 +306,7 @@ class KvStateMachinePropertiesTest {
     assertThat(replica.isSound(200)).isFalse();
   }
 
-  private static void assertThatStateIs(Script script, Replica replica) {
+  private static void assertThatStateIs(Script script, InMemoryReplica replica) {
     Model model = script.model;
     assertThat(replica.machine.applied()).isEqualTo(model.slot);
     assertThat(replica.machine.revision()).isEqualTo(model.revision);
@@ -390,10 +390,10 @@ class KvStateMachinePropertiesTest {
    * attempts, because stored results omit them.
    */
   private static void assertResults(
-      Replica replica, List<byte[]> entries, List<AppliedCommand> expected) {
+      InMemoryReplica replica, List<byte[]> entries, List<AppliedCommand> expected) {
     long revision = replica.machine.revision();
     List<AppliedCommand> results =
-        Replica.applyWithPrevious(replica.machine, replica.views, entries);
+        InMemoryReplica.applyWithPrevious(replica.machine, replica.views, entries);
     assertThat(results).hasSameSizeAs(expected);
     for (int i = 0; i < results.size(); i++) {
       AppliedCommand result = results.get(i);

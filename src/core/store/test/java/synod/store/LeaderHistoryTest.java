@@ -110,9 +110,9 @@ class LeaderHistoryTest {
       @ForAll("logs") List<Integer> log, @ForAll @IntRange(min = 1, max = 5) int step) {
     List<byte[]> entries =
         log.stream().map(a -> a == 0 ? new byte[0] : EntryCodec.encode(0, a, List.of())).toList();
-    Replica steady = new Replica();
+    InMemoryReplica steady = new InMemoryReplica();
     entries.forEach(steady::apply);
-    Replica restarting = new Replica();
+    InMemoryReplica restarting = new InMemoryReplica();
     for (int i = 0; i < log.size(); i += step) {
       restarting.machine.apply(i + 1, entries.subList(i, Math.min(i + step, log.size())));
       restarting.restart();
@@ -126,18 +126,18 @@ class LeaderHistoryTest {
 
   @Example
   void onlyWritesOfClientsCount() {
-    Replica replica = new Replica();
+    InMemoryReplica replica = new InMemoryReplica();
     SessionId session = replica.open(60_000);
     assertThat(replica.machine.leaderHistory().lastWrite()).isZero();
-    replica.apply(Replica.sent(session, 1, 0, Replica.delete("k")));
+    replica.apply(InMemoryReplica.sent(session, 1, 0, InMemoryReplica.delete("k")));
     replica.apply(
-        Replica.sent(session, 2, 0, new Command.Tick()),
-        Replica.sent(session, 3, 0, new Command.Compact(1)),
-        Replica.sent(session, 4, 0, new Command.KeepAlive()),
+        InMemoryReplica.sent(session, 2, 0, new Command.Tick()),
+        InMemoryReplica.sent(session, 3, 0, new Command.Compact(1)),
+        InMemoryReplica.sent(session, 4, 0, new Command.KeepAlive()),
         new SessionCommand(0, null, 0, 0, new Command.Configure(0, new byte[1])));
     replica.restart();
     assertThat(replica.machine.leaderHistory().lastWrite()).isEqualTo(2);
-    replica.apply(Replica.sent(session, 6, 0, new Command.SetAccess(AccessControl.NONE)));
+    replica.apply(InMemoryReplica.sent(session, 6, 0, new Command.SetAccess(AccessControl.NONE)));
     assertThat(replica.machine.leaderHistory().lastWrite()).isEqualTo(4);
   }
 

@@ -1,7 +1,7 @@
 package synod.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -22,8 +22,8 @@ class LeasePermissionsTest {
   private static final long LEASE = 7;
 
   private int searches;
-  private final Replica replica =
-      new Replica(
+  private final InMemoryReplica replica =
+      new InMemoryReplica(
           new MemoryStore() {
             @Override
             public synchronized Cursor scan(byte[] from, byte[] to) {
@@ -31,7 +31,7 @@ class LeasePermissionsTest {
               return super.scan(from, to);
             }
           });
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica.Client client = replica.client();
 
   @Test
   void neitherAlternatingUsersNorMovingKeysRepeatASearchOfTheStore() {
@@ -44,7 +44,7 @@ class LeasePermissionsTest {
             new Command.Authorized(new Principal("bob", 1), false, renew),
             new Command.Authorized(Principal.NODE, false, attach("m")),
             new Command.Authorized(ANN, false, renew),
-            new Command.Authorized(Principal.NODE, false, Replica.put("m", "detached")));
+            new Command.Authorized(Principal.NODE, false, InMemoryReplica.put("m", "detached")));
     searches = 0;
 
     client.applyMany(100, i -> cycle.get(i % cycle.size()));
@@ -61,7 +61,7 @@ class LeasePermissionsTest {
         List.of(
             new Command.Authorized(ANN, false, attach("b")),
             new Command.Authorized(Principal.NODE, false, attach("m")),
-            new Command.Authorized(Principal.NODE, false, Replica.put("m", "detached")),
+            new Command.Authorized(Principal.NODE, false, InMemoryReplica.put("m", "detached")),
             new Command.SetAccess(access(2, "b")));
 
     List<Result> results = client.applyMany(8, i -> i % 2 == 0 ? changes.get(i / 2) : renew);

@@ -1,10 +1,10 @@
 package synod.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
-import static synod.store.Replica.entry;
-import static synod.store.Replica.put;
-import static synod.store.Replica.sent;
+import static synod.store.InMemoryReplica.bytes;
+import static synod.store.InMemoryReplica.entry;
+import static synod.store.InMemoryReplica.put;
+import static synod.store.InMemoryReplica.sent;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,8 +33,8 @@ class QuickEntriesTest {
   private int reads;
   private boolean isBacklogged;
 
-  private Replica replica() {
-    return new Replica(
+  private InMemoryReplica replica() {
+    return new InMemoryReplica(
         new MemoryStore() {
           @Override
           public synchronized byte[] get(byte[] key) {
@@ -61,7 +61,7 @@ class QuickEntriesTest {
       @ForAll("logs") List<Script.Part> parts, @ForAll @IntRange(min = 1, max = 3) int together) {
     // One command per entry, because few random entries consist only of quick commands.
     List<byte[]> log = withOneCommandPerEntry(new Script(parts).entries);
-    Replica replica = replica();
+    InMemoryReplica replica = replica();
     for (int from = 0; from < log.size(); from += together) {
       List<byte[]> entries = log.subList(from, Math.min(from + together, log.size()));
       if (from % 20 == 19) {
@@ -105,7 +105,7 @@ class QuickEntriesTest {
 
   @Test
   void putsAndTheUpdatesOfKubernetesAreQuickEvenAfterARestart() {
-    Replica replica = replica();
+    InMemoryReplica replica = replica();
     SessionId session = replica.open(60_000);
     replica.apply(sent(session, 1, 0, put("k", "1")));
     replica.restart();
@@ -136,7 +136,7 @@ class QuickEntriesTest {
 
   @Test
   void putsStayQuickAfterACompactionAndDeleteHistoryFasterThanTheyAddToIt() {
-    Replica replica = replica();
+    InMemoryReplica replica = replica();
     SessionId session = replica.open(60_000);
     int sequence = 0;
     while (++sequence <= 2_000) {
@@ -163,7 +163,7 @@ class QuickEntriesTest {
 
   @Test
   void largeEntriesRetriesAndABackloggedStoreAreNotQuick() {
-    Replica replica = replica();
+    InMemoryReplica replica = replica();
     SessionId session = replica.open(60_000);
     replica.apply(sent(session, 1, 0, put("k", "1")));
     byte[] small = entry(replica.time, sent(session, 2, 0, put("k", "2")));
@@ -179,7 +179,7 @@ class QuickEntriesTest {
 
   @Test
   void nothingIsQuickWhileSomeStoredResultsMustBeReadToDeleteThem() {
-    Replica replica = replica();
+    InMemoryReplica replica = replica();
     List<SessionId> sessions =
         List.of(replica.open(60_000), replica.open(60_000), replica.open(60_000));
     for (SessionId session : sessions) {

@@ -2,7 +2,7 @@ package synod.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -33,8 +33,8 @@ class ReadViewsTest {
 
   private final ObservedStore store = new ObservedStore();
   private final ReadViews views = new ReadViews();
-  private final Replica replica = new Replica(store);
-  private final Replica.Client client;
+  private final InMemoryReplica replica = new InMemoryReplica(store);
+  private final InMemoryReplica.Client client;
 
   /** A store that counts its open snapshots and reports each batch of staged changes. */
   private static final class ObservedStore extends MemoryStore {
@@ -163,7 +163,7 @@ class ReadViewsTest {
       if (i % 2 == 0) {
         compactAndSweep();
       }
-      Command put = Replica.put("key", Integer.toString(i));
+      Command put = InMemoryReplica.put("key", Integer.toString(i));
       Command next =
           i % 3 == 0 ? new Command.Compact(replica.machine.revision() + 1) : new Command.Tick();
       results.add((Result.Applied) client.applyMany(2, at -> at == 0 ? put : next).get(0));
@@ -205,9 +205,10 @@ class ReadViewsTest {
     long slot = replica.machine.applied() + 1;
     List<byte[]> run = new ArrayList<>();
     for (Command command :
-        List.of(Replica.put("key", "new"), new Command.Compact(3), new Command.Tick())) {
+        List.of(InMemoryReplica.put("key", "new"), new Command.Compact(3), new Command.Tick())) {
       run.add(
-          Replica.entry(replica.time, Replica.sent(client.session, 2 + run.size(), 1, command)));
+          InMemoryReplica.entry(
+              replica.time, InMemoryReplica.sent(client.session, 2 + run.size(), 1, command)));
     }
     try (ReadViews.Reservation reservation = views.reserve()) {
       Result result = replica.machine.apply(slot, run).get(0).result();
@@ -265,7 +266,7 @@ class ReadViewsTest {
    */
   @Test
   void aViewRefusesToListTheChangesOfARevisionThatItHasNotReached() {
-    Replica behind = new Replica();
+    InMemoryReplica behind = new InMemoryReplica();
     try (ReadView view = behind.views.pin()) {
       assertThatThrownBy(() -> view.keys().changes(view.revision() + 1, 0))
           .isInstanceOf(IllegalArgumentException.class);

@@ -1,9 +1,9 @@
 package synod.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
-import static synod.store.Replica.put;
-import static synod.store.Replica.sent;
+import static synod.store.InMemoryReplica.bytes;
+import static synod.store.InMemoryReplica.put;
+import static synod.store.InMemoryReplica.sent;
 
 import java.util.HashSet;
 import java.util.List;
@@ -24,8 +24,8 @@ class RenumberingTest {
   private static final long FORMED = 1_800_000_000_000L;
   private static final long TTL = 60_000;
 
-  private final Replica old = new Replica();
-  private Replica.Client writer;
+  private final InMemoryReplica old = new InMemoryReplica();
+  private InMemoryReplica.Client writer;
   private SessionId early;
   private MemoryStore backup;
 
@@ -43,8 +43,8 @@ class RenumberingTest {
     }
   }
 
-  private Replica restored(long formedAtMillis) {
-    Replica restored = new Replica(backup.copy());
+  private InMemoryReplica restored(long formedAtMillis) {
+    InMemoryReplica restored = new InMemoryReplica(backup.copy());
     Renumbering.require(restored.store, Revisions.RAISE);
     Renumbering.carryOut(restored.store, formedAtMillis);
     restored.restart();
@@ -53,7 +53,7 @@ class RenumberingTest {
 
   @Test
   void noSessionThatTheOldClusterOpenedAfterTheBackupIsAnothersNow() {
-    Replica restored = restored(FORMED);
+    InMemoryReplica restored = restored(FORMED);
     Set<SessionId> fresh = new HashSet<>();
     for (int i = 0; i < 20; i++) {
       fresh.add(restored.open(TTL));
@@ -72,7 +72,7 @@ class RenumberingTest {
 
   @Test
   void aSessionThatTheBackupKnowsGoesOn() {
-    Replica restored = restored(FORMED);
+    InMemoryReplica restored = restored(FORMED);
     assertThat(restored.applyOne(sent(early, 1, 0, put("once", "1"))))
         .isEqualTo(new Result.Applied(4, 1, null));
     assertThat(restored.applyOne(sent(early, 2, 0, put("twice", "1"))))
@@ -81,8 +81,8 @@ class RenumberingTest {
 
   @Test
   void aRevisionOfTheOldClusterIsNoKeysNow() {
-    Replica restored = restored(FORMED);
-    Replica.Client client = restored.client();
+    InMemoryReplica restored = restored(FORMED);
+    InMemoryReplica.Client client = restored.client();
     client.put("lock", "new");
     for (long revision = 5; revision <= old.machine.revision() + 10; revision++) {
       Command.Condition condition = new Command.Condition.ModRevision(revision);
@@ -94,7 +94,7 @@ class RenumberingTest {
 
   @Test
   void aWatcherOfTheOldClusterLearnsThatItMissedSomething() {
-    Replica restored = restored(FORMED);
+    InMemoryReplica restored = restored(FORMED);
     for (long from = 1; from <= old.machine.revision() + 10; from++) {
       assertThat(from).isLessThanOrEqualTo(restored.page("", from, 10).compacted());
     }
@@ -106,7 +106,7 @@ class RenumberingTest {
 
   @Test
   void aRevisionThatTheBackupDoesNotHaveIsNeverReached() {
-    Replica restored = restored(FORMED);
+    InMemoryReplica restored = restored(FORMED);
     assertThat(restored.neverHad(0)).isFalse();
     assertThat(restored.neverHad(4)).isFalse();
     for (long revision = 5; revision <= old.machine.revision(); revision++) {
@@ -118,10 +118,10 @@ class RenumberingTest {
 
   @Test
   void twoClustersOfTheSameBackupHaveNothingInCommonButTheBackup() {
-    Replica first = restored(FORMED);
-    Replica second = restored(FORMED + 1);
+    InMemoryReplica first = restored(FORMED);
+    InMemoryReplica second = restored(FORMED + 1);
     long seen = 0;
-    Replica.Client client = first.client();
+    InMemoryReplica.Client client = first.client();
     for (int i = 0; i < 100; i++) {
       seen = ((Result.Applied) client.put("lock", "first")).revision();
     }
@@ -135,12 +135,12 @@ class RenumberingTest {
 
   @Test
   void aRestoredStoreCanBeRestoredAgainWhateverTheClockSays() {
-    Replica first = restored(FORMED);
+    InMemoryReplica first = restored(FORMED);
     long before = first.machine.revision();
     backup = first.store.copy();
     first.client().put("a", "1");
     for (long clock : new long[] {FORMED + 60_000, FORMED, 0}) {
-      Replica again = restored(clock);
+      InMemoryReplica again = restored(clock);
       assertThat(again.machine.revision()).isGreaterThan(before + 1_000_000);
       assertThat(again.open(TTL)).isGreaterThan(first.open(TTL));
       assertThat(again.neverHad(before)).isFalse();
@@ -152,12 +152,12 @@ class RenumberingTest {
 
   @Test
   void allReplicasAreRenumberedAlikeAndOnce() {
-    Replica one = restored(FORMED);
-    Replica other = restored(FORMED);
+    InMemoryReplica one = restored(FORMED);
+    InMemoryReplica other = restored(FORMED);
     Renumbering.carryOut(other.store, FORMED + 5);
     other.restart();
 
-    for (Replica replica : List.of(one, other)) {
+    for (InMemoryReplica replica : List.of(one, other)) {
       replica.client().put("a", "1");
       assertThat(replica.isSound(100)).isTrue();
     }
@@ -169,7 +169,7 @@ class RenumberingTest {
   void bumpedRevisionsStaySmallThroughTwoRestoresButSessionIdsFollowTheClock() {
     MemoryStore store = backup;
     for (long formed : new long[] {FORMED, FORMED + 60_000}) {
-      Replica restored = new Replica(store.copy());
+      InMemoryReplica restored = new InMemoryReplica(store.copy());
       long before = restored.machine.revision();
       Renumbering.require(restored.store, Revisions.bumpedBy(1_000));
       Renumbering.carryOut(restored.store, formed);

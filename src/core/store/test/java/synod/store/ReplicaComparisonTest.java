@@ -1,7 +1,7 @@
 package synod.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,8 +14,8 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 class ReplicaComparisonTest {
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   ReplicaComparisonTest() {
 
@@ -67,8 +67,9 @@ class ReplicaComparisonTest {
 
   @Test
   void aRecordDamagedOnDiskShowsInTheNextChangeOfIt() {
-    Replica other = new Replica();
-    byte[] entries = Replica.entry(replica.time, Replica.opening(KvLimits.MAX_TTL_MILLIS));
+    InMemoryReplica other = new InMemoryReplica();
+    byte[] entries =
+        InMemoryReplica.entry(replica.time, InMemoryReplica.opening(KvLimits.MAX_TTL_MILLIS));
     other.apply(entries);
     other.apply(replica.lastEntry);
 
@@ -108,7 +109,7 @@ class ReplicaComparisonTest {
 
   private void reported(String node, Command.ReportState report) {
     sequence++;
-    SessionCommand sent = Replica.sent(client.session, sequence, sequence - 1, report);
+    SessionCommand sent = InMemoryReplica.sent(client.session, sequence, sequence - 1, report);
     replica.apply(
         EntryCodec.encode(replica.time, List.of(CommandCodec.encode(1, node, List.of(sent)))));
   }

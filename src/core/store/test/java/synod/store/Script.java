@@ -42,7 +42,8 @@ final class Script {
   private static final Transaction READS_THE_FUTURE =
       new Transaction(
           List.of(),
-          List.of(new Transaction.Read(Selection.all(KeyRange.of(Replica.bytes("a"))), 1_000)),
+          List.of(
+              new Transaction.Read(Selection.all(KeyRange.of(InMemoryReplica.bytes("a"))), 1_000)),
           List.of());
 
   /**
@@ -247,8 +248,8 @@ final class Script {
 
   private static Arbitrary<KeyRange> keyRanges() {
     return Combinators.combine(
-            Arbitraries.of("a", "b", "ba", "c", "\0").map(Replica::bytes),
-            Arbitraries.of("", "\0", "\0", "a", "b", "bb", "c", "d").map(Replica::bytes))
+            Arbitraries.of("a", "b", "ba", "c", "\0").map(InMemoryReplica::bytes),
+            Arbitraries.of("", "\0", "\0", "a", "b", "bb", "c", "d").map(InMemoryReplica::bytes))
         .as(KeyRange::new);
   }
 
@@ -260,7 +261,8 @@ final class Script {
   }
 
   private static Arbitrary<Transaction> transactions(int depth) {
-    Arbitrary<byte[]> values = Arbitraries.of("", "1", "2", "longer", LARGE).map(Replica::bytes);
+    Arbitrary<byte[]> values =
+        Arbitraries.of("", "1", "2", "longer", LARGE).map(InMemoryReplica::bytes);
     Arbitrary<Transaction.Comparison> comparisons =
         Combinators.combine(
                 keyRanges(),
@@ -269,7 +271,7 @@ final class Script {
                 Arbitraries.of(0L, 0L, 1L, 2L, 5L),
                 values)
             .as(Transaction.Comparison::new);
-    Arbitrary<byte[]> keys = Arbitraries.of("a", "b", "ba", "c").map(Replica::bytes);
+    Arbitrary<byte[]> keys = Arbitraries.of("a", "b", "ba", "c").map(InMemoryReplica::bytes);
     Arbitrary<Boolean> previous = Arbitraries.of(true, false);
     Arbitrary<Transaction.Step> steps =
         Arbitraries.frequencyOf(
@@ -280,7 +282,7 @@ final class Script {
                         values.injectNull(0.1),
                         Arbitraries.of(0L, 0L, 1L, 1L, 2L, 3L, -1L),
                         previous)
-                    .as(Replica::putStep)),
+                    .as(InMemoryReplica::putStep)),
             Tuple.of(2, Combinators.combine(keyRanges(), previous).as(Transaction.Delete::new)),
             Tuple.of(
                 2,
@@ -317,8 +319,9 @@ final class Script {
   }
 
   private static Arbitrary<Command> clientCommands() {
-    Arbitrary<byte[]> keys = Arbitraries.of("a", "b", "ba", "c").map(Replica::bytes);
-    Arbitrary<byte[]> values = Arbitraries.of("", "1", "2", "longer", LARGE).map(Replica::bytes);
+    Arbitrary<byte[]> keys = Arbitraries.of("a", "b", "ba", "c").map(InMemoryReplica::bytes);
+    Arbitrary<byte[]> values =
+        Arbitraries.of("", "1", "2", "longer", LARGE).map(InMemoryReplica::bytes);
     Arbitrary<Condition> conditions =
         Arbitraries.of(
             Condition.NONE,

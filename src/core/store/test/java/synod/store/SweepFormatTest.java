@@ -18,12 +18,12 @@ import synod.store.backend.StoreKeys;
 class SweepFormatTest {
   private static final int COMPACTED = 40 * 128;
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @BeforeEach
   void compact() {
-    client.applyMany(COMPACTED - 1, i -> Replica.put("key", "value"));
+    client.applyMany(COMPACTED - 1, i -> InMemoryReplica.put("key", "value"));
     assertThat(replica.machine.revision()).isEqualTo(COMPACTED);
     client.apply(new Command.Compact(COMPACTED));
   }

@@ -2,7 +2,7 @@ package synod.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.Collections;
 import java.util.List;
@@ -30,8 +30,8 @@ class TransactionTest {
 
   private static final KeyRange ALL = new KeyRange(new byte[] {0}, new byte[] {0});
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @BeforeEach
   void raise() {}
@@ -130,7 +130,7 @@ class TransactionTest {
   void aPutWithoutValueKeepsThePresentOne() {
     client.put("a", "1");
     apply(new Transaction.Put(bytes("a"), new byte[0], true, 0, false));
-    assertThat(replica.get("a")).isEqualTo(Replica.keyValue("a", "1", 2, 3, 2));
+    assertThat(replica.get("a")).isEqualTo(InMemoryReplica.keyValue("a", "1", 2, 3, 2));
   }
 
   @Test

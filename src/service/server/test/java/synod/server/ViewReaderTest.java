@@ -35,9 +35,9 @@ import synod.node.peer.channel.NodeLoop;
 import synod.node.runtime.ReaderThreads;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
+import synod.store.InMemoryReplica;
 import synod.store.ReadView;
 import synod.store.ReadViews;
-import synod.store.Replica;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.PacedIterator;
 
@@ -48,7 +48,7 @@ class ViewReaderTest {
   private static final Query GET = new Query.Get(new byte[] {1});
 
   private final EventLoop loop = new EventLoop(new NodeLoop("test"));
-  private final Replica replica = new Replica();
+  private final InMemoryReplica replica = new InMemoryReplica();
   private final ReadViews views = replica.views;
   private final AtomicInteger tasks = new AtomicInteger();
   private final Executor threads =
@@ -83,7 +83,7 @@ class ViewReaderTest {
 
   @Test
   void aSmallValueNeedsAReaderThreadOnlyUntilItIsCached() {
-    Replica.Client writer = replica.client();
+    InMemoryReplica.Client writer = replica.client();
     writer.put("k", "old");
     replica.restart();
 
@@ -120,7 +120,7 @@ class ViewReaderTest {
   }
 
   private CompletableFuture<String> get(String key, long plannedBytes) {
-    Query query = new Query.Get(Replica.bytes(key));
+    Query query = new Query.Get(InMemoryReplica.bytes(key));
     LastSliceSink<Query.Answer> answer = new LastSliceSink<>("a", () -> false);
     return reader
         .send(
@@ -354,7 +354,7 @@ class ViewReaderTest {
 
   @Test
   void theOldestViewsEndWhenPinnedViewsRetainTooMuchHeap() {
-    Replica.Client writer = replica.client();
+    InMemoryReplica.Client writer = replica.client();
     writer.putMany(200);
     List<CompletableFuture<Void>> slow = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -375,7 +375,7 @@ class ViewReaderTest {
     for (int i = 0; i < 200; i++) {
       users.put("user" + i, new AccessControl.User("", 1, new TreeSet<>()));
     }
-    Replica.Client writer = replica.client();
+    InMemoryReplica.Client writer = replica.client();
     writer.apply(
         new Command.SetAccess(new AccessControl(1, false, new byte[0], users, new TreeMap<>())));
     CompletableFuture<Void> slow = onLoop(() -> trickle("a"));

@@ -31,8 +31,8 @@ import synod.storage.file.Identity;
 import synod.storage.file.Sha256;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
+import synod.store.InMemoryReplica;
 import synod.store.KvStateMachine;
-import synod.store.Replica;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.OrderedStore.Change;
 
@@ -43,8 +43,8 @@ class DamagedStorageTest {
 
   @TempDir Path directory;
 
-  private final Replica cluster = new Replica();
-  private final Replica.Client client = cluster.client();
+  private final InMemoryReplica cluster = new InMemoryReplica();
+  private final InMemoryReplica.Client client = cluster.client();
   private final byte[] firstEntry = cluster.lastEntry;
 
   @ParameterizedTest
@@ -132,7 +132,7 @@ class DamagedStorageTest {
   @Test
   void aSnapshotWhoseRecordsDoNotMatchTheirHashIsRefused() throws Exception {
     DiskStorage sender = written();
-    sender.state().commit(List.of(new Change(Replica.bytes("kkey"), null)));
+    sender.state().commit(List.of(new Change(InMemoryReplica.bytes("kkey"), null)));
     assertSnapshotIsRefused(sender, ".*records don't match their hash");
   }
 
@@ -164,8 +164,8 @@ class DamagedStorageTest {
           .state()
           .commit(
               List.of(
-                  new Change(Replica.bytes("v"), new byte[1]),
-                  new Change(Replica.bytes("w"), new byte[1])));
+                  new Change(InMemoryReplica.bytes("v"), new byte[1]),
+                  new Change(InMemoryReplica.bytes("w"), new byte[1])));
       storage.state().write();
     }
     // The error of a compaction reaches the node with its next write.

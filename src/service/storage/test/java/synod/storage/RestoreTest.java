@@ -21,10 +21,10 @@ import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.StateNode;
 import synod.storage.rocksdb.StateStorage;
+import synod.store.InMemoryReplica;
 import synod.store.KvStateMachine;
 import synod.store.Renumbering;
 import synod.store.Renumbering.Revisions;
-import synod.store.Replica;
 import synod.store.StoredPosition;
 
 class RestoreTest {
@@ -37,7 +37,7 @@ class RestoreTest {
   void makeABackup() {
     data = temporary.resolve("new");
     backup = temporary.resolve("backup");
-    Replica old = new Replica();
+    InMemoryReplica old = new InMemoryReplica();
     old.client().put("a", "1");
     content = old.get("a");
     Directories.write(backup, TestBackups.of(old.store));
@@ -60,7 +60,8 @@ class RestoreTest {
       directory.identity().save(TestRecords.formed(directory.identity().membership(), "id-2"));
     }
     try (StateNode node = new StateNode(data, "id-2")) {
-      Query.Answer answer = new KvStateMachine(node.state).read(new Query.Get(Replica.bytes("a")));
+      Query.Answer answer =
+          new KvStateMachine(node.state).read(new Query.Get(InMemoryReplica.bytes("a")));
       assertThat(((Query.KeyAnswer) answer).found()).isEqualTo(content);
       node.apply("c", "3");
       assertThat(node.checkpoint().slot()).isEqualTo(3);

@@ -17,7 +17,7 @@ import synod.storage.backup.BackupFile;
 import synod.storage.file.DescriptorBudget;
 import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.StateStorage;
-import synod.store.Replica;
+import synod.store.InMemoryReplica;
 import synod.store.StoredPosition;
 import synod.store.backend.MemoryStore;
 
@@ -28,8 +28,8 @@ class StoppedNodeTest {
 
   @Test
   void theBackupHasTheAcceptedEntriesUpToTheFirstGapAndTheNodeIsUnchanged() throws IOException {
-    Replica cluster = new Replica();
-    Replica.Client client = cluster.client();
+    InMemoryReplica cluster = new InMemoryReplica();
+    InMemoryReplica.Client client = cluster.client();
     List<DurableRecord> records = new ArrayList<>();
     records.add(new DurableRecord.Promised(BALLOT));
     records.add(accepted(cluster));
@@ -53,14 +53,14 @@ class StoppedNodeTest {
     MemoryStore restored = new MemoryStore();
     BackupFile.verify(StoppedNode.backUp(data, scratch)).loadInto(restored);
 
-    assertThat(new Replica(restored).keys())
+    assertThat(new InMemoryReplica(restored).keys())
         .containsExactly(cluster.get("accepted"), cluster.get("chosen"));
     try (StateStorage state = DataDirectory.openStateReadOnly(data)) {
       assertThat(StoredPosition.read(state).applied()).isZero();
     }
   }
 
-  private static DurableRecord accepted(Replica cluster) {
+  private static DurableRecord accepted(InMemoryReplica cluster) {
     return new DurableRecord.Accepted(
         new Entry(cluster.machine.applied(), BALLOT, cluster.lastEntry));
   }

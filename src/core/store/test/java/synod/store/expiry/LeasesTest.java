@@ -1,7 +1,7 @@
 package synod.store.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,9 +22,9 @@ import synod.model.internal.Transaction.Comparison;
 import synod.model.internal.Transaction.Put;
 import synod.model.internal.Transaction.Relation;
 import synod.model.internal.Transaction.Step;
+import synod.store.InMemoryReplica;
 import synod.store.Renumbering;
 import synod.store.Renumbering.Revisions;
-import synod.store.Replica;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.log.LogClock;
@@ -34,8 +34,8 @@ class LeasesTest {
   private static final long TTL = 5_000;
   private static final Result NOT_FOUND = new Result.LeaseNotFound();
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @BeforeEach
   void raise() {}
@@ -100,7 +100,7 @@ class LeasesTest {
     put(8, "c");
     pass(TTL - 1);
     renew(8);
-    Replica steady = new Replica(replica.store.copy());
+    InMemoryReplica steady = new InMemoryReplica(replica.store.copy());
     steady.time = replica.time;
     for (int entries = 0; entries < 4; entries++) {
       replica.restart();
@@ -250,7 +250,8 @@ class LeasesTest {
     client.applyMany(
         12_000,
         i ->
-            new Command.Put(Replica.bytes("k" + i), new byte[1], Command.Condition.NONE, false, 7));
+            new Command.Put(
+                InMemoryReplica.bytes("k" + i), new byte[1], Command.Condition.NONE, false, 7));
     assertThat(client.apply(new Command.RevokeLease(7))).isEqualTo(new Result.LeaseRevoked(12_002));
     assertThat(replica.keys()).isEmpty();
     assertThat(replica.isSound(1 << 20)).isTrue();
@@ -260,7 +261,7 @@ class LeasesTest {
   void chosenIdsArePositiveAndNeverTheSameNotEvenAfterARestore() {
     List<Long> ids = new ArrayList<>(chosen(replica, client));
     for (long formedAtMillis : new long[] {1_800_000_000_000L, 1_800_000_000_001L}) {
-      Replica restored = new Replica(replica.store.copy());
+      InMemoryReplica restored = new InMemoryReplica(replica.store.copy());
       Renumbering.require(restored.store, Revisions.RAISE);
       Renumbering.carryOut(restored.store, formedAtMillis);
       restored.restart();
@@ -271,7 +272,7 @@ class LeasesTest {
     assertThat(new HashSet<>(ids)).hasSize(4_000);
   }
 
-  private static List<Long> chosen(Replica replica, Replica.Client client) {
+  private static List<Long> chosen(InMemoryReplica replica, InMemoryReplica.Client client) {
     replica.time += 1;
     return client.applyMany(1_000, i -> new Command.GrantLease(0, TTL)).stream()
         .map(result -> ((Result.LeaseGranted) result).id())

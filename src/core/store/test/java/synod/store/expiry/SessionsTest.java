@@ -1,11 +1,11 @@
 package synod.store.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
-import static synod.store.Replica.keyValue;
-import static synod.store.Replica.opening;
-import static synod.store.Replica.put;
-import static synod.store.Replica.sent;
+import static synod.store.InMemoryReplica.bytes;
+import static synod.store.InMemoryReplica.keyValue;
+import static synod.store.InMemoryReplica.opening;
+import static synod.store.InMemoryReplica.put;
+import static synod.store.InMemoryReplica.sent;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +21,7 @@ import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
 import synod.model.internal.Transaction;
-import synod.store.Replica;
+import synod.store.InMemoryReplica;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.log.CommandCodec;
@@ -36,7 +36,7 @@ class SessionsTest {
   private static final Result DONE = new Result.Done();
   private static final long TTL = 60_000;
 
-  private final Replica replica = new Replica();
+  private final InMemoryReplica replica = new InMemoryReplica();
 
   @Test
   void aSessionIsNamedAfterThePlaceThatOpenedIt() {
@@ -85,7 +85,7 @@ class SessionsTest {
   @Test
   void everyKindOfResultIsRepeated() {
     SessionId id = replica.open(TTL);
-    Command deleteNothing = Replica.delete("none");
+    Command deleteNothing = InMemoryReplica.delete("none");
     Command failing =
         new Command.Put(bytes("a"), bytes("x"), new Command.Condition.ModRevision(9), false);
     Command withPrevious = new Command.Put(bytes("a"), bytes("2"), Command.Condition.NONE, true);
@@ -242,7 +242,7 @@ class SessionsTest {
   void aRetryInAnExpiredSessionIsNotApplied() {
     SessionId id = replica.open(5_000);
     replica.applyOne(sent(id, 1, 0, put("a", "1")));
-    Replica.Client other = replica.client();
+    InMemoryReplica.Client other = replica.client();
     other.put("a", "2");
     replica.time += 6_000;
     other.put("b", "1");
@@ -397,10 +397,10 @@ class SessionsTest {
 
   @Test
   void sessionsThatEndTogetherEndAtOnceAndAreDeletedLittleByLittle() {
-    Replica restarting = replica;
-    Replica steady = new Replica(replica.store.copy());
+    InMemoryReplica restarting = replica;
+    InMemoryReplica steady = new InMemoryReplica(replica.store.copy());
     int results = 3 * ObsoleteResults.RECORDS;
-    for (Replica each : List.of(restarting, steady)) {
+    for (InMemoryReplica each : List.of(restarting, steady)) {
       SessionId expiring = each.open(5_000);
       SessionId closing = each.open(TTL);
       SessionId acknowledging = each.open(TTL);
@@ -562,7 +562,7 @@ class SessionsTest {
     return sessionRecords(replica);
   }
 
-  private static long sessionRecords(Replica replica) {
+  private static long sessionRecords(InMemoryReplica replica) {
     long records = 0;
     try (OrderedStore.Cursor cursor =
         replica.store.scan(StoreKeys.start(StoreKeys.SESSIONS), StoreKeys.end(StoreKeys.RESULTS))) {

@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
-import synod.store.Replica;
+import synod.store.InMemoryReplica;
 
 /**
  * Tests that small retries of commands with large stored results do not exhaust a replica's memory.
@@ -19,19 +19,20 @@ import synod.store.Replica;
 class LargeResultsTest {
   private static final int RETRIES = 40;
 
-  private final Replica replica = new Replica();
+  private final InMemoryReplica replica = new InMemoryReplica();
 
   /**
    * Applies lease renewals that have large results, and returns a log entry of tiny commands that
    * retry those renewals.
    */
-  private static List<byte[]> retries(Replica replica) {
-    Replica.Client client = replica.client();
+  private static List<byte[]> retries(InMemoryReplica replica) {
+    InMemoryReplica.Client client = replica.client();
     Command large = new Command.RenewLeases(Collections.nCopies(1_000, 7L));
     client.applyMany(RETRIES, i -> large);
     SessionCommand[] tiny = new SessionCommand[RETRIES];
-    Arrays.setAll(tiny, i -> Replica.sent(client.session, 1 + i, 0, new Command.KeepAlive()));
-    return List.of(Replica.entry(replica.time, tiny));
+    Arrays.setAll(
+        tiny, i -> InMemoryReplica.sent(client.session, 1 + i, 0, new Command.KeepAlive()));
+    return List.of(InMemoryReplica.entry(replica.time, tiny));
   }
 
   private List<AppliedCommand> applyFor(String node, List<byte[]> entries) {
@@ -40,7 +41,7 @@ class LargeResultsTest {
 
   @Test
   void storedResultsAreLoadedOnlyUpToTheLimitWhichDoesNotAffectTheState() {
-    Replica unlimited = new Replica();
+    InMemoryReplica unlimited = new InMemoryReplica();
     List<Result> all = unlimited.apply(retries(unlimited).get(0));
 
     List<AppliedCommand> applied = applyFor("n1", retries(replica));

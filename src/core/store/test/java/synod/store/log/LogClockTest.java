@@ -10,12 +10,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
-import synod.store.Replica;
+import synod.store.InMemoryReplica;
 
 class LogClockTest {
   private static final long YEAR = 365L * 24 * 3_600_000;
 
-  private final Replica replica = new Replica();
+  private final InMemoryReplica replica = new InMemoryReplica();
 
   /** The leader's monotonic clock, in milliseconds. */
   private long monotonic = -123_456;

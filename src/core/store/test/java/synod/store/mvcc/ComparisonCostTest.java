@@ -1,7 +1,7 @@
 package synod.store.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.Collections;
 import java.util.List;
@@ -16,15 +16,15 @@ import synod.model.internal.Transaction;
 import synod.model.internal.Transaction.CompareTarget;
 import synod.model.internal.Transaction.Comparison;
 import synod.model.internal.Transaction.Relation;
+import synod.store.InMemoryReplica;
 import synod.store.ReadView;
-import synod.store.Replica;
 
 /** Tests that comparisons over ranges are correct, and either cheap or bounded. */
 class ComparisonCostTest {
   private static final int MIB = 1 << 20;
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @Test
   void revisionsAndVersionsOfARangeAreComparedWithoutScanningIt() {
@@ -65,7 +65,10 @@ class ComparisonCostTest {
     for (int round = 0; round < 8; round++) {
       client.applyMany(
           1_000,
-          i -> random.nextInt(4) == 0 ? Replica.delete(key(random)) : Replica.put(key(random), ""));
+          i ->
+              random.nextInt(4) == 0
+                  ? InMemoryReplica.delete(key(random))
+                  : InMemoryReplica.put(key(random), ""));
       List<KeyValue> all = replica.keys();
       try (ReadView view = replica.views.pin()) {
         for (int i = 0; i < 100; i++) {

@@ -2,7 +2,7 @@ package synod.store.mvcc;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,15 +15,15 @@ import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
+import synod.store.InMemoryReplica;
 import synod.store.ReadView;
-import synod.store.Replica;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.log.SessionCommand;
 
 class HistoryTest {
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @Test
   void everyChangeIsListedUnderItsRevision() {
@@ -61,8 +61,8 @@ class HistoryTest {
     assertThat(previous)
         .containsExactly(
             null,
-            Replica.keyValue("a", "1", 2, 2, 1),
-            Replica.keyValue("a", "x".repeat(2_000), 2, 3, 2),
+            InMemoryReplica.keyValue("a", "1", 2, 2, 1),
+            InMemoryReplica.keyValue("a", "x".repeat(2_000), 2, 3, 2),
             null);
   }
 
@@ -70,7 +70,7 @@ class HistoryTest {
   void eachChangeOfAnEntryHasItsOwnRecord() {
     SessionCommand[] puts = new SessionCommand[10];
     for (int i = 0; i < puts.length; i++) {
-      puts[i] = Replica.sent(client.session, i + 1, 0, Replica.put("k" + i, "v"));
+      puts[i] = InMemoryReplica.sent(client.session, i + 1, 0, InMemoryReplica.put("k" + i, "v"));
     }
     replica.apply(puts);
 
@@ -104,12 +104,16 @@ class HistoryTest {
 
     int changes = 3 * 128;
     for (int i = 1; i <= changes; i++) {
-      replica.apply(Replica.sent(client.session, 1_000 + i, 999 + i, Replica.put("k", "v" + i)));
+      replica.apply(
+          InMemoryReplica.sent(
+              client.session, 1_000 + i, 999 + i, InMemoryReplica.put("k", "v" + i)));
     }
     long last = changes + 1;
     long compacted = last - 10;
     long sequence = 1_000 + changes + 1;
-    assertThat(replica.apply(Replica.sent(client.session, sequence, 1_000, compact(compacted))))
+    assertThat(
+            replica.apply(
+                InMemoryReplica.sent(client.session, sequence, 1_000, compact(compacted))))
         .containsExactly(new Result.Compacted(compacted));
 
     assertThat(replica.machine.isSweeping()).isTrue();
@@ -135,14 +139,14 @@ class HistoryTest {
   void anEntryHalfCompactedKeepsItsOtherHalf() {
     SessionCommand[] puts = new SessionCommand[10];
     for (int i = 0; i < puts.length; i++) {
-      puts[i] = Replica.sent(client.session, i + 10, 9, Replica.put("k" + i, "v"));
+      puts[i] = InMemoryReplica.sent(client.session, i + 10, 9, InMemoryReplica.put("k" + i, "v"));
     }
     replica.apply(puts);
-    replica.apply(Replica.sent(client.session, 30, 19, compact(5)));
+    replica.apply(InMemoryReplica.sent(client.session, 30, 19, compact(5)));
     sweep();
     assertThat(revisions(replica.changes("", 6, 3))).isEqualTo(range(6, 11));
     assertThat(replica.page("", 5, 3).changes()).isEmpty();
-    replica.apply(Replica.sent(client.session, 31, 19, compact(11)));
+    replica.apply(InMemoryReplica.sent(client.session, 31, 19, compact(11)));
     sweep();
     assertThat(records()).isZero();
     assertThat(replica.machine.historyBytes()).isZero();
@@ -230,16 +234,19 @@ class HistoryTest {
       for (int i = 0; i < commands.length; i += 2) {
         long sequence = 10 + entry * commands.length + i;
         commands[i] =
-            Replica.sent(client.session, sequence, sequence - 1, Replica.put("k" + i, "v"));
+            InMemoryReplica.sent(
+                client.session, sequence, sequence - 1, InMemoryReplica.put("k" + i, "v"));
         commands[i + 1] =
-            Replica.sent(client.session, sequence + 1, sequence, Replica.delete("k" + i));
+            InMemoryReplica.sent(
+                client.session, sequence + 1, sequence, InMemoryReplica.delete("k" + i));
       }
       replica.apply(commands);
     }
-    replica.apply(Replica.sent(client.session, 2_000, 1_999, compact(replica.machine.revision())));
+    replica.apply(
+        InMemoryReplica.sent(client.session, 2_000, 1_999, compact(replica.machine.revision())));
     sweep();
     assertThat(records(StoreKeys.HISTORY)).isEqualTo(4 * 400 - 128);
-    replica.apply(Replica.sent(client.session, 2_001, 2_000, new Command.Tick()));
+    replica.apply(InMemoryReplica.sent(client.session, 2_001, 2_000, new Command.Tick()));
     assertThat(records(StoreKeys.HISTORY)).isZero();
     assertThat(records(StoreKeys.KEYS)).isZero();
   }

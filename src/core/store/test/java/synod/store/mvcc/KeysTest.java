@@ -2,8 +2,8 @@ package synod.store.mvcc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
-import static synod.store.Replica.keyValue;
+import static synod.store.InMemoryReplica.bytes;
+import static synod.store.InMemoryReplica.keyValue;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.Selection.Content;
 import synod.model.internal.SessionId;
-import synod.store.Replica;
+import synod.store.InMemoryReplica;
 import synod.store.StateBuilder;
 import synod.store.backend.MemoryStore;
 
@@ -30,8 +30,8 @@ class KeysTest {
 
   private static final Condition NONE = Condition.NONE;
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @Test
   void aKeyThatAnImportedRevisionDeletesAndPutsSurvivesCompaction() {
@@ -41,7 +41,7 @@ class KeysTest {
     imported.add(KeyChange.deletion(3, bytes("a")));
     imported.add(new KeyChange(3, bytes("a"), bytes("new"), 3, 1, 0));
     imported.finish(1, 3, AccessControl.NONE);
-    Replica restored = new Replica(store);
+    InMemoryReplica restored = new InMemoryReplica(store);
 
     restored.client().put("b", "1");
     restored.client().apply(new Command.Compact(4));
@@ -59,7 +59,7 @@ class KeysTest {
     imported.add(new KeyChange(3, bytes("a"), bytes("1"), 2, 5, 7));
     imported.add(new KeyChange(4, bytes("b"), bytes("1"), 4, 1, -7));
     imported.finish(1, 4, AccessControl.NONE);
-    Replica restored = new Replica(store);
+    InMemoryReplica restored = new InMemoryReplica(store);
     assertThat(restored.changes("", 2, 10)).hasSize(3);
 
     restored.client().put("a", "2");
@@ -139,14 +139,14 @@ class KeysTest {
   void aPageOfThePastIsCompleteHoweverManyOtherKeysHaveChanged() {
 
     String value = "x".repeat(1_000);
-    client.applyMany(500, key -> Replica.put("other" + key, value));
+    client.applyMany(500, key -> InMemoryReplica.put("other" + key, value));
     for (int i = 10; i < 30; i++) {
       client.put("a" + i, "1");
     }
     long revision = replica.machine.revision();
     for (int i = 10; i < 30; i++) {
       String changed = "a" + i;
-      client.applyMany(501, key -> Replica.put(key == 0 ? changed : "other" + key, value));
+      client.applyMany(501, key -> InMemoryReplica.put(key == 0 ? changed : "other" + key, value));
     }
     Query past =
         Query.Range.page(KeyRange.withPrefix(bytes("a")), bytes(""), 100, Content.ALL, revision);
@@ -220,10 +220,10 @@ class KeysTest {
     Command deleting = new Command.Delete(bytes("a"), Condition.PRESENT, true);
     List<Result> results =
         replica.apply(
-            Replica.sent(id, 1, 0, Replica.put("a", "1")),
-            Replica.sent(id, 2, 0, deleting),
-            Replica.sent(id, 3, 0, Replica.delete("a")),
-            Replica.sent(id, 4, 0, Replica.put("a", "2")));
+            InMemoryReplica.sent(id, 1, 0, InMemoryReplica.put("a", "1")),
+            InMemoryReplica.sent(id, 2, 0, deleting),
+            InMemoryReplica.sent(id, 3, 0, InMemoryReplica.delete("a")),
+            InMemoryReplica.sent(id, 4, 0, InMemoryReplica.put("a", "2")));
 
     assertThat(results)
         .containsExactly(

@@ -17,17 +17,17 @@ import synod.model.internal.Selection.Bounds;
 import synod.model.internal.Selection.Content;
 import synod.model.internal.Selection.SortTarget;
 import synod.model.internal.Transaction;
+import synod.store.InMemoryReplica;
 import synod.store.ReadView;
-import synod.store.Replica;
 
 /** Long reads proceed in bounded steps, and their counted work is at most n log n. */
 class PacedReadsTest {
   private static final int KEYS = 40_000;
-  private static final Replica REPLICA = new Replica();
+  private static final InMemoryReplica REPLICA = new InMemoryReplica();
   private static final long PAST;
 
   static {
-    Replica.Client client = REPLICA.client();
+    InMemoryReplica.Client client = REPLICA.client();
     client.putMany(KEYS);
     try (ReadView view = REPLICA.views.pin()) {
       PAST = view.revision();

@@ -1,7 +1,7 @@
 package synod.store.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,14 +15,14 @@ import synod.model.internal.Selection;
 import synod.model.internal.Selection.Bounds;
 import synod.model.internal.Selection.Content;
 import synod.model.internal.Selection.SortTarget;
+import synod.store.InMemoryReplica;
 import synod.store.ReadView;
-import synod.store.Replica;
 
 class RangesTest {
   private static final KeyRange ALL = new KeyRange(new byte[] {0}, new byte[] {0});
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @BeforeEach
   void raise() {}

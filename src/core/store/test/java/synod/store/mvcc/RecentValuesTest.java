@@ -2,21 +2,21 @@ package synod.store.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
+import synod.store.InMemoryReplica;
 import synod.store.ReadView;
-import synod.store.Replica;
 import synod.store.backend.NotInMemoryException;
 
 /** Tests the cache of values through the views that use it. */
 class RecentValuesTest {
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
+  private final InMemoryReplica replica = new InMemoryReplica();
+  private final InMemoryReplica.Client client = replica.client();
 
   @Test
   void reusedBlocksNeverMixValuesAndStayWithinTheBudget() {
@@ -72,7 +72,7 @@ class RecentValuesTest {
     Arrays.fill(answer.key(), (byte) 'x');
     Arrays.fill(answer.value(), (byte) 'x');
 
-    assertThat(fromMemory("k")).isEqualTo(Replica.keyValue("k", "value", 2, 2, 1));
+    assertThat(fromMemory("k")).isEqualTo(InMemoryReplica.keyValue("k", "value", 2, 2, 1));
   }
 
   @Test

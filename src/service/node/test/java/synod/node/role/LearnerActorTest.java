@@ -24,8 +24,8 @@ import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
+import synod.store.InMemoryReplica;
 import synod.store.ReadView;
-import synod.store.Replica;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
@@ -125,7 +125,8 @@ class LearnerActorTest {
 
   private static byte[] put(long sequence, byte[] value) {
     Command put = new Command.Put(KEY, value, Command.Condition.NONE, false);
-    return Replica.entry(0, Replica.sent(new SessionId(1, 0), sequence, sequence - 1, put));
+    return InMemoryReplica.entry(
+        0, InMemoryReplica.sent(new SessionId(1, 0), sequence, sequence - 1, put));
   }
 
   private static byte[] entryThatPuts(byte[] key, byte[] value) {

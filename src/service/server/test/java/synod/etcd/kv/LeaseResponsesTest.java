@@ -1,20 +1,20 @@
 package synod.etcd.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import org.junit.jupiter.api.Test;
 import synod.etcd.messages.ResponseHeader;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
+import synod.store.InMemoryReplica;
 import synod.store.ReadView;
-import synod.store.Replica;
 
 class LeaseResponsesTest {
   @Test
   void aPageOfKeysRetainsNoCopiesOfThem() {
-    Replica replica = new Replica();
-    Replica.Client client = replica.client();
+    InMemoryReplica replica = new InMemoryReplica();
+    InMemoryReplica.Client client = replica.client();
     client.apply(new Command.GrantLease(7, 60_000));
     client.apply(new Command.Put(bytes("k"), bytes(""), Command.Condition.NONE, false, 7));
 

@@ -32,9 +32,9 @@ import synod.model.internal.Selection;
 import synod.model.internal.Transaction;
 import synod.storage.file.Sha256;
 import synod.storage.snapshot.SnapshotException;
+import synod.store.InMemoryReplica;
 import synod.store.Renumbering;
 import synod.store.Renumbering.Revisions;
-import synod.store.Replica;
 import synod.store.StateBuilder;
 import synod.store.backend.MemoryStore;
 
@@ -45,8 +45,8 @@ class BackupTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 700, 1_499})
   void keysAndHistorySurviveWhateverWasCompacted(int compacted) throws IOException {
-    Replica old = new Replica();
-    Replica.Client client = old.client();
+    InMemoryReplica old = new InMemoryReplica();
+    InMemoryReplica.Client client = old.client();
     Random random = new Random(compacted);
     while (old.machine.revision() < 1_500) {
       String key = "k" + random.nextInt(300);
@@ -54,7 +54,7 @@ class BackupTest {
         client.delete(key);
       } else if (random.nextInt(8) == 0 && old.get(key) != null) {
         Transaction.Step keepsValue =
-            new Transaction.Put(Replica.bytes(key), new byte[0], true, 0, false);
+            new Transaction.Put(InMemoryReplica.bytes(key), new byte[0], true, 0, false);
         client.apply(
             new Command.Transact(new Transaction(List.of(), List.of(keepsValue), List.of())));
       } else {
@@ -64,14 +64,14 @@ class BackupTest {
     }
     client.apply(new Command.Compact(compacted));
 
-    Replica restored = restore(TestBackups.of(old.store));
+    InMemoryReplica restored = restore(TestBackups.of(old.store));
 
     assertThat(restored.machine.revision()).isEqualTo(1_500);
     assertThat(restored.machine.compacted()).isEqualTo(compacted);
     assertThat(restored.keys()).isEqualTo(old.keys());
     assertThat(history(restored)).isEqualTo(history(old)).hasSize(1_500 - Math.max(1, compacted));
     assertThat(restored.isSound(Long.MAX_VALUE)).isTrue();
-    Replica.Client next = restored.client();
+    InMemoryReplica.Client next = restored.client();
     assertThat(next.session).isGreaterThan(old.client().session);
     next.apply(new Command.Compact(1_500));
     while (restored.machine.isSweeping()) {
@@ -82,7 +82,7 @@ class BackupTest {
     assertThat(restored.isSound(Long.MAX_VALUE)).isTrue();
   }
 
-  private static List<KeyChange> history(Replica replica) {
+  private static List<KeyChange> history(InMemoryReplica replica) {
     List<KeyChange> all = new ArrayList<>();
     long from = Math.max(2, replica.machine.compacted() + 1);
     while (from + all.size() <= replica.machine.revision()) {
@@ -104,7 +104,7 @@ class BackupTest {
     old.add(later);
     old.finish(1, 4, AccessControl.NONE);
 
-    Replica restored = restore(TestBackups.of(store));
+    InMemoryReplica restored = restore(TestBackups.of(store));
 
     assertThat(restored.machine.compacted()).isEqualTo(3);
     assertThat(history(restored)).containsExactly(later);
@@ -114,12 +114,12 @@ class BackupTest {
 
   @Test
   void leasesAndSessionsContinue() throws IOException {
-    Replica old = new Replica();
-    Replica.Client client = old.client();
+    InMemoryReplica old = new InMemoryReplica();
+    InMemoryReplica.Client client = old.client();
     client.applyMany(1_500, id -> new Command.GrantLease(id + 1, 30_000));
     Result first = client.put("once", "1");
 
-    Replica restored = restore(TestBackups.of(old.store));
+    InMemoryReplica restored = restore(TestBackups.of(old.store));
 
     assertThat(restored.machine.read(new Query.ListLeases(1_499, 10)))
         .isEqualTo(old.machine.read(new Query.ListLeases(1_499, 10)));
@@ -135,17 +135,17 @@ class BackupTest {
   @CsvSource({"etcd-3.4.db.gz, 5", "etcd-3.5.db.gz, 4"})
   void aSnapshotOfEtcdIsRestoredAndCanBeBackedUpAgain(String resource, long compacted)
       throws IOException {
-    Replica restored;
+    InMemoryReplica restored;
     try (InputStream in = new GZIPInputStream(getClass().getResourceAsStream(resource))) {
       restored = restore(TestBackups.of(restore(in.readAllBytes()).store));
     }
 
     assertThat(restored.machine.revision()).isEqualTo(7);
     assertThat(restored.machine.compacted()).isEqualTo(compacted);
-    assertThat(restored.keys()).hasSize(2).contains(Replica.keyValue("a", "3", 2, 7, 3));
+    assertThat(restored.keys()).hasSize(2).contains(InMemoryReplica.keyValue("a", "3", 2, 7, 3));
     assertThat(restored.get("b").lease()).isEqualTo(7);
     assertThat(restored.changes("", 6, 10)).extracting(KeyChange::revision).containsExactly(6L, 7L);
-    Selection gone = Selection.all(KeyRange.of(Replica.bytes("gone")));
+    Selection gone = Selection.all(KeyRange.of(InMemoryReplica.bytes("gone")));
     assertThat(restored.machine.read(new Query.Range(gone, 4)))
         .as("etcd has dropped the version that revision 5 deleted")
         .isEqualTo(new Query.Unreadable(5, 7));
@@ -155,9 +155,9 @@ class BackupTest {
     AccessControl access = restored.machine.access();
     Principal ann = new Principal("ann", access.users().get("ann").since());
     assertThat(access.users().get("ann").passwordHash()).startsWith("$2a$");
-    assertThat(access.judge(ann, KeyRange.of(Replica.bytes("app/x")), false))
+    assertThat(access.judge(ann, KeyRange.of(InMemoryReplica.bytes("app/x")), false))
         .isEqualTo(AccessControl.Verdict.ALLOWED);
-    assertThat(access.judge(ann, KeyRange.of(Replica.bytes("app/x")), true))
+    assertThat(access.judge(ann, KeyRange.of(InMemoryReplica.bytes("app/x")), true))
         .isEqualTo(AccessControl.Verdict.DENIED);
   }
 
@@ -192,8 +192,8 @@ class BackupTest {
   /** An attacker can correct the checksum. Whatever then passes the check must load and run. */
   @Test
   void aForgedFileIsRefusedOrGivesAConsistentStore() throws IOException {
-    Replica old = new Replica();
-    Replica.Client client = old.client();
+    InMemoryReplica old = new InMemoryReplica();
+    InMemoryReplica.Client client = old.client();
     client.apply(new Command.GrantLease(7, 5_000));
     client.put("a", "1");
     client.put("a", "2");
@@ -220,7 +220,7 @@ class BackupTest {
         refused++;
         continue;
       }
-      Replica restored = restore(backup);
+      InMemoryReplica restored = restore(backup);
       restored.client().apply(new Command.Compact(restored.machine.revision()));
       restored.client().put("a", "3");
       assertThat(restored.isSound(Long.MAX_VALUE)).as("byte %d", at).isTrue();
@@ -235,15 +235,15 @@ class BackupTest {
         .hasMessageContainingAll(file.toString(), reason);
   }
 
-  private Replica restore(byte[] backup) throws IOException {
+  private InMemoryReplica restore(byte[] backup) throws IOException {
     return restore(BackupFile.verify(Files.write(directory.resolve("backup"), backup)));
   }
 
-  private static Replica restore(BackupFile backup) {
+  private static InMemoryReplica restore(BackupFile backup) {
     MemoryStore store = new MemoryStore();
     backup.loadInto(store);
     Renumbering.require(store, Revisions.KEEP);
     Renumbering.carryOut(store, 1_000);
-    return new Replica(store);
+    return new InMemoryReplica(store);
   }
 }

@@ -1,7 +1,7 @@
 package synod.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.store.Replica.bytes;
+import static synod.store.InMemoryReplica.bytes;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import synod.model.internal.KvLimits;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
 import synod.model.internal.Transaction;
-import synod.store.Replica;
+import synod.store.InMemoryReplica;
 import synod.store.expiry.Sessions;
 import synod.store.log.LogClock;
 import synod.store.log.SessionCommand;
@@ -43,7 +43,8 @@ final class WorstEntries {
   private WorstEntries(Path directory, long seed) {
     replica = new MeasuredReplica(directory);
     random = new Random(seed);
-    Result opened = replica.apply(Replica.entry(time, Replica.opening(LONG_TTL))).get(0);
+    Result opened =
+        replica.apply(InMemoryReplica.entry(time, InMemoryReplica.opening(LONG_TTL))).get(0);
     session = ((Result.SessionOpened) opened).session();
   }
 
@@ -75,7 +76,7 @@ final class WorstEntries {
             .mapToObj(i -> new Command.OpenSession(100 * LogClock.MAX_STEP_MILLIS, address(i)))
             .map(open -> new SessionCommand(0, null, 0, 0, open))
             .toArray(SessionCommand[]::new);
-    replica.measure("sessions open", Replica.entry(time, openings), 0);
+    replica.measure("sessions open", InMemoryReplica.entry(time, openings), 0);
     applyAll(120_000, i -> new Command.GrantLease(100 + i, LONG_TTL));
     long tables = MeasuredReplica.liveBytes() - before;
     System.out.printf("full tables of sessions and leases: %,d B%n", tables);
@@ -165,9 +166,11 @@ final class WorstEntries {
     SessionCommand[] retries =
         IntStream.range(0, 20_000)
             .mapToObj(
-                i -> Replica.sent(session, first + 1 + i % 250, first, new Command.KeepAlive()))
+                i ->
+                    InMemoryReplica.sent(
+                        session, first + 1 + i % 250, first, new Command.KeepAlive()))
             .toArray(SessionCommand[]::new);
-    replica.measure("retries with large results", Replica.entry(time, retries), 0);
+    replica.measure("retries with large results", InMemoryReplica.entry(time, retries), 0);
   }
 
   private void manySessionsExpire() {
@@ -210,9 +213,9 @@ final class WorstEntries {
     for (int i = 0; i < count; i++) {
       Command command = commands.apply(i);
       assertThat(KvLimits.check(command)).isEmpty();
-      sent[i] = Replica.sent(session, ++sequence, acknowledged, command);
+      sent[i] = InMemoryReplica.sent(session, ++sequence, acknowledged, command);
     }
-    return Replica.entry(time, sent);
+    return InMemoryReplica.entry(time, sent);
   }
 
   private static Command steps(int count, IntFunction<Transaction.Step> step) {

@@ -5,9 +5,9 @@ import java.util.TreeMap;
 import synod.model.internal.FormatVersion;
 import synod.paxos.Ballot;
 import synod.sim.node.Watcher;
+import synod.store.InMemoryReplica;
 import synod.store.KvStateMachine;
 import synod.store.ReadViews;
-import synod.store.Replica;
 import synod.store.backend.MemoryStore;
 
 /**
@@ -37,7 +37,7 @@ public final class ReferenceReplica implements Watcher {
     while (!waiting.isEmpty() && waiting.firstKey() == machine.applied() + 1) {
       long next = machine.applied() + 1;
       List<byte[]> values = List.of(waiting.remove(next));
-      exactlyOnce.learn(next, values, Replica.applyWithPrevious(machine, views, values));
+      exactlyOnce.learn(next, values, InMemoryReplica.applyWithPrevious(machine, views, values));
       store.flush();
       replicas.compare("the log", machine);
     }

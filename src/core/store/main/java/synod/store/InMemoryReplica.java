@@ -31,7 +31,7 @@ import synod.store.log.SessionCommand;
  * A state machine on its own in-memory store, for tests and simulations. It applies one entry at a
  * time and can be restarted.
  */
-public final class Replica {
+public final class InMemoryReplica {
   public final MemoryStore store;
   public ReadViews views = new ReadViews();
   public KvStateMachine machine;
@@ -40,11 +40,11 @@ public final class Replica {
   /** The entry that was applied last. */
   public byte[] lastEntry = {};
 
-  public Replica() {
+  public InMemoryReplica() {
     this(new MemoryStore());
   }
 
-  public Replica(MemoryStore store) {
+  public InMemoryReplica(MemoryStore store) {
     this.store = store;
     restart();
   }
@@ -208,11 +208,11 @@ public final class Replica {
     }
 
     public Result put(String key, String value) {
-      return apply(Replica.put(key, value));
+      return apply(InMemoryReplica.put(key, value));
     }
 
     public void putMany(int keys) {
-      applyMany(keys, key -> Replica.put("many" + key, ""));
+      applyMany(keys, key -> InMemoryReplica.put("many" + key, ""));
     }
 
     /** Applies {@code count} commands, 1,000 per entry, and returns their results. */
@@ -226,13 +226,13 @@ public final class Replica {
           sequence++;
           together[i] = sent(session, sequence, acknowledged, commands.apply(first + i));
         }
-        results.addAll(Replica.this.apply(together));
+        results.addAll(InMemoryReplica.this.apply(together));
       }
       return results;
     }
 
     public Result delete(String key) {
-      return apply(Replica.delete(key));
+      return apply(InMemoryReplica.delete(key));
     }
   }
 
