@@ -23,7 +23,7 @@ import synod.model.internal.SessionId;
 import synod.model.internal.Transaction;
 import synod.store.backend.MemoryStore;
 import synod.store.log.AppliedCommand;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -237,7 +237,7 @@ public final class InMemoryReplica {
   }
 
   public static byte[] entry(long timestamp, SessionCommand... commands) {
-    return EntryCodec.encode(timestamp, List.of(CommandCodec.encode(7, "n1", List.of(commands))));
+    return EntryCodec.encode(timestamp, List.of(BatchCodec.encode(7, "n1", List.of(commands))));
   }
 
   public static SessionCommand opening(long ttlMillis) {

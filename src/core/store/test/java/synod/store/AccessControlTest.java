@@ -22,7 +22,7 @@ import synod.model.internal.SessionId;
 import synod.model.internal.Transaction;
 import synod.store.expiry.Leases;
 import synod.store.expiry.Sessions;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -90,7 +90,7 @@ class AccessControlTest {
     begin(all("a", "c"));
     SessionCommand far =
         InMemoryReplica.sent(client.session, 9_000, 8_999, new Command.KeepAlive());
-    byte[] fromOther = CommandCodec.encode(7, "n2", List.of(far));
+    byte[] fromOther = BatchCodec.encode(7, "n2", List.of(far));
     assertThat(replica.apply(EntryCodec.encode(replica.time, List.of(fromOther))))
         .containsExactly(new Result.SessionExpired());
     Command named = new Command.Authorized(ANN, true, InMemoryReplica.put("a", "1"));

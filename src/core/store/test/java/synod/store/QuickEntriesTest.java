@@ -24,7 +24,7 @@ import synod.model.internal.Selection;
 import synod.model.internal.SessionId;
 import synod.model.internal.Transaction;
 import synod.store.backend.MemoryStore;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -88,9 +88,9 @@ class QuickEntriesTest {
         continue;
       }
       EntryCodec.Contents contents = EntryCodec.decode(entry);
-      for (CommandCodec.Batch batch : contents.batches()) {
+      for (BatchCodec.Batch batch : contents.batches()) {
         for (SessionCommand sent : batch.commands()) {
-          byte[] alone = CommandCodec.encode(batch.incarnation(), batch.origin(), List.of(sent));
+          byte[] alone = BatchCodec.encode(batch.incarnation(), batch.origin(), List.of(sent));
           log.add(EntryCodec.encode(contents.timestampMillis(), List.of(alone)));
         }
       }

@@ -9,7 +9,7 @@ import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -111,6 +111,6 @@ class ReplicaComparisonTest {
     sequence++;
     SessionCommand sent = InMemoryReplica.sent(client.session, sequence, sequence - 1, report);
     replica.apply(
-        EntryCodec.encode(replica.time, List.of(CommandCodec.encode(1, node, List.of(sent)))));
+        EntryCodec.encode(replica.time, List.of(BatchCodec.encode(1, node, List.of(sent)))));
   }
 }

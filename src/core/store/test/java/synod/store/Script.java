@@ -26,7 +26,7 @@ import synod.model.internal.Selection;
 import synod.model.internal.SessionId;
 import synod.model.internal.Transaction;
 import synod.store.log.AppliedCommand;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -155,7 +155,7 @@ final class Script {
       commands.add(sent);
       results.add(new AppliedCommand(origin, model.slot / 3, sent.tag(), model.slot, result));
     }
-    return CommandCodec.encode(model.slot / 3, origin, commands);
+    return BatchCodec.encode(model.slot / 3, origin, commands);
   }
 
   private SessionCommand concrete(Step step) {

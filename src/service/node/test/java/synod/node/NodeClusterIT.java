@@ -36,7 +36,7 @@ import synod.node.message.RoleMessage;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.storage.DiskStorage;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.SessionCommand;
 
 /**
@@ -140,7 +140,7 @@ class NodeClusterIT {
           List.of(
               new byte[0],
               TestCluster.bytes("garbage"),
-              CommandCodec.encode(7, "n1", List.of(raise)))) {
+              BatchCodec.encode(7, "n1", List.of(raise)))) {
         leader.tell(
             new RoleMessage.FromHere(new Message.Submit(7, commands.length, commands)),
             ActorRef.noSender());

@@ -22,7 +22,7 @@ import synod.node.state.RequestQueue;
 import synod.store.KvStateMachine;
 import synod.store.backend.OrderedStore;
 import synod.store.log.AppliedCommand;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -101,7 +101,7 @@ public final class FakeGateway {
   }
 
   private Result apply(SessionCommand command) {
-    byte[] batch = CommandCodec.encode(1, "n1", List.of(command));
+    byte[] batch = BatchCodec.encode(1, "n1", List.of(command));
     List<AppliedCommand> applied =
         machine.apply(machine.applied() + 1, List.of(EntryCodec.encode(1_000, List.of(batch))));
     return applied.get(0).result();

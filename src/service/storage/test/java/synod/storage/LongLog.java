@@ -9,7 +9,7 @@ import java.util.Random;
 import synod.model.internal.Command;
 import synod.model.internal.SessionId;
 import synod.store.KvStateMachine;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -48,8 +48,7 @@ public final class LongLog {
                 slot,
                 Math.max(0, slot - 1 - random.nextInt(20)),
                 command(slot, random));
-    return EntryCodec.encode(
-        1_000_000 + slot, List.of(CommandCodec.encode(1, "n1", List.of(sent))));
+    return EntryCodec.encode(1_000_000 + slot, List.of(BatchCodec.encode(1, "n1", List.of(sent))));
   }
 
   private static Command command(long slot, Random random) {

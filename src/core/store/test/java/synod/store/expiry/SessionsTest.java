@@ -24,7 +24,7 @@ import synod.model.internal.Transaction;
 import synod.store.InMemoryReplica;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.LogClock;
 import synod.store.log.SessionCommand;
@@ -43,8 +43,8 @@ class SessionsTest {
     replica.apply(new byte[0]);
     List<byte[]> batches =
         List.of(
-            CommandCodec.encode(1, "n1", List.of(opening(TTL), opening(TTL))),
-            CommandCodec.encode(1, "n2", List.of(opening(TTL))));
+            BatchCodec.encode(1, "n1", List.of(opening(TTL), opening(TTL))),
+            BatchCodec.encode(1, "n2", List.of(opening(TTL))));
 
     assertThat(replica.apply(EntryCodec.encode(replica.time, batches)))
         .containsExactly(

@@ -15,7 +15,7 @@ class DescriptionsTest {
         Stream.of(commands)
             .map(each -> new SessionCommand(1, new SessionId(1, 0), 1, 0, each))
             .toList();
-    return EntryCodec.encode(0, List.of(CommandCodec.encode(1, "n1", sent)));
+    return EntryCodec.encode(0, List.of(BatchCodec.encode(1, "n1", sent)));
   }
 
   private static Command put(String key) {

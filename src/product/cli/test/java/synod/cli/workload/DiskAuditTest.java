@@ -13,7 +13,7 @@ import synod.model.internal.Transaction;
 import synod.paxos.learner.ChosenLog;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -77,7 +77,7 @@ class DiskAuditTest {
 
   private static void apply(KvStateMachine machine, SessionCommand command) {
     long slot = machine.applied() + 1;
-    byte[] batch = CommandCodec.encode(1, "n1", List.of(command));
+    byte[] batch = BatchCodec.encode(1, "n1", List.of(command));
     machine.apply(slot, List.of(EntryCodec.encode(slot, List.of(batch))));
   }
 

@@ -49,7 +49,7 @@ import synod.storage.FakeStorage;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -197,8 +197,7 @@ class GatewayAvailabilityTest {
         List.of(
             new SessionCommand(1, null, 0, 0, new Command.OpenSession(60_000)),
             new SessionCommand(2, new SessionId(1, 0), 1, 0, PUT));
-    machine.apply(
-        1, List.of(EntryCodec.encode(0, List.of(CommandCodec.encode(7, "n1", commands)))));
+    machine.apply(1, List.of(EntryCodec.encode(0, List.of(BatchCodec.encode(7, "n1", commands)))));
   }
 
   @Test

@@ -26,7 +26,7 @@ import synod.paxos.Role;
 import synod.paxos.Snapshot;
 import synod.store.InMemoryReplica;
 import synod.store.ReadView;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -135,6 +135,6 @@ class LearnerActorTest {
         List.of(
             new SessionCommand(0, null, 0, 0, new Command.OpenSession(60_000)),
             new SessionCommand(1, new SessionId(1, 0), 1, 0, put));
-    return EntryCodec.encode(0, List.of(CommandCodec.encode(7, "n1", commands)));
+    return EntryCodec.encode(0, List.of(BatchCodec.encode(7, "n1", commands)));
   }
 }

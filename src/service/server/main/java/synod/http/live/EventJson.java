@@ -20,7 +20,7 @@ import synod.node.health.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.Descriptions;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
@@ -54,7 +54,7 @@ final class EventJson {
     ArrayNode shown = draft.json.putArray("commands");
     int count = 0;
     if (!EntryCodec.isNoOp(entry)) {
-      for (CommandCodec.Batch batch : EntryCodec.decode(entry).batches()) {
+      for (BatchCodec.Batch batch : EntryCodec.decode(entry).batches()) {
         for (SessionCommand command : batch.commands()) {
           if (count++ < COMMANDS_SHOWN) {
             show(command.command(), batch.origin(), shown.addObject(), draft.keys);

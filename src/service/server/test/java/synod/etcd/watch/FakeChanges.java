@@ -26,7 +26,7 @@ import synod.store.KvStateMachine;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.backend.MemoryStore;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 import synod.store.mvcc.KeySpace;
@@ -83,7 +83,7 @@ final class FakeChanges implements ChangeSource {
   }
 
   private synod.store.log.AppliedCommand apply(SessionCommand command) {
-    byte[] batch = CommandCodec.encode(1, "n1", List.of(command));
+    byte[] batch = BatchCodec.encode(1, "n1", List.of(command));
     return machine
         .apply(machine.applied() + 1, List.of(EntryCodec.encode(1_000, List.of(batch))))
         .get(0);

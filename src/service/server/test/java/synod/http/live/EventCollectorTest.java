@@ -21,7 +21,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
@@ -182,7 +182,7 @@ class EventCollectorTest {
         commands.stream()
             .map(command -> new SessionCommand(1, new SessionId(1, 0), 1, 0, command))
             .toList();
-    return EntryCodec.encode(1, List.of(CommandCodec.encode(1, "n1", all)));
+    return EntryCodec.encode(1, List.of(BatchCodec.encode(1, "n1", all)));
   }
 
   private static Command put(String key, String value) {

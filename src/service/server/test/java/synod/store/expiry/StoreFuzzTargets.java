@@ -12,7 +12,7 @@ import synod.model.internal.SessionId;
 import synod.model.request.ClientCodec;
 import synod.model.request.ResultCodec;
 import synod.store.Restores;
-import synod.store.log.CommandCodec;
+import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.mvcc.Change;
 import synod.store.mvcc.KeyVersion;
@@ -44,7 +44,7 @@ public final class StoreFuzzTargets {
               0,
               FuzzTarget.SMALL + BYTES_PER_BYTE * MAX_EXPANDED,
               input -> ClientCodec.decodeRequests(expanded(input), RequestLimits.DEFAULT)),
-          binary("commands", batch -> CommandCodec.requireApplicable(batch, FormatVersion.LATEST)),
+          binary("commands", batch -> BatchCodec.requireApplicable(batch, FormatVersion.LATEST)),
           binary("entries", EntryCodec::decode),
           binary("records", StoreFuzzTargets::record));
 

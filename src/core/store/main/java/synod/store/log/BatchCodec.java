@@ -16,7 +16,7 @@ import synod.model.request.KvCommandCodec;
  * Encodes a batch: the commands that a gateway submits to the log together. The gateway encodes a
  * batch once, and it is treated as opaque bytes until a state machine decodes it.
  */
-public final class CommandCodec {
+public final class BatchCodec {
   private static final int VERSION = 1;
 
   /**
@@ -30,7 +30,7 @@ public final class CommandCodec {
   private static final int SESSION = 1;
   private static final int SAME_SESSION = 2;
 
-  private CommandCodec() {}
+  private BatchCodec() {}
 
   /**
    * A gateway's commands, in the order in which they are applied.
