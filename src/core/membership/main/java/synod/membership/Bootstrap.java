@@ -64,7 +64,7 @@ final class Bootstrap {
 
   /** Describes the cluster that the statement has formed. */
   BootstrapResult formed(Members members) {
-    List<String> absent = members.votes().keySet().stream().filter(members::isAbsent).toList();
+    List<String> absent = members.voterDisks().keySet().stream().filter(members::isAbsent).toList();
     int tolerated = disks.size() - members.quorum();
     return new BootstrapResult(
         Status.FORMED, new BootstrapResult.Formed(List.copyOf(disks.keySet()), absent, tolerated));

@@ -28,7 +28,8 @@ public final class ClusterDiscovery {
     return reports.stream()
             .filter(report -> report.isOf(members.cluster()) && !report.state().isIsolated())
             .filter(
-                report -> members.admits(report.name(), report.disk()) && condition.test(report))
+                report ->
+                    members.isVoterDisk(report.name(), report.disk()) && condition.test(report))
             .map(PeerReport::name)
             .distinct()
             .count()

@@ -16,7 +16,7 @@ import synod.paxos.Role;
  * @param clientPort the port for all clients; 0 if it is not known
  * @param etcdPort a second port for etcd's tools
  * @param roles the roles that the node is meant to have. An acceptor votes only once an epoch gives
- *     it a {@linkplain Members#votes vote}
+ *     it a {@linkplain Members#voterDisks vote}
  */
 public record Member(
     String name, String host, int peerPort, int clientPort, EtcdPort etcdPort, Set<Role> roles) {

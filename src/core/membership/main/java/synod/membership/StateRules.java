@@ -44,7 +44,7 @@ final class StateRules {
   }
 
   private static MemberState ofMember(StepInputs known, boolean trustsDisk) {
-    boolean mayVote = trustsDisk && known.holdsVotes();
+    boolean mayVote = trustsDisk && known.hasVoterDisk();
     Member self = known.latest().node(known.name()).orElse(null);
     if (self == null) {
       Obstacle removed =
@@ -52,7 +52,7 @@ final class StateRules {
       return new MemberState(Kind.REMOVED, mayVote, Optional.of(removed));
     } else if (known.local().damage().isPresent()) {
       return new MemberState(Kind.DAMAGED, mayVote, Optional.of(damage(known)));
-    } else if (!known.holdsVotes()) {
+    } else if (!known.hasVoterDisk()) {
       return self.has(Role.ACCEPTOR)
           ? new MemberState(Kind.CATCHING_UP, whyNoVote(known))
           : new MemberState(Kind.REPLICATING, false, Optional.empty());
@@ -88,7 +88,7 @@ final class StateRules {
 
   private static Obstacle whyNoVote(StepInputs known) {
     Members latest = known.latest();
-    if (!latest.hasVote(known.name()) || latest.admits(known.name(), known.stored().disk())) {
+    if (!latest.isVoter(known.name()) || latest.isVoterDisk(known.name(), known.stored().disk())) {
       return Obstacle.Plain.NEW_ACCEPTOR_LAGS;
     }
     boolean repairs =

@@ -209,10 +209,10 @@ class ConditionsTest {
 
   /** Each disk has the name of its node. */
   private static Members members(long epoch, Member... nodes) {
-    SortedMap<String, String> votes = new TreeMap<>();
+    SortedMap<String, String> voterDisks = new TreeMap<>();
     Stream.of(nodes)
         .filter(node -> node.has(Role.ACCEPTOR))
-        .forEach(node -> votes.put(node.name(), node.name()));
+        .forEach(node -> voterDisks.put(node.name(), node.name()));
     return new Members(
         "cluster",
         "",
@@ -221,8 +221,8 @@ class ConditionsTest {
         epoch,
         List.of(nodes),
         List.of(),
-        Quorums.majority(List.copyOf(votes.keySet())),
-        votes,
+        Quorums.majority(List.copyOf(voterDisks.keySet())),
+        voterDisks,
         new TreeMap<>());
   }
 

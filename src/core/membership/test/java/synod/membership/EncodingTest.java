@@ -175,7 +175,7 @@ class EncodingTest {
   /** The core looks up the address of every acceptor that has a vote. */
   @Test
   void aVoteOfANodeThatIsNotAMemberIsRefused() {
-    Members odd = Members.founding("cluster", "", List.of(N2), FIRST.quorums(), FIRST.votes());
+    Members odd = Members.founding("cluster", "", List.of(N2), FIRST.quorums(), FIRST.voterDisks());
     byte[] stored =
         new NodeRecord(NodeRecord.Stage.FORMED, "d", "", List.of(), odd, null, null, null).encode();
 

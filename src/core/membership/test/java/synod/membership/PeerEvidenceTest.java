@@ -57,7 +57,7 @@ class PeerEvidenceTest {
             MEMBERS.nodes(),
             List.of(),
             MEMBERS.quorums(),
-            MEMBERS.votes(),
+            MEMBERS.voterDisks(),
             MEMBERS.addedAs());
     core = start(NodeRecord.empty("empty"));
 
@@ -108,7 +108,7 @@ class PeerEvidenceTest {
    */
   private void hearOtherCluster(long nanos, boolean isN3Awake) {
     Members other =
-        Members.founding("other", "", MEMBERS.nodes(), MEMBERS.quorums(), MEMBERS.votes());
+        Members.founding("other", "", MEMBERS.nodes(), MEMBERS.quorums(), MEMBERS.voterDisks());
     RoleProgress withLeader =
         new RoleProgress(0, 0, 0, 0, Ballot.NONE, false, true, true, true, LeaderHistory.EMPTY);
     for (long end = now + nanos; now < end; now += settings().reportInterval()) {

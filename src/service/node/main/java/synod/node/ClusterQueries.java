@@ -54,7 +54,7 @@ final class ClusterQueries implements RequestService.ClusterAnswers {
               .map(
                   each ->
                       new ClusterMember(
-                          each.name(), each.host(), each.peerPort(), members.hasVote(each.name())))
+                          each.name(), each.host(), each.peerPort(), members.isVoter(each.name())))
               .toList();
       return CompletableFuture.completedFuture(
           new Outcome.Answered(new Query.MembersAnswer(listed, revision()), 0));

@@ -266,12 +266,12 @@ class NodeClusterIT {
   @Test
   void anOlderCopyOfADiskIsNoticedAndVotesUnderANewId() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
-      String disk = cluster.members("n1").votes().get("n3");
+      String disk = cluster.members("n1").voterDisks().get("n3");
       putBackAnOlderCopy(cluster, directory.resolve("latest"), () -> {});
 
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 votes again");
       assertThat(cluster.members("n3").epoch()).as("only the copy needs an epoch").isOne();
-      assertThat(cluster.members("n3").votes().get("n3")).isNotEqualTo(disk);
+      assertThat(cluster.members("n3").voterDisks().get("n3")).isNotEqualTo(disk);
       cluster.stop("n1");
       assertThat(cluster.get("n3", "a")).isEqualTo("2");
       assertApplied(cluster.put("n3", "a", "4"));
@@ -318,7 +318,7 @@ class NodeClusterIT {
     Outcome second = cluster.put("n1", "a", "2");
     assertApplied(second);
     long slot = ((Outcome.Written) second).slot();
-    String disk = cluster.members("n1").votes().get("n3");
+    String disk = cluster.members("n1").voterDisks().get("n3");
     TestCluster.await(
         () ->
             cluster

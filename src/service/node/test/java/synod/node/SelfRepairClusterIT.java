@@ -59,7 +59,7 @@ class SelfRepairClusterIT {
       Files.move(volume, cluster.dataDirectory("n3"));
       startUntilReady(cluster, "n3");
 
-      assertThat(cluster.members("n3").votes().get("n3"))
+      assertThat(cluster.members("n3").voterDisks().get("n3"))
           .as("the old disk was admitted again")
           .isEqualTo(Identity.read(cluster.dataDirectory("n3")).membership().disk());
       cluster.stop("n1");

@@ -54,7 +54,7 @@ class UpgradeFromRelease1IT {
 
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       NODES.forEach(node -> assertServes(cluster, node));
-      assertThat(cluster.members("n1").votes()).isEqualTo(before.votes());
+      assertThat(cluster.members("n1").voterDisks()).isEqualTo(before.voterDisks());
     }
   }
 
@@ -79,7 +79,7 @@ class UpgradeFromRelease1IT {
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 is ready");
 
       assertServes(cluster, "n3");
-      assertThat(cluster.members("n3").votes()).containsKey("n3").doesNotContainValue(disk);
+      assertThat(cluster.members("n3").voterDisks()).containsKey("n3").doesNotContainValue(disk);
       assertThat(data.resolve("damaged-1")).isNotEmptyDirectory();
     }
   }

@@ -106,7 +106,7 @@ final class Descriptions {
     facts.add("members " + members.nodes().stream().map(NodeSettings::format).toList());
     members.former().forEach(node -> facts.add(node.name() + " is removed"));
     members
-        .votes()
+        .voterDisks()
         .forEach(
             (name, disk) ->
                 facts.add(

@@ -81,7 +81,8 @@ final class HostedNode implements NodeHandle {
     NodeApi nodeApi = node.api();
     Members members = nodeApi.monitor().members();
     String name = nodeApi.config().self().name();
-    long others = members.votes().keySet().stream().filter(other -> !other.equals(name)).count();
+    long others =
+        members.voterDisks().keySet().stream().filter(other -> !other.equals(name)).count();
     boolean isDue =
         nodeApi.monitor().damage().isPresent()
             && nodeApi.config().joining().isAutomatic()

@@ -32,7 +32,7 @@ class MembershipActorTest {
             first.nodes(),
             List.of(),
             first.quorums(),
-            first.votes(),
+            first.voterDisks(),
             first.addedAs());
     ActorRef<MembersMessage> actor = node.kit.spawn(node.facts.membershipActor(node.env));
     TestProbe<PollResult> asker = node.kit.createTestProbe();

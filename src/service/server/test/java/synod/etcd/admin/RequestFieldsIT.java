@@ -44,7 +44,7 @@ class RequestFieldsIT {
             old.nodes().subList(0, 1),
             List.of(),
             old.quorums(),
-            old.votes(),
+            old.voterDisks(),
             old.addedAs());
     Operation change = new Operation.Write(new Command.Configure(0, next.toEpoch().members()));
     server.gateway.answer =

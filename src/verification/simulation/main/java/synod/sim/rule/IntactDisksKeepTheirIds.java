@@ -25,7 +25,8 @@ public final class IntactDisksKeepTheirIds implements Watcher {
   @Override
   public void discarding(Computer node) {
     SimDisk disk = node.disk();
-    if (disk.damage() == SimDisk.Damage.NONE && epochs.latest().admits(node.name(), disk.id())) {
+    if (disk.damage() == SimDisk.Damage.NONE
+        && epochs.latest().isVoterDisk(node.name(), disk.id())) {
       requireOldCopy(node, disk.id());
     }
   }

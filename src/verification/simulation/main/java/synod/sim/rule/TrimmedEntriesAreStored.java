@@ -31,7 +31,7 @@ public final class TrimmedEntriesAreStored implements Watcher {
       if (record instanceof DurableRecord.Trimmed trimmed) {
         Configuration members = epochs.of(node.epoch());
         Members listed = epochs.members(node.epoch());
-        Set<String> holders = new HashSet<>(listed.votes().keySet());
+        Set<String> holders = new HashSet<>(listed.voterDisks().keySet());
         for (Computer other : node.sim().nodes()) {
           if (other.isIn(listed)
               && other.disk().heldIn(listed).orElse(Long.MAX_VALUE) < trimmed.below() - 1) {

@@ -24,7 +24,8 @@ public final class VotersKeepTheirVotes implements Watcher {
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Released released && released.votesToo()) {
         Members members = epochs.members(node.epoch());
-        if (released.below() > members.from() && members.admits(node.name(), node.disk().id())) {
+        if (released.below() > members.from()
+            && members.isVoterDisk(node.name(), node.disk().id())) {
           throw new SimulationFailure(
               "voters keep their votes",
               "%s has a vote in epoch %d, and deletes its entries below %d",
