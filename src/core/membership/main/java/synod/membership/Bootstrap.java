@@ -74,7 +74,7 @@ final class Bootstrap {
   static Optional<Obstacle.BootstrapQuorum> quorum(StepInputs known) {
     List<Member> present = present(known);
     if (known.settings().self().clientPort() == 0
-        || !known.stored().origin().isEmpty()
+        || !known.nodeRecord().origin().isEmpty()
         || needed(known) == Formation.acceptors(known).size()) {
       return Optional.empty();
     }
@@ -103,8 +103,8 @@ final class Bootstrap {
   private static Optional<Reason> obstacle(StepInputs known, List<Member> present) {
     List<String> names = present.stream().map(Member::name).toList();
     for (Member node : present) {
-      String origin = known.stored().origin();
-      Members agreed = known.stored().members();
+      String origin = known.nodeRecord().origin();
+      Members agreed = known.nodeRecord().members();
       if (!node.name().equals(known.name())) {
         Optional<Obstacle> objection = Formation.objection(known, node);
         if (objection.isPresent()) {

@@ -8,7 +8,7 @@ public sealed interface MembershipEffect {
    * Replaces the node's record atomically, and calls {@link Membership#saved} once it is durable.
    * Only one save is in flight at a time.
    */
-  record Save(NodeRecord stored) implements MembershipEffect {}
+  record Save(NodeRecord nodeRecord) implements MembershipEffect {}
 
   /**
    * Sends a report to every node that is connected to this node, and to each node that connects

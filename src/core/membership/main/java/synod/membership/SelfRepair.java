@@ -19,9 +19,9 @@ final class SelfRepair {
     if (why.isEmpty() || known.local().cannotDiscard().isPresent()) {
       return Optional.empty();
     }
-    NodeRecord stored = known.stored();
-    NodeRecord.Claim claim = stored.claim();
-    String cluster = claim != null ? claim.members().cluster() : stored.clusterId();
+    NodeRecord nodeRecord = known.nodeRecord();
+    NodeRecord.Claim claim = nodeRecord.claim();
+    String cluster = claim != null ? claim.members().cluster() : nodeRecord.clusterId();
     // The last report of an acceptor that has just crashed is still recent, but proves no quorum.
     List<PeerReport> answering =
         known.fresh().stream().filter(known::isAnswering).map(peer -> peer.report).toList();
@@ -32,12 +32,12 @@ final class SelfRepair {
   /** Returns why this node's data should be moved aside; empty if it must be kept. */
   private static Optional<String> whyDiscard(StepInputs known) {
     boolean repairs = known.settings().repairs() && known.progress().leaderHistory() != null;
-    if (known.stored().claim() != null) {
+    if (known.nodeRecord().claim() != null) {
       return repairs && isUnwritten(known)
           ? Optional.of("it has never been written, and another cluster has this node as a member")
           : Optional.empty();
     }
-    return repairs && known.stored().fork() == null ? known.local().damage() : Optional.empty();
+    return repairs && known.nodeRecord().fork() == null ? known.local().damage() : Optional.empty();
   }
 
   /**

@@ -22,9 +22,9 @@ final class StartupCheck {
   /** The last time, on the clock of {@link PeerTable#awake}, at which the log was not replayed. */
   private long replayingAt;
 
-  StartupCheck(NodeRecord stored, long listensSince) {
+  StartupCheck(NodeRecord loaded, long listensSince) {
     this.listensSince = listensSince;
-    isDone = stored.stage() == NodeRecord.Stage.EMPTY; // Such a disk has never voted.
+    isDone = loaded.stage() == NodeRecord.Stage.EMPTY; // Such a disk has never voted.
   }
 
   /** Whether every node that could know better has reported, or has been silent. Never reset. */
@@ -49,7 +49,7 @@ final class StartupCheck {
       replayingAt = known.table().awake();
     }
     Quorums quorums =
-        known.stored().isFormed() ? known.latest().quorums() : known.settings().founders();
+        known.nodeRecord().isFormed() ? known.latest().quorums() : known.settings().founders();
     boolean isAlone = quorums != null && quorums.size() == 1;
     if (hasListened || (isAlone && now - listensSince < Membership.LISTEN)) {
       return;
@@ -61,7 +61,7 @@ final class StartupCheck {
   }
 
   private static boolean isAccountedFor(StepInputs known, Address address) {
-    String cluster = known.stored().clusterId();
+    String cluster = known.nodeRecord().clusterId();
     return known
         .table()
         .at(address)
@@ -71,7 +71,7 @@ final class StartupCheck {
 
   /** Whether another member has already waited for a silence for the member at an address. */
   private static boolean isSilentToPeers(StepInputs known, Address address) {
-    return known.stored().isFormed()
+    return known.nodeRecord().isFormed()
         && known.verifiedPeers().stream()
             .flatMap(peer -> peer.report.observations().silent().stream())
             .flatMap(name -> known.latest().node(name).stream())
@@ -95,7 +95,7 @@ final class StartupCheck {
     return known.table().awake() - replayingAt < known.settings().silence()
         && known.ownPeers().stream()
             .filter(peer -> peer.isConnected && peer.progress().leaderHistory() != null)
-            .anyMatch(peer -> !peer.isVerified(known.stored().clusterId(), known.process()));
+            .anyMatch(peer -> !peer.isVerified(known.nodeRecord().clusterId(), known.process()));
   }
 
   /** Whether a peer can show this node that its epoch is over, in which case no vote is needed. */

@@ -18,27 +18,28 @@ final class StateRules {
   static MemberState state(StepInputs known, NodeRecord durable, boolean hasChecked) {
     return withoutPeers(known, durable)
         .orElseGet(
-            () -> ofMember(known, hasChecked && known.stored().disk().equals(durable.disk())));
+            () -> ofMember(known, hasChecked && known.nodeRecord().disk().equals(durable.disk())));
   }
 
   /** Returns the state of a process that has not taken a step, and so does not know its epoch. */
   static MemberState initial(StepInputs known) {
-    return withoutPeers(known, known.stored())
+    return withoutPeers(known, known.nodeRecord())
         .orElse(new MemberState(Kind.CHECKING, Obstacle.Plain.PEERS_HAVE_NOT_ANSWERED));
   }
 
   /** Returns the state of a node that has no cluster or is isolated from it; otherwise empty. */
   private static Optional<MemberState> withoutPeers(StepInputs known, NodeRecord durable) {
-    NodeRecord stored = known.stored();
-    NodeRecord.Claim claim = stored.claim() != null ? stored.claim() : durable.claim();
-    if (!stored.isFormed()) {
+    NodeRecord nodeRecord = known.nodeRecord();
+    NodeRecord.Claim claim = nodeRecord.claim() != null ? nodeRecord.claim() : durable.claim();
+    if (!nodeRecord.isFormed()) {
       return Optional.of(Formation.state(known));
     } else if (claim != null) {
       List<String> names = claim.members().nodes().stream().map(Member::name).toList();
-      Obstacle claimed = new Obstacle.Claimed(claim.members().cluster(), names, stored.clusterId());
+      Obstacle claimed =
+          new Obstacle.Claimed(claim.members().cluster(), names, nodeRecord.clusterId());
       return Optional.of(new MemberState(Kind.FENCED, claimed));
     }
-    return stored.fork() == null
+    return nodeRecord.fork() == null
         ? Optional.empty()
         : Optional.of(new MemberState(Kind.DIVERGED, Obstacle.Plain.LOG_HAS_FORKED));
   }
@@ -88,7 +89,8 @@ final class StateRules {
 
   private static Obstacle whyNoVote(StepInputs known) {
     Members latest = known.latest();
-    if (!latest.isVoter(known.name()) || latest.isVoterDisk(known.name(), known.stored().disk())) {
+    if (!latest.isVoter(known.name())
+        || latest.isVoterDisk(known.name(), known.nodeRecord().disk())) {
       return Obstacle.Plain.NEW_ACCEPTOR_LAGS;
     }
     boolean repairs =

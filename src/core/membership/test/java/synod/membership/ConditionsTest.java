@@ -145,7 +145,7 @@ class ConditionsTest {
     }
 
     assertThat(core.view().state().kind()).isEqualTo(MemberState.Kind.APPLYING);
-    assertThat(core.view().stored().claim().members()).isEqualTo(PRESENT);
+    assertThat(core.view().durable().claim().members()).isEqualTo(PRESENT);
   }
 
   private Optional<ChangeResult.Reason> objection(List<Member> next, PeerReport... reports) {

@@ -40,8 +40,8 @@ class PeerEvidenceTest {
       start(NodeRecord.empty("n1").in(NodeRecord.Stage.FORMED, MEMBERS, "n1"));
   private long now;
 
-  private static Membership start(NodeRecord stored) {
-    return new Membership(settings(), stored, PROCESS, 0, () -> "new", () -> "next");
+  private static Membership start(NodeRecord nodeRecord) {
+    return new Membership(settings(), nodeRecord, PROCESS, 0, () -> "new", () -> "next");
   }
 
   /** n1 announced epoch 1, and lost its disk before any other learner had reached that epoch. */
@@ -74,10 +74,10 @@ class PeerEvidenceTest {
   @Test
   void aDiskThatAMemberHasSeenFurtherAheadGetsANewId() {
     receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 20), new DiskPosition("n1", 0, 10));
-    assertThat(core.view().stored().disk()).as("an applied slot needs no vote").isEqualTo("n1");
+    assertThat(core.view().durable().disk()).as("an applied slot needs no vote").isEqualTo("n1");
 
     receive(N2, MemberState.Kind.VOTING, progress(AUTHOR, 20), new DiskPosition("n1", 0, 11));
-    assertThat(core.view().stored().disk()).isEqualTo("next");
+    assertThat(core.view().durable().disk()).isEqualTo("next");
   }
 
   @Test
@@ -87,7 +87,7 @@ class PeerEvidenceTest {
     receive(N2, MemberState.Kind.FENCED, progress(AUTHOR, 20), ahead);
     receive(N3, MemberState.Kind.VOTING, progress(AUTHOR + 1, 20), ahead);
 
-    assertThat(core.view().stored().disk()).isEqualTo("n1");
+    assertThat(core.view().durable().disk()).isEqualTo("n1");
   }
 
   /** The clock of a suspended machine may stop, so n3 reports its old leader for a silence. */
@@ -97,7 +97,7 @@ class PeerEvidenceTest {
     hearOtherCluster(silence, true);
     hearOtherCluster(2 * silence, false);
     hearOtherCluster(silence, true);
-    assertThat(core.view().stored().claim()).isNull();
+    assertThat(core.view().durable().claim()).isNull();
 
     hearOtherCluster(2 * silence, true);
     assertThat(core.view().state().kind()).isEqualTo(MemberState.Kind.FENCED);

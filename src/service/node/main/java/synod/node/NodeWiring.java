@@ -170,7 +170,7 @@ public final class NodeWiring {
     onChange(disk, DiskStatus::refusesAccepts, waiters::wake);
     onChange(
         membership.view(),
-        view -> List.of(view.state(), view.stored().isFormed(), view.stored().clusterId()),
+        view -> List.of(view.state(), view.durable().isFormed(), view.durable().clusterId()),
         waiters::wake);
   }
 

@@ -155,8 +155,8 @@ public final class TestFacts {
                     view.name(),
                     next.membership(),
                     next.clusterId() == null
-                        ? NodeRecord.empty(view.stored().disk())
-                        : view.stored(),
+                        ? NodeRecord.empty(view.durable().disk())
+                        : view.durable(),
                     view.members(),
                     view.reached(),
                     view.peers(),

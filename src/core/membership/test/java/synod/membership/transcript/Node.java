@@ -328,7 +328,7 @@ final class Node {
     if (effect instanceof MembershipEffect.Publish publish) {
       report = PeerReport.decode(publish.report().encode());
     } else if (effect instanceof MembershipEffect.Save save) {
-      saving = save.stored();
+      saving = save.nodeRecord();
     } else if (effect instanceof MembershipEffect.Submit submit) {
       submit(submit);
     } else if (effect instanceof MembershipEffect.Discard discard) {

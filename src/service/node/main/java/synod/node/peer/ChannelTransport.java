@@ -169,7 +169,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public String clusterId() {
-    return node.membership().get().stored().clusterId();
+    return node.membership().get().durable().clusterId();
   }
 
   @Override

@@ -69,7 +69,7 @@ public record NodeSummary(
     return new NodeSummary(
         view.name(),
         view.state(),
-        view.stored().isFormed() ? view.stored().clusterId() : null,
+        view.durable().isFormed() ? view.durable().clusterId() : null,
         roles,
         new Leadership(
             learner.leader().isAbove(proposer.leader()) ? learner.leader() : proposer.leader(),

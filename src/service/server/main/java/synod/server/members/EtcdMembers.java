@@ -55,6 +55,6 @@ public final class EtcdMembers {
   public static boolean hasLostDisk(NodeApi nodeApi) {
     MembershipView view = nodeApi.monitor().membership();
     Members members = view.members();
-    return members != null && members.hasLostDisk(view.name(), view.stored().disk());
+    return members != null && members.hasLostDisk(view.name(), view.durable().disk());
   }
 }
