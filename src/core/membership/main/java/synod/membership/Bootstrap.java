@@ -42,7 +42,7 @@ final class Bootstrap {
       return Optional.empty();
     }
     MemberState state = Formation.state(known);
-    if (state.kind() != MemberState.Kind.FORMING || Formation.founders(known).isEmpty()) {
+    if (state.kind() != MemberState.Kind.FORMING || Formation.initialQuorumsText(known).isEmpty()) {
       return result(Status.REFUSED, new BootstrapResult.Joining(state));
     }
     List<Member> present = present(known);
@@ -95,7 +95,7 @@ final class Bootstrap {
 
   /** Two statements must have a disk in common, and the new cluster must be able to serve. */
   private static int needed(StepInputs known) {
-    Quorums quorums = requireNonNull(known.settings().founders());
+    Quorums quorums = requireNonNull(known.settings().initialQuorums());
     return Math.max(quorums.size() / 2 + 1, Math.max(quorums.phase1(), quorums.phase2()));
   }
 

@@ -18,8 +18,8 @@ import synod.bytes.CodecException;
  * @param members the cluster that the sender proposes, has agreed to or belongs to, in the latest
  *     epoch that the sender knows; null if the stage is {@link NodeRecord.Stage#EMPTY}
  * @param origin see {@link NodeRecord#origin}
- * @param founders the acceptors and quorums with which the sender would form a cluster; empty if it
- *     must not form one
+ * @param initialQuorumsText the acceptors and quorums with which the sender would form a cluster;
+ *     empty if it must not form one
  * @param state the kind of the sender's {@link MemberState}
  * @param repairs see {@link MembershipSettings#repairs}
  * @param endorsed the nodes that the sender's configuration would add or move: see {@link
@@ -28,8 +28,9 @@ import synod.bytes.CodecException;
  * @param echoes what the sender has concluded from the reports of other nodes
  * @param condition details for the cluster's health and for admission control, opaque to the core
  * @param observations what the sender has seen of the members' disks and connections
- * @param founding the members of epoch 0 if the sender's learner is still in that epoch although
- *     {@code members} are of a later one; otherwise null. Releases before 2.2 never send them
+ * @param initialMembers the members of epoch 0 if the sender's learner is still in that epoch
+ *     although {@code members} are of a later one; otherwise null. Releases before 2.2 never send
+ *     them
  */
 public record PeerReport(
     Member self,
@@ -38,7 +39,7 @@ public record PeerReport(
     String disk,
     @Nullable Members members,
     String origin,
-    String founders,
+    String initialQuorumsText,
     MemberState.Kind state,
     RoleProgress progress,
     boolean repairs,
@@ -47,7 +48,7 @@ public record PeerReport(
     List<Echo> echoes,
     byte[] condition,
     PeerObservations observations,
-    @Nullable Members founding) {
+    @Nullable Members initialMembers) {
 
   /** Maximum number of list elements in a report. */
   private static final int MAX_ELEMENTS = 10_000;
@@ -93,7 +94,7 @@ public record PeerReport(
         disk,
         members,
         origin,
-        founders,
+        initialQuorumsText,
         state,
         progress,
         repairs,
@@ -102,7 +103,7 @@ public record PeerReport(
         latest,
         condition,
         observations,
-        founding);
+        initialMembers);
   }
 
   /** Returns the text with which a report endorses a node: {@code NAME@HOST:PORT}. */
@@ -117,7 +118,7 @@ public record PeerReport(
         stage,
         disk,
         members,
-        founders,
+        initialQuorumsText,
         state,
         progress.urgentFields(),
         endorsed,
@@ -130,7 +131,7 @@ public record PeerReport(
     ByteWriter to = new ByteWriter();
     self.write(to);
     to.varint(process).oneByte(stage.ordinal()).string(disk);
-    to.optional(members, (out, each) -> each.write(out)).string(origin).string(founders);
+    to.optional(members, (out, each) -> each.write(out)).string(origin).string(initialQuorumsText);
     progress.write(to.oneByte(state.ordinal()));
     to.bool(repairs).list(endorsed, ByteWriter::string).varint(poll);
     to.list(
@@ -141,8 +142,8 @@ public record PeerReport(
                 .bool(echo.isCompared)
                 .optional(echo.fork, ByteWriter::varint));
     observations.write(to.bytes(condition));
-    if (founding != null) {
-      to.optional(founding, (out, each) -> each.write(out));
+    if (initialMembers != null) {
+      to.optional(initialMembers, (out, each) -> each.write(out));
     }
     return to.toBytes();
   }

@@ -49,7 +49,9 @@ final class StartupCheck {
       replayingAt = known.table().awake();
     }
     Quorums quorums =
-        known.nodeRecord().isFormed() ? known.latest().quorums() : known.settings().founders();
+        known.nodeRecord().isFormed()
+            ? known.latest().quorums()
+            : known.settings().initialQuorums();
     boolean isAlone = quorums != null && quorums.size() == 1;
     if (hasListened || (isAlone && now - listensSince < Membership.LISTEN)) {
       return;

@@ -32,7 +32,7 @@ class EncodingTest {
   private static final Member JOINING =
       new Member("w", "::1", 65535, 0, new Member.EtcdPort(0, false), Set.of(Role.ACCEPTOR));
   private static final Members FIRST =
-      Members.founding(
+      Members.initialMembers(
           "first", "", List.of(N1), Quorums.majority(List.of("n1")), Map.of("n1", "d"));
   private static final Members LATER =
       new Members(
@@ -175,7 +175,8 @@ class EncodingTest {
   /** The core looks up the address of every acceptor that has a vote. */
   @Test
   void aVoteOfANodeThatIsNotAMemberIsRefused() {
-    Members odd = Members.founding("cluster", "", List.of(N2), FIRST.quorums(), FIRST.voterDisks());
+    Members odd =
+        Members.initialMembers("cluster", "", List.of(N2), FIRST.quorums(), FIRST.voterDisks());
     byte[] stored =
         new NodeRecord(NodeRecord.Stage.FORMED, "d", "", List.of(), odd, null, null, null).encode();
 

@@ -23,7 +23,7 @@ class PeerEvidenceTest {
   private static final Member N2 = MemberRulesTest.voter("n2");
   private static final Member N3 = MemberRulesTest.voter("n3");
   private static final Members MEMBERS =
-      Members.founding(
+      Members.initialMembers(
           "cluster",
           "",
           List.of(N1, N2, N3),
@@ -108,7 +108,8 @@ class PeerEvidenceTest {
    */
   private void hearOtherCluster(long nanos, boolean isN3Awake) {
     Members other =
-        Members.founding("other", "", MEMBERS.nodes(), MEMBERS.quorums(), MEMBERS.voterDisks());
+        Members.initialMembers(
+            "other", "", MEMBERS.nodes(), MEMBERS.quorums(), MEMBERS.voterDisks());
     RoleProgress withLeader =
         new RoleProgress(0, 0, 0, 0, Ballot.NONE, false, true, true, true, LeaderHistory.EMPTY);
     for (long end = now + nanos; now < end; now += settings().reportInterval()) {

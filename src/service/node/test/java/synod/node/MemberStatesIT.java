@@ -112,7 +112,7 @@ class MemberStatesIT {
   }
 
   private static Members members(List<Member> nodes, String voter) {
-    return Members.founding(
+    return Members.initialMembers(
         "cluster", "", nodes, Quorums.majority(List.of(voter)), Map.of(voter, TestMembers.DISK));
   }
 

@@ -21,7 +21,7 @@ public final class TestMembers {
   public static Members founding(NodeConfig config, String cluster) {
     Map<String, String> votes = new TreeMap<>();
     config.quorums().acceptors().forEach(name -> votes.put(name, DISK));
-    return Members.founding(cluster, "", config.nodes(), config.quorums(), votes);
+    return Members.initialMembers(cluster, "", config.nodes(), config.quorums(), votes);
   }
 
   /** Makes a node a voting member of its configured cluster. */

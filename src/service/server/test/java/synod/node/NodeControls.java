@@ -94,6 +94,6 @@ public final class NodeControls {
   public static Members members(NodeConfig config) {
     Map<String, String> votes = new TreeMap<>();
     config.quorums().acceptors().forEach(name -> votes.put(name, "disk"));
-    return Members.founding("c1d2", "", config.nodes(), config.quorums(), votes);
+    return Members.initialMembers("c1d2", "", config.nodes(), config.quorums(), votes);
   }
 }

@@ -27,7 +27,8 @@ public final class TestRecords {
             new Member.EtcdPort(2379, false),
             Set.of(Role.values()));
     Quorums quorums = Quorums.majority(List.of("n1"));
-    return formed(before, Members.founding(cluster, "", List.of(n1), quorums, Map.of("n1", DISK)));
+    return formed(
+        before, Members.initialMembers(cluster, "", List.of(n1), quorums, Map.of("n1", DISK)));
   }
 
   /** Returns a record after its node has formed the given cluster. */

@@ -62,7 +62,7 @@ final class NodeSettings {
     return new MembershipSettings(
         new Member(name, entry.host(), PEER_PORT, clientPort, ETCD_PORT, entry.roles()),
         listed,
-        founders(listed, value(command, "quorums", "majority")),
+        initialQuorums(listed, value(command, "quorums", "majority")),
         isYes(value(command, "admits-listed", "yes")),
         allow.isEmpty() ? List.of() : List.of(allow),
         isYes(value(command, "repairs", "yes")),
@@ -83,7 +83,7 @@ final class NodeSettings {
     };
   }
 
-  private static Quorums founders(List<Member> listed, String quorums) {
+  private static Quorums initialQuorums(List<Member> listed, String quorums) {
     List<String> acceptors =
         listed.stream().filter(node -> node.has(Role.ACCEPTOR)).map(Member::name).toList();
     return switch (quorums) {

@@ -26,7 +26,7 @@ class UnfenceCommandIT {
   private final StringWriter said = new StringWriter();
 
   private static Members cluster(String id) {
-    return Members.founding(
+    return Members.initialMembers(
         id,
         "",
         List.of(

@@ -63,7 +63,7 @@ class ClusterFileTest {
     ConfigFiles files = new ConfigFiles(null, file, Map.of("synod.cluster.quorum.phase2", "3"));
     clusterFile = new ClusterFile(ConfigReader.read(files.load(), "n1"));
 
-    assertThat(clusterFile.readIfChanged().orElseThrow().founders().phase2()).isEqualTo(3);
+    assertThat(clusterFile.readIfChanged().orElseThrow().initialQuorums().phase2()).isEqualTo(3);
   }
 
   @Test

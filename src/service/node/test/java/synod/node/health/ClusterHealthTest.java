@@ -116,7 +116,7 @@ class ClusterHealthTest {
         FIVE.nodes().stream()
             .map(node -> node.name().matches("n[12]") ? node : node.withRoles(withoutProposer))
             .toList();
-    members = Members.founding("cluster", "", nodes, FIVE.quorums(), FIVE.voterDisks());
+    members = Members.initialMembers("cluster", "", nodes, FIVE.quorums(), FIVE.voterDisks());
     assertThat(health().summary())
         .endsWith("It can tolerate 1 more failure, because only 2 of the members can lead.");
 
@@ -282,7 +282,7 @@ class ClusterHealthTest {
 
   @Test
   void aNodeWithoutAClusterDoesNotCallTheOthersSilent() {
-    members = Members.founding("", "", FIVE.nodes(), FIVE.quorums(), FIVE.voterDisks());
+    members = Members.initialMembers("", "", FIVE.nodes(), FIVE.quorums(), FIVE.voterDisks());
     answering.keySet().retainAll(List.of("n1"));
     node("n1").state = Kind.FORMING;
     node("n1").trouble = Trouble.of("waiting for n4, n5");

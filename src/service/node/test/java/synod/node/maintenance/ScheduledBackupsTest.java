@@ -74,7 +74,8 @@ class ScheduledBackupsTest {
 
   private void start(String cluster, String origin) {
     Map<String, String> votes = Map.of("n1", TestMembers.DISK);
-    Members members = Members.founding(cluster, origin, config.nodes(), config.quorums(), votes);
+    Members members =
+        Members.initialMembers(cluster, origin, config.nodes(), config.quorums(), votes);
     facts = new TestFacts(config);
     monitor = facts.monitor;
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, facts.views);

@@ -18,7 +18,8 @@ class AkkaClusterActorTest {
     String vote = "disk";
     Map<String, String> votes = Map.of("n1", vote, "n2", vote, "n3", vote);
     Members members =
-        Members.founding("cluster", "", config.nodes(), Quorums.majority(votes.keySet()), votes);
+        Members.initialMembers(
+            "cluster", "", config.nodes(), Quorums.majority(votes.keySet()), votes);
 
     assertThat(AkkaClusterActor.isQuorum(List.of("n3", "n4", "n5"), members)).isFalse();
     assertThat(AkkaClusterActor.isQuorum(List.of("n2", "n3"), members)).isTrue();
