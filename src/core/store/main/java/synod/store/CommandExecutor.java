@@ -329,7 +329,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   @Override
   public Result configure(Command.Configure change) {
     // The submitter reads the outcome from the next epoch.
-    isEpochOver |= change.from() == epoch.number();
+    isEpochOver |= change.expectedEpoch() == epoch.number();
     return new Result.Done();
   }
 

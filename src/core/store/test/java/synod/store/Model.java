@@ -257,7 +257,7 @@ final class Model {
       users.access = change.access();
     }
     if (command instanceof Command.Configure change) {
-      if (change.from() == epoch && nextMembers == null) {
+      if (change.expectedEpoch() == epoch && nextMembers == null) {
         nextMembers = new String(change.members(), UTF_8);
       }
       return new Result.Done();

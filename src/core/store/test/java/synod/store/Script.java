@@ -184,7 +184,7 @@ final class Script {
     if (command instanceof Command.Delete delete && delete.condition() == CURRENT) {
       return new Command.Delete(delete.key(), current(delete.key()), delete.wantPrevious());
     }
-    if (command instanceof Command.Configure change && change.from() == CURRENT_EPOCH) {
+    if (command instanceof Command.Configure change && change.expectedEpoch() == CURRENT_EPOCH) {
       return new Command.Configure(model.epoch, change.members());
     }
     // Revision 0 is a placeholder for the next access control revision.

@@ -175,7 +175,7 @@ class MembersClusterIT {
 
       nodes.add(asLearner(TestCluster.newNode("n3")));
       assertDone(cluster.change("n1", nodes));
-      long added = cluster.members("n1").from() - 1;
+      long added = cluster.members("n1").firstSlot() - 1;
       TestCluster.await(() -> taken.contains(added), "a snapshot of slot " + added);
       assertThat(taken).hasSize(2);
     }

@@ -121,7 +121,7 @@ final class Descriptions {
                 name
                     + (members.isUnnamed(name)
                         ? " is a placeholder"
-                        : " was added as " + members.firstName(name)))
+                        : " was added as " + members.originalName(name)))
         .forEach(facts::add);
     return facts;
   }

@@ -71,7 +71,10 @@ final class IdealPaxos {
       Command.Configure change = node.roles.submitted;
       node.roles.submitted = null;
       long epoch = node.disk.epoch().number();
-      if (change != null && change.from() == epoch && node.roles.leads && hasQuorum(node)) {
+      if (change != null
+          && change.expectedEpoch() == epoch
+          && node.roles.leads
+          && hasQuorum(node)) {
         long slot = node.disk.applied() + 1;
         append(node, false, new Epoch(epoch + 1, slot + 1, change.members()));
         cluster.say("epoch " + (epoch + 1) + " is chosen in slot " + slot);

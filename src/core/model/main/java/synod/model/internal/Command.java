@@ -432,10 +432,11 @@ public sealed interface Command {
    * takes effect, and its entry ends the epoch: see {@code EntryCodec.endsEpoch}. The command has
    * no session, and its result is always {@link Result.Done}.
    *
-   * @param from the epoch whose members are replaced; in any other epoch the command has no effect
+   * @param expectedEpoch the epoch whose members are replaced; in any other epoch the command has
+   *     no effect
    * @param members the encoded members, opaque to the store
    */
-  record Configure(long from, byte[] members) implements Internal {
+  record Configure(long expectedEpoch, byte[] members) implements Internal {
     public Configure {
       Objects.requireNonNull(members, "members");
     }

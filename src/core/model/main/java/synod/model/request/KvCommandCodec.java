@@ -131,7 +131,7 @@ public final class KvCommandCodec {
 
     @Override
     public ByteWriter configure(Command.Configure change) {
-      return to.varint(change.from()).bytes(change.members());
+      return to.varint(change.expectedEpoch()).bytes(change.members());
     }
   }
 

@@ -23,7 +23,7 @@ public final class EtcdMembers {
 
   /** The member ID of the named node. It stays the same when an added member gets its name. */
   public static long id(Members members, String node) {
-    return number("member " + members.firstName(node));
+    return number("member " + members.originalName(node));
   }
 
   /**

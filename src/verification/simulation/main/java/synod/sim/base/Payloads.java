@@ -42,7 +42,7 @@ public final class Payloads {
     }
     if (command instanceof Command.Configure configure) {
       return "Configure[from=%d, members=%d B]"
-          .formatted(configure.from(), configure.members().length);
+          .formatted(configure.expectedEpoch(), configure.members().length);
     }
     return command instanceof Command.Transact
         ? operations(command).stream()

@@ -24,7 +24,7 @@ public final class VotersKeepTheirVotes implements Watcher {
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Released released && released.votesToo()) {
         Members members = epochs.members(node.epoch());
-        if (released.below() > members.from()
+        if (released.below() > members.firstSlot()
             && members.isVoterDisk(node.name(), node.disk().id())) {
           throw new SimulationFailure(
               "voters keep their votes",
