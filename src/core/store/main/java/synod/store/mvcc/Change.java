@@ -9,21 +9,21 @@ import synod.bytes.ByteWriter;
  * contain them.
  *
  * @param version the version that the change created; a tombstone for a delete
- * @param ended the version or tombstone that the change replaced; null if there was none
+ * @param replaced the version or tombstone that the change replaced; null if there was none
  */
-public record Change(KeyVersion version, @Nullable KeyVersion ended) {
+public record Change(KeyVersion version, @Nullable KeyVersion replaced) {
   private static final int FORMAT = 1;
 
   /** The key's version before the change; null if the key did not exist. */
   public @Nullable KeyVersion previous() {
-    return ended == null || ended.isDeleted() ? null : ended;
+    return replaced == null || replaced.isDeleted() ? null : replaced;
   }
 
   /**
    * The previous version if this change makes its value obsolete, because no later version
    * references it; otherwise null.
    */
-  @Nullable KeyVersion endedValue() {
+  @Nullable KeyVersion obsoleteValue() {
     KeyVersion old = previous();
     return old == null
             || (version.valueRevision() == old.valueRevision()
@@ -35,7 +35,7 @@ public record Change(KeyVersion version, @Nullable KeyVersion ended) {
   byte[] encode() {
     ByteWriter to = new ByteWriter(128 + version.key().length).oneByte(FORMAT);
     version.write(to.bytes(version.key()));
-    return to.optional(ended, (writer, old) -> old.write(writer)).toBytes();
+    return to.optional(replaced, (writer, old) -> old.write(writer)).toBytes();
   }
 
   /** Decodes a record of the history. */

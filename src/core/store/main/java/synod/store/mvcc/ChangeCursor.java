@@ -28,9 +28,10 @@ public final class ChangeCursor implements AutoCloseable {
     if (latest == null) {
       return change;
     }
-    KeyVersion ended = change.ended();
+    KeyVersion replaced = change.replaced();
     return new Change(
-        change.version().withKey(latest.key()), ended == null ? null : ended.withKey(latest.key()));
+        change.version().withKey(latest.key()),
+        replaced == null ? null : replaced.withKey(latest.key()));
   }
 
   @Override

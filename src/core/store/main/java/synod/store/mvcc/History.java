@@ -102,9 +102,9 @@ public final class History {
         byte[] key = cursor.key();
         records.delete(key, record);
         bytes -= size(change, key, record);
-        KeyVersion ended = change.endedValue();
-        if (ended != null) {
-          records.deleteUnread(ended.valueKey(), ended.valueHash(), ended.valueBytes());
+        KeyVersion replaced = change.obsoleteValue();
+        if (replaced != null) {
+          records.deleteUnread(replaced.valueKey(), replaced.valueHash(), replaced.valueBytes());
         }
         if (change.version().isDeleted()) {
           onDeletion.accept(change.version());
@@ -116,7 +116,7 @@ public final class History {
   }
 
   private static long size(Change change, byte[] key, byte[] record) {
-    KeyVersion ended = change.endedValue();
-    return key.length + record.length + (ended == null ? 0 : ended.valueBytes());
+    KeyVersion replaced = change.obsoleteValue();
+    return key.length + record.length + (replaced == null ? 0 : replaced.valueBytes());
   }
 }

@@ -112,7 +112,7 @@ public final class KeySpace {
           change != null && change.version().modRevision() == aRevision;
           change = cursor.next()) {
         KeyVersion made = change.version();
-        if (change.ended() == null && (made.isDeleted() || made.createRevision() < aRevision)) {
+        if (change.replaced() == null && (made.isDeleted() || made.createRevision() < aRevision)) {
           return true;
         }
       }
@@ -265,7 +265,7 @@ public final class KeySpace {
       version =
           RevisionSkipList.isFirst(version)
               ? null
-              : Change.decode(stored(RevisionSkipList.earliestAfter(version, moment))).ended();
+              : Change.decode(stored(RevisionSkipList.earliestAfter(version, moment))).replaced();
     }
     if (version == null || version.isDeleted()) {
       return null;

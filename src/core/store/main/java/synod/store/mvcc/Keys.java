@@ -184,9 +184,9 @@ public final class Keys {
     records.put(StoreKeys.key(next.key()), old, encoded);
     Change change = new Change(next, latest);
     history.add(change);
-    KeyVersion ended = change.endedValue();
-    if (ended != null) {
-      recent.remove(ended); // leaves the room to current values
+    KeyVersion replaced = change.obsoleteValue();
+    if (replaced != null) {
+      recent.remove(replaced); // leaves the room to current values
     }
     indexBytes += old == null ? heapBytes(next.key(), encoded) : encoded.length - old.length;
     replacedBytes += old == null ? 0 : old.length + INDEX_OVERHEAD_BYTES;

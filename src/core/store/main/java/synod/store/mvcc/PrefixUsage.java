@@ -145,11 +145,11 @@ public final class PrefixUsage {
       unitsLeft -= UNITS_PER_READ + (int) (keyBytes >> 10);
       Change change = keys.changeThatMade(replacing);
       if (change.previous() != null) {
-        KeyVersion freed = change.endedValue();
+        KeyVersion freed = change.obsoleteValue();
         long valueBytes = freed == null ? 0 : freed.valueBytes();
         requireNonNull(open).add(new Amount(0, 0, 1, keyBytes + valueBytes));
       }
-      replacing = change.ended();
+      replacing = change.replaced();
     }
     replacing = null;
     return true;
