@@ -199,7 +199,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
       return new Result.FutureRevision(keys.revision());
     }
     history.compact(compact.revision());
-    return new Result.Compacted(history.compacted());
+    return new Result.Compacted(history.compactedThrough());
   }
 
   // Leases

@@ -107,8 +107,8 @@ public final class ReadView implements AutoCloseable {
   }
 
   /** The revision up to which changes are compacted. */
-  public long compacted() {
-    return keys().compacted();
+  public long compactedThrough() {
+    return keys().compactedThrough();
   }
 
   /** The keys and their history. Valid until this view is closed. */
@@ -153,7 +153,7 @@ public final class ReadView implements AutoCloseable {
   /** Answers a query, which must be within {@link KvLimits}. */
   public Query.Answer read(Query query) {
     if (query instanceof Query.Revisions) {
-      return new Query.RevisionsAnswer(compacted(), revision());
+      return new Query.RevisionsAnswer(compactedThrough(), revision());
     } else if (query instanceof Query.Get get) {
       return KeyQueries.get(keys(), get);
     } else if (query instanceof Query.Range range) {

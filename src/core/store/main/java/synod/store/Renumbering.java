@@ -124,7 +124,7 @@ public final class Renumbering {
     }
     changes.put(
         StoreKeys.state(),
-        state.with(revision, skips ? revision : state.compacted(), records).encode());
+        state.with(revision, skips ? revision : state.compactedThrough(), records).encode());
     changes.delete(StoreKeys.renumbering());
     changes.commit();
   }

@@ -27,15 +27,25 @@ public final class StateBuilder {
   private final KeyLoader keys;
 
   /**
-   * @param compacted the revision up to which changes are not kept in the history
+   * @param compactedThrough the revision up to which changes are not kept in the history
    * @param logTime the log time in milliseconds, at which the TTL of every lease starts again
    */
-  public StateBuilder(OrderedStore store, long compacted, long logTime) {
+  public StateBuilder(OrderedStore store, long compactedThrough, long logTime) {
     this.logTime = logTime;
     this.store = store;
     StateRecord empty =
         new StateRecord(
-            0, 0, 1, logTime, FormatVersion.INITIAL, compacted, compacted + 1, 0, 0, 0, 0);
+            0,
+            0,
+            1,
+            logTime,
+            FormatVersion.INITIAL,
+            compactedThrough,
+            compactedThrough + 1,
+            0,
+            0,
+            0,
+            0);
     changes = new Changes(store);
     records = new ChecksummedStore(changes, new Scrub(store), empty);
     history = new History(records, empty);
@@ -93,7 +103,7 @@ public final class StateBuilder {
             revision,
             logTime,
             FormatVersion.INITIAL,
-            history.compacted(),
+            history.compactedThrough(),
             history.oldestRevision(),
             history.oldestPosition(),
             history.bytes(),

@@ -77,7 +77,7 @@ class KvStateMachinePropertiesTest {
           assertThat(again.count()).isEqualTo(first.count());
           assertThat(again.more()).isEqualTo(first.more());
         } else {
-          assertThat(queries.get(i).revision()).isLessThanOrEqualTo(script.model.compacted);
+          assertThat(queries.get(i).revision()).isLessThanOrEqualTo(script.model.compactedThrough);
         }
       }
     }
@@ -315,20 +315,20 @@ class KvStateMachinePropertiesTest {
     assertThat(replica.machine.epoch().members()).asString(UTF_8).isEqualTo(model.members);
     assertThat(replica.keys()).isEqualTo(model.allKeys());
     assertThat(replica.machine.access()).isEqualTo(model.users.access);
-    assertThat(replica.machine.compacted()).isEqualTo(model.compacted);
+    assertThat(replica.machine.compactedThrough()).isEqualTo(model.compactedThrough);
     for (int limit : new int[] {1, 3, 1_000}) {
-      assertThat(replica.changes("", model.compacted + 1, limit)).isEqualTo(model.changes);
+      assertThat(replica.changes("", model.compactedThrough + 1, limit)).isEqualTo(model.changes);
     }
     for (long from = 1; from <= model.revision + 2; from += 3) {
       long first = from;
-      boolean isCompacted = from <= model.compacted;
+      boolean isCompacted = from <= model.compactedThrough;
       assertThat(replica.page("b", from, 1_000).changes())
           .isEqualTo(
               model.changes.stream()
                   .filter(change -> !isCompacted && change.revision() >= first)
                   .filter(change -> change.key()[0] == 'b')
                   .toList());
-      assertThat(replica.page("b", from, 1).compacted()).isEqualTo(model.compacted);
+      assertThat(replica.page("b", from, 1).compacted()).isEqualTo(model.compactedThrough);
     }
     for (long id = 1; id <= 3; id++) {
       assertThat(replica.machine.read(new Query.GetLease(id, new byte[0], 10)))

@@ -39,7 +39,7 @@ final class Model {
   private final Map<Long, List<KeyValue>> past = new HashMap<>(Map.of(1L, List.of()));
 
   long revision = 1;
-  long compacted;
+  long compactedThrough;
 
   int version = 1;
   long epoch;
@@ -269,9 +269,9 @@ final class Model {
       if (compact.revision() > revision) {
         return new Result.FutureRevision(revision);
       }
-      compacted = Math.max(compacted, compact.revision());
-      changes.removeIf(change -> change.revision() <= compacted);
-      return new Result.Compacted(compacted);
+      compactedThrough = Math.max(compactedThrough, compact.revision());
+      changes.removeIf(change -> change.revision() <= compactedThrough);
+      return new Result.Compacted(compactedThrough);
     }
     return new Result.Done();
   }
@@ -336,7 +336,7 @@ final class Model {
     for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Read read
           && read.revision() > 0
-          && (read.revision() <= compacted || read.revision() > revision)) {
+          && (read.revision() <= compactedThrough || read.revision() > revision)) {
         return new Result.Unreadable(read.revision(), revision);
       }
     }
@@ -441,7 +441,7 @@ final class Model {
   /** Returns the expected answer to a range query, without paging. */
   Query.Answer read(Query.Range query) {
     long at = query.revision() == -1 ? revision : query.revision();
-    long oldest = Math.max(1, compacted);
+    long oldest = Math.max(1, compactedThrough);
     return at < oldest || at > revision
         ? new Query.Unreadable(oldest, revision)
         : select(query.selection(), past.get(at), at);

@@ -13,7 +13,7 @@ import synod.model.internal.FormatVersion;
  * @param revision the store's revision; 1 before the first change, as in etcd
  * @param logTime the log time in milliseconds; {@link #NO_TIME} before the first entry
  * @param version the cluster's format version: see {@link FormatVersion}
- * @param compacted changes up to this revision can no longer be read
+ * @param compactedThrough changes up to this revision can no longer be read
  * @param oldestRevision together with {@code oldestPosition}, identifies the oldest change that is
  *     still stored
  * @param historyBytes the size of the history
@@ -26,7 +26,7 @@ public record StateRecord(
     long revision,
     long logTime,
     int version,
-    long compacted,
+    long compactedThrough,
     long oldestRevision,
     int oldestPosition,
     long historyBytes,
@@ -65,14 +65,14 @@ public record StateRecord(
   }
 
   /** Returns the state record after a {@link synod.store.Renumbering} has changed the records. */
-  public StateRecord with(long newRevision, long newCompacted, ChecksummedStore records) {
+  public StateRecord with(long newRevision, long newCompactedThrough, ChecksummedStore records) {
     return new StateRecord(
         applied,
         lastWrite,
         newRevision,
         logTime,
         version,
-        newCompacted,
+        newCompactedThrough,
         oldestRevision,
         oldestPosition,
         historyBytes,
@@ -88,7 +88,7 @@ public record StateRecord(
         .varint(revision)
         .varint(logTime)
         .varint(version)
-        .varint(compacted)
+        .varint(compactedThrough)
         .varint(oldestRevision)
         .varint(oldestPosition)
         .varint(historyBytes)

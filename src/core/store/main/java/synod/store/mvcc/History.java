@@ -20,27 +20,27 @@ import synod.store.backend.StoreReader;
  */
 public final class History {
   private final ChecksummedStore records;
-  private long compacted;
+  private long compactedThrough;
   private long oldestRevision;
   private int oldestPosition;
   private long bytes;
 
   public History(ChecksummedStore records, StateRecord state) {
     this.records = records;
-    this.compacted = state.compacted();
+    this.compactedThrough = state.compactedThrough();
     this.oldestRevision = state.oldestRevision();
     this.oldestPosition = state.oldestPosition();
     this.bytes = state.historyBytes();
   }
 
   /** The compacted revision. New requests cannot read changes up to and including this revision. */
-  public long compacted() {
-    return compacted;
+  public long compactedThrough() {
+    return compactedThrough;
   }
 
   /** Whether any compacted changes are still waiting to be deleted. */
   public boolean isSweeping() {
-    return oldestRevision <= compacted;
+    return oldestRevision <= compactedThrough;
   }
 
   /** The revision at which the deletion of compacted changes continues. */
@@ -72,7 +72,7 @@ public final class History {
    * @param revision must not exceed the store's revision
    */
   public void compact(long revision) {
-    compacted = Math.max(compacted, revision);
+    compactedThrough = Math.max(compactedThrough, revision);
   }
 
   void add(Change change) {
@@ -90,7 +90,8 @@ public final class History {
    */
   void sweep(long limit, Consumer<KeyVersion> onDeletion) {
     byte[] from = StoreKeys.history(oldestRevision, oldestPosition);
-    try (StoreReader.Cursor cursor = records.scan(from, StoreKeys.history(compacted + 1, 0))) {
+    try (StoreReader.Cursor cursor =
+        records.scan(from, StoreKeys.history(compactedThrough + 1, 0))) {
       for (long left = limit; cursor.next(); left--) {
         byte[] record = cursor.value();
         Change change = Change.decode(record);
@@ -111,7 +112,7 @@ public final class History {
         }
       }
     }
-    oldestRevision = compacted + 1;
+    oldestRevision = compactedThrough + 1;
     oldestPosition = 0;
   }
 

@@ -33,7 +33,7 @@ public final class KeyLoader {
     byte[] storeKey = StoreKeys.key(change.key());
     byte[] stored = records.get(storeKey);
     KeyVersion latest = stored == null ? null : KeyVersion.decode(change.key(), stored);
-    boolean isCompacted = revision <= history.compacted();
+    boolean isCompacted = revision <= history.compactedThrough();
     leases.move(change.key(), latest == null ? 0 : latest.lease(), change.lease());
     KeyVersion next = version(change, isCompacted ? null : latest);
     if (!isCompacted) {
@@ -50,7 +50,7 @@ public final class KeyLoader {
 
   /** Stores the value of a change, and returns the version that follows {@code latest}. */
   private KeyVersion version(KeyChange change, @Nullable KeyVersion latest) {
-    byte[] earlier = RevisionSkipList.next(latest, revision, history.compacted());
+    byte[] earlier = RevisionSkipList.next(latest, revision, history.compactedThrough());
     if (change.isDelete()) {
       long created = latest == null ? revision : latest.createRevision();
       return KeyVersion.tombstone(change.key(), created, revision, position, earlier);

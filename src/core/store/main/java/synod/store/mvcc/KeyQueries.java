@@ -35,9 +35,9 @@ public final class KeyQueries {
   public static Query.ChangesAnswer changes(KeySpace keys, Query.ListChanges query) {
     long from = Math.max(1, query.from());
     List<KeyChange> changes = new ArrayList<>();
-    if (from <= keys.compacted() || from > keys.revision()) {
+    if (from <= keys.compactedThrough() || from > keys.revision()) {
       return new Query.ChangesAnswer(
-          changes, from, query.position(), keys.compacted(), keys.revision());
+          changes, from, query.position(), keys.compactedThrough(), keys.revision());
     }
     int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
     long bytes = 0;
@@ -58,7 +58,7 @@ public final class KeyQueries {
               changes,
               version.modRevision(),
               version.position(),
-              keys.compacted(),
+              keys.compactedThrough(),
               keys.revision());
         }
         if (matches) {
@@ -67,6 +67,7 @@ public final class KeyQueries {
         }
       }
     }
-    return new Query.ChangesAnswer(changes, keys.revision() + 1, keys.compacted(), keys.revision());
+    return new Query.ChangesAnswer(
+        changes, keys.revision() + 1, keys.compactedThrough(), keys.revision());
   }
 }

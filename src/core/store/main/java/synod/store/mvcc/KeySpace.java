@@ -24,7 +24,7 @@ public final class KeySpace {
   private final RecentValues recent;
   private final KeyIndex index;
   private final long revision;
-  private final long compacted;
+  private final long compactedThrough;
   private final long swept;
   private final IndexUse use;
   private final ReadPace pace;
@@ -47,7 +47,7 @@ public final class KeySpace {
       RecentValues recent,
       KeyIndex index,
       long revision,
-      long compacted,
+      long compactedThrough,
       long swept,
       IndexUse use,
       ReadPace pace) {
@@ -57,18 +57,18 @@ public final class KeySpace {
     this.recent = recent;
     this.index = index;
     this.revision = revision;
-    this.compacted = compacted;
+    this.compactedThrough = compactedThrough;
     this.swept = swept;
   }
 
   /** Returns the same keys, but throws {@link NotInMemoryException} instead of using the disk. */
   public KeySpace inMemory() {
-    return new KeySpace(NO_DISK, recent, index, revision, compacted, swept, use, pace);
+    return new KeySpace(NO_DISK, recent, index, revision, compactedThrough, swept, use, pace);
   }
 
   /** Returns the same keys, whose scans proceed in the steps of a pace and on one thread. */
   public KeySpace paced(ReadPace steps) {
-    return new KeySpace(store, recent, index, revision, compacted, swept, use, steps);
+    return new KeySpace(store, recent, index, revision, compactedThrough, swept, use, steps);
   }
 
   ReadPace pace() {
@@ -80,8 +80,8 @@ public final class KeySpace {
   }
 
   /** The revision up to which changes are compacted. */
-  public long compacted() {
-    return compacted;
+  public long compactedThrough() {
+    return compactedThrough;
   }
 
   /**
@@ -96,7 +96,8 @@ public final class KeySpace {
 
   /** The oldest revision that a new request may read. May block on disk I/O. */
   public long oldestReadable() {
-    return Math.max(lacksReplacedVersions(compacted + 1) ? compacted + 1 : compacted, 1);
+    return Math.max(
+        lacksReplacedVersions(compactedThrough + 1) ? compactedThrough + 1 : compactedThrough, 1);
   }
 
   /**
@@ -170,7 +171,7 @@ public final class KeySpace {
 
   /** Like {@link #visit}, but also visits the tombstones of deletions that are not compacted. */
   void visitWithTombstones(KeyRange range, Predicate<KeyVersion> visitor) {
-    index.visit(range.key(), KeyIndex.end(range), false, compacted, visitor);
+    index.visit(range.key(), KeyIndex.end(range), false, compactedThrough, visitor);
   }
 
   /** Reads the change that created a version. The version must not be compacted. */

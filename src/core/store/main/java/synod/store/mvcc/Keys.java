@@ -104,7 +104,7 @@ public final class Keys {
         recent,
         index,
         revision,
-        history.compacted(),
+        history.compactedThrough(),
         history.swept(),
         new KeySpace.IndexUse(origin, indexBytes, replacedBytes),
         ReadPace.UNLIMITED);
@@ -143,7 +143,7 @@ public final class Keys {
             value == null
                 ? requireNonNull(old).valueHash()
                 : records.putNew(StoreKeys.value(next, changes), value),
-            RevisionSkipList.next(latest, next, history.compacted()));
+            RevisionSkipList.next(latest, next, history.compactedThrough()));
     record(latest, created);
     if (value != null) {
       recent.put(created, value);
@@ -171,7 +171,7 @@ public final class Keys {
   private KeyVersion recordDeletion(KeyVersion present) {
     long next = revision + 1;
     leases.move(present.key(), present.lease(), 0);
-    byte[] earlier = RevisionSkipList.next(present, next, history.compacted());
+    byte[] earlier = RevisionSkipList.next(present, next, history.compactedThrough());
     KeyVersion tombstone =
         KeyVersion.tombstone(present.key(), present.createRevision(), next, changes, earlier);
     record(present, tombstone);

@@ -136,7 +136,7 @@ public final class PrefixUsage {
   /** Counts the earlier versions of the current key. Returns false if the step ended first. */
   private boolean countHistory() {
     while (replacing != null
-        && replacing.modRevision() > keys.compacted()
+        && replacing.modRevision() > keys.compactedThrough()
         && !RevisionSkipList.isFirst(replacing)) {
       if (unitsLeft <= 0) {
         return false;

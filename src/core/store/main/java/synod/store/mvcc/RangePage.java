@@ -76,7 +76,8 @@ public final class RangePage {
 
   /** Reads from disk only for the compacted revision itself. */
   private boolean isReadable(long at) {
-    return at > keys.compacted() || (at == keys.compacted() && at >= keys.oldestReadable());
+    return at > keys.compactedThrough()
+        || (at == keys.compactedThrough() && at >= keys.oldestReadable());
   }
 
   /** Decides what the page contains. Returns false if that needs another step. */

@@ -35,9 +35,9 @@ final class RevisionSkipList {
    *
    * @param present the key's latest version; null if there is none
    * @param revision the revision of the next version
-   * @param compacted the compacted revision; changes up to this revision are not linked
+   * @param compactedThrough the compacted revision; changes up to this revision are not linked
    */
-  static byte[] next(@Nullable KeyVersion present, long revision, long compacted) {
+  static byte[] next(@Nullable KeyVersion present, long revision, long compactedThrough) {
     if (present == null) {
       return FIRST;
     }
@@ -47,7 +47,7 @@ final class RevisionSkipList {
     long linked = present.modRevision();
     int position = present.position();
     long written = revision;
-    for (int power = 1; linked > compacted; power++) {
+    for (int power = 1; linked > compactedThrough; power++) {
       if (power > Long.numberOfTrailingZeros(number)) {
         if (from.remaining() == 0) {
           break;
@@ -55,7 +55,7 @@ final class RevisionSkipList {
         linked -= from.varint();
         position = from.intVarint();
       }
-      if (power > Long.numberOfTrailingZeros(number + 1) && linked > compacted) {
+      if (power > Long.numberOfTrailingZeros(number + 1) && linked > compactedThrough) {
         to.varint(written - linked).varint(position);
         written = linked;
       }

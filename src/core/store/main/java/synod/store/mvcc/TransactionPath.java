@@ -98,7 +98,7 @@ public final class TransactionPath {
     for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Read read
           && read.revision() != 0
-          && (read.revision() <= keys.compacted() || read.revision() > keys.revision())) {
+          && (read.revision() <= keys.compactedThrough() || read.revision() > keys.revision())) {
         return Optional.of(new Result.Unreadable(read.revision(), keys.revision()));
       }
     }

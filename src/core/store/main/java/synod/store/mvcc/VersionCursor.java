@@ -73,7 +73,7 @@ public final class VersionCursor {
     this.keys = keys;
     this.batchSize = batchSize;
     this.current = current;
-    hasMoreReplaced = keys.compacted() > 0 && keys.compacted() < keys.revision();
+    hasMoreReplaced = keys.compactedThrough() > 0 && keys.compactedThrough() < keys.revision();
   }
 
   private static List<Current> sortedCurrent(KeySpace keys) {
@@ -81,7 +81,7 @@ public final class VersionCursor {
     keys.visit(
         KeyRange.ALL,
         version -> {
-          if (version.modRevision() <= keys.compacted()) {
+          if (version.modRevision() <= keys.compactedThrough()) {
             versions.add(new Current(version.key(), version.modRevision(), version.position()));
           }
           return true;
@@ -122,7 +122,7 @@ public final class VersionCursor {
 
   private void readReplaced() {
     PriorityQueue<KeyVersion> earliest = new PriorityQueue<>(BY_REVISION.reversed());
-    try (ChangeCursor changes = keys.changes(keys.compacted() + 1, 0)) {
+    try (ChangeCursor changes = keys.changes(keys.compactedThrough() + 1, 0)) {
       for (Change change = changes.next(); change != null; change = changes.next()) {
         KeyVersion previous = change.previous();
         if (previous != null) {
@@ -137,7 +137,7 @@ public final class VersionCursor {
   }
 
   private void offer(KeyVersion version, PriorityQueue<KeyVersion> earliest) {
-    if (version.modRevision() > keys.compacted()
+    if (version.modRevision() > keys.compactedThrough()
         || (last != null && BY_REVISION.compare(version, last) <= 0)) {
       return;
     }
@@ -151,13 +151,13 @@ public final class VersionCursor {
   }
 
   private void readHistory() {
-    if (keys.compacted() >= keys.revision()) {
+    if (keys.compactedThrough() >= keys.revision()) {
       return;
     }
     try (ChangeCursor changes =
-        last != null && last.modRevision() > keys.compacted()
+        last != null && last.modRevision() > keys.compactedThrough()
             ? keys.changes(last.modRevision(), last.position() + 1)
-            : keys.changes(keys.compacted() + 1, 0)) {
+            : keys.changes(keys.compactedThrough() + 1, 0)) {
       long bytes = 0;
       for (Change change; bytes < HISTORY_BATCH_BYTES && (change = changes.next()) != null; ) {
         history.add(change.version());

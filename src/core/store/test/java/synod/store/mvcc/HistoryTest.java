@@ -109,21 +109,21 @@ class HistoryTest {
               client.session, 1_000 + i, 999 + i, InMemoryReplica.put("k", "v" + i)));
     }
     long last = changes + 1;
-    long compacted = last - 10;
+    long compactedThrough = last - 10;
     long sequence = 1_000 + changes + 1;
     assertThat(
             replica.apply(
-                InMemoryReplica.sent(client.session, sequence, 1_000, compact(compacted))))
-        .containsExactly(new Result.Compacted(compacted));
+                InMemoryReplica.sent(client.session, sequence, 1_000, compact(compactedThrough))))
+        .containsExactly(new Result.Compacted(compactedThrough));
 
     assertThat(replica.machine.isSweeping()).isTrue();
     assertThat(records()).isEqualTo(changes);
     sweep();
     assertThat(records()).isEqualTo(changes - 128);
-    assertThat(replica.page("", compacted, 10).changes()).isEmpty();
-    assertThat(replica.page("", compacted, 10).compacted()).isEqualTo(compacted);
-    assertThat(revisions(replica.changes("", compacted + 1, 7)))
-        .isEqualTo(range(compacted + 1, last));
+    assertThat(replica.page("", compactedThrough, 10).changes()).isEmpty();
+    assertThat(replica.page("", compactedThrough, 10).compacted()).isEqualTo(compactedThrough);
+    assertThat(revisions(replica.changes("", compactedThrough + 1, 7)))
+        .isEqualTo(range(compactedThrough + 1, last));
 
     replica.restart();
     sweep();

@@ -174,14 +174,14 @@ class KeySpacePropertiesTest {
    */
   private void checkAtRandom(KeySpace view, int maxChanges) {
     long revision = 1 + random.nextLong(view.revision());
-    revision = random.nextBoolean() ? revision : Math.max(revision, view.compacted());
+    revision = random.nextBoolean() ? revision : Math.max(revision, view.compactedThrough());
     boolean isInside = revision > 1 && random.nextBoolean();
     int position = isInside ? random.nextInt(2 * maxChanges) : Query.Range.ALL_CHANGES;
     Query.Range query = new Query.Range(selection(view.revision()), revision, position);
     if (view.has(query)) {
       check(view, query);
     } else {
-      assertThat(isInside ? revision - 1 : revision).isLessThan(view.compacted());
+      assertThat(isInside ? revision - 1 : revision).isLessThan(view.compactedThrough());
     }
   }
 

@@ -130,7 +130,7 @@ class PrefixUsageTest {
           sums[1] += version.key().length + version.valueBytes();
           return true;
         });
-    try (ChangeCursor cursor = view.changes(view.compacted() + 1, 0)) {
+    try (ChangeCursor cursor = view.changes(view.compactedThrough() + 1, 0)) {
       for (Change change = cursor.next(); change != null; change = cursor.next()) {
         KeyVersion old = change.previous();
         if (old != null && range.contains(old.key())) {

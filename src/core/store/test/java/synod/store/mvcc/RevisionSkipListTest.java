@@ -20,23 +20,25 @@ class RevisionSkipListTest {
     Map<ByteBuffer, Integer> numbers = new HashMap<>();
     KeyVersion latest = null;
     long revision = 0;
-    long compacted = 0;
+    long compactedThrough = 0;
     int changes = 1 + random.nextInt(1 << random.nextInt(11));
     for (int i = 0; i < changes; i++) {
       revision += 1 + random.nextInt(1 << random.nextInt(10));
-      byte[] earlier = RevisionSkipList.next(latest, revision, compacted);
+      byte[] earlier = RevisionSkipList.next(latest, revision, compactedThrough);
       latest = KeyVersion.tombstone(new byte[1], 1, revision, random.nextInt(200), earlier);
       versions.add(latest);
       numbers.put(ByteBuffer.wrap(StoreKeys.history(revision, latest.position())), i);
       if (random.nextInt(50) == 0) {
-        compacted = Math.max(compacted, versions.get(random.nextInt(i + 1)).modRevision());
+        compactedThrough =
+            Math.max(compactedThrough, versions.get(random.nextInt(i + 1)).modRevision());
       }
     }
     int bits = Integer.SIZE - Integer.numberOfLeadingZeros(changes);
     for (int i = 0; i < 100; i++) {
       HistoryPosition sought =
           new HistoryPosition(
-              compacted + random.nextLong(revision - compacted + 1), Query.Range.ALL_CHANGES);
+              compactedThrough + random.nextLong(revision - compactedThrough + 1),
+              Query.Range.ALL_CHANGES);
       int at = changes - 1;
       int steps = 0;
       for (; at >= 0 && !sought.includes(versions.get(at)); steps++) {

@@ -82,7 +82,7 @@ final class LearnerFacts {
             new ReplicaStats(
                 node.formatVersion(),
                 machine.version(),
-                machine.compacted(),
+                machine.compactedThrough(),
                 machine.historyBytes(),
                 machine.dataBytes(),
                 machine.isSweeping(),

@@ -199,9 +199,9 @@ public final class MaintenanceService {
                         .setHeader(ids.header(view.revision()))
                         .setHashRevision(revision > 0 ? revision : view.revision())
                         .setCompactRevision(
-                            view.compacted() == 0
+                            view.compactedThrough() == 0
                                 ? NEVER_COMPACTED
-                                : CompactRevision.of(view.compacted()))))
+                                : CompactRevision.of(view.compactedThrough()))))
         .thenApply(ReservedResponse::release);
   }
 

@@ -35,7 +35,7 @@ public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
     }
     if (query.revision() != Query.Range.PRESENT
         && query.revision() != keys.revision()
-        && query.revision() < CompactRevision.of(keys.compacted())) {
+        && query.revision() < CompactRevision.of(keys.compactedThrough())) {
       throw EtcdError.COMPACTED;
     }
     return of(keys, query);

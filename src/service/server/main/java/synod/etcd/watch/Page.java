@@ -139,6 +139,6 @@ final class Page implements Slices<Page> {
 
   /** The last compacted revision. A page that starts at or before this revision is empty. */
   long compacted() {
-    return keys.compacted();
+    return keys.compactedThrough();
   }
 }

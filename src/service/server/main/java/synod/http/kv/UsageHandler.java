@@ -100,7 +100,7 @@ public final class UsageHandler {
       UsageJson json =
           new UsageJson(
               view.revision(),
-              view.compacted(),
+              view.compactedThrough(),
               usage.total(),
               usage.largest().stream().map(GroupJson::of).toList(),
               usage.otherGroups(),

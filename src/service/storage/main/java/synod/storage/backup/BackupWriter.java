@@ -131,8 +131,8 @@ public final class BackupWriter {
 
   /** etcd records the first revision that can be watched, not the last discarded revision. */
   private List<Entry> compaction() {
-    byte[] revision = EtcdSchema.revision(view.compacted() + 1, 0, false);
-    return view.compacted() == 0
+    byte[] revision = EtcdSchema.revision(view.compactedThrough() + 1, 0, false);
+    return view.compactedThrough() == 0
         ? List.of()
         : List.of(
             EtcdSchema.entry(EtcdSchema.FINISHED_COMPACTION, revision),

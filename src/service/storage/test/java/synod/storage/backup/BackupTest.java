@@ -67,7 +67,7 @@ class BackupTest {
     InMemoryReplica restored = restore(TestBackups.of(old.store));
 
     assertThat(restored.machine.revision()).isEqualTo(1_500);
-    assertThat(restored.machine.compacted()).isEqualTo(compacted);
+    assertThat(restored.machine.compactedThrough()).isEqualTo(compacted);
     assertThat(restored.keys()).isEqualTo(old.keys());
     assertThat(history(restored)).isEqualTo(history(old)).hasSize(1_500 - Math.max(1, compacted));
     assertThat(restored.isSound(Long.MAX_VALUE)).isTrue();
@@ -84,7 +84,7 @@ class BackupTest {
 
   private static List<KeyChange> history(InMemoryReplica replica) {
     List<KeyChange> all = new ArrayList<>();
-    long from = Math.max(2, replica.machine.compacted() + 1);
+    long from = Math.max(2, replica.machine.compactedThrough() + 1);
     while (from + all.size() <= replica.machine.revision()) {
       all.addAll(replica.changes("", from + all.size(), 100));
     }
@@ -106,7 +106,7 @@ class BackupTest {
 
     InMemoryReplica restored = restore(TestBackups.of(store));
 
-    assertThat(restored.machine.compacted()).isEqualTo(3);
+    assertThat(restored.machine.compactedThrough()).isEqualTo(3);
     assertThat(history(restored)).containsExactly(later);
     assertThat(recreated.entry()).contains(restored.get("a"));
     assertThat(restored.isSound(1 << 20)).isTrue();
@@ -141,7 +141,7 @@ class BackupTest {
     }
 
     assertThat(restored.machine.revision()).isEqualTo(7);
-    assertThat(restored.machine.compacted()).isEqualTo(compacted);
+    assertThat(restored.machine.compactedThrough()).isEqualTo(compacted);
     assertThat(restored.keys()).hasSize(2).contains(InMemoryReplica.keyValue("a", "3", 2, 7, 3));
     assertThat(restored.get("b").lease()).isEqualTo(7);
     assertThat(restored.changes("", 6, 10)).extracting(KeyChange::revision).containsExactly(6L, 7L);
