@@ -25,30 +25,30 @@ class ReplicaComparisonTest {
   @Test
   void replicasThatReportTheSameAgree() {
     reported("n2", replica.machine.report());
-    assertThat(replica.machine.agreement().differing()).isEmpty();
-    assertThat(replica.machine.agreement().verdict(List.of("n1", "n2", "n3"))).isEmpty();
+    assertThat(replica.machine.comparison().differing()).isEmpty();
+    assertThat(replica.machine.comparison().verdict(List.of("n1", "n2", "n3"))).isEmpty();
   }
 
   @Test
   void theReplicaThatDiffersFromHalfOfAllIsWrong() {
     Command.ReportState report = replica.machine.report();
     reported("n2", other(report));
-    assertThat(replica.machine.agreement().differing()).containsExactly("n2");
-    assertThat(replica.machine.agreement().verdict(List.of("n1", "n2", "n3")))
+    assertThat(replica.machine.comparison().differing()).containsExactly("n2");
+    assertThat(replica.machine.comparison().verdict(List.of("n1", "n2", "n3")))
         .as("one of the two others")
         .isEmpty();
-    assertThat(replica.machine.agreement().verdict(List.of("n1", "n2")))
+    assertThat(replica.machine.comparison().verdict(List.of("n1", "n2")))
         .as("nobody knows")
         .isPresent();
 
     reported("n3", other(report));
-    assertThat(replica.machine.agreement().verdict(List.of("n1", "n2", "n3")).orElseThrow())
+    assertThat(replica.machine.comparison().verdict(List.of("n1", "n2", "n3")).orElseThrow())
         .isEqualTo(
             "the state differs from that of n2, n3 at the same slot, which is at least half of all"
                 + " 3 replicas");
     reported("n2", replica.machine.report());
-    assertThat(replica.machine.agreement().differing()).containsExactly("n3");
-    assertThat(replica.machine.agreement().verdict(List.of("n1", "n2"))).as("n3 left").isEmpty();
+    assertThat(replica.machine.comparison().differing()).containsExactly("n3");
+    assertThat(replica.machine.comparison().verdict(List.of("n1", "n2"))).as("n3 left").isEmpty();
   }
 
   @Test
@@ -59,10 +59,10 @@ class ReplicaComparisonTest {
     reported("n2", new Command.ReportState(report.slot() - 1, 5));
     reported("n2", new Command.ReportState(replica.machine.applied() + 1_000, 5));
     reported("n2", new Command.ReportState(Long.MIN_VALUE, 5));
-    assertThat(replica.machine.agreement().differing()).isEmpty();
+    assertThat(replica.machine.comparison().differing()).isEmpty();
 
     reported("n2", other(report));
-    assertThat(replica.machine.agreement().differing()).as("the restart's slot").isNotEmpty();
+    assertThat(replica.machine.comparison().differing()).as("the restart's slot").isNotEmpty();
   }
 
   @Test

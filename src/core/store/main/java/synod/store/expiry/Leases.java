@@ -74,7 +74,7 @@ public final class Leases {
   /** The current log entry's number, and the number of lease IDs generated for that entry. */
   private long entry;
 
-  private int chosen;
+  private int generatedIds;
 
   private Leases(ChecksummedStore records, long logTime) {
     this.records = records;
@@ -115,7 +115,7 @@ public final class Leases {
   public void beginEntry(long time, long number) {
     logTime = time;
     entry = number;
-    chosen = 0;
+    generatedIds = 0;
     search.clear();
   }
 
@@ -202,7 +202,7 @@ public final class Leases {
   private long chooseId() {
     long id;
     do {
-      SessionId place = new SessionId(entry, chosen++);
+      SessionId place = new SessionId(entry, generatedIds++);
       id = RecordHash.of(StoreKeys.session(place), NO_KEY) >>> 1;
     } while (id == 0 || open.containsKey(id));
     return id;

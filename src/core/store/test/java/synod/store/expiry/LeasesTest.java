@@ -259,20 +259,20 @@ class LeasesTest {
 
   @Test
   void chosenIdsArePositiveAndNeverTheSameNotEvenAfterARestore() {
-    List<Long> ids = new ArrayList<>(chosen(replica, client));
+    List<Long> ids = new ArrayList<>(generatedIds(replica, client));
     for (long formedAtMillis : new long[] {1_800_000_000_000L, 1_800_000_000_001L}) {
       InMemoryReplica restored = new InMemoryReplica(replica.store.copy());
       Renumbering.require(restored.store, Revisions.RAISE);
       Renumbering.carryOut(restored.store, formedAtMillis);
       restored.restart();
-      ids.addAll(chosen(restored, restored.client()));
+      ids.addAll(generatedIds(restored, restored.client()));
     }
-    ids.addAll(chosen(replica, client));
+    ids.addAll(generatedIds(replica, client));
     assertThat(ids).hasSize(4_000).allMatch(id -> id > 0);
     assertThat(new HashSet<>(ids)).hasSize(4_000);
   }
 
-  private static List<Long> chosen(InMemoryReplica replica, InMemoryReplica.Client client) {
+  private static List<Long> generatedIds(InMemoryReplica replica, InMemoryReplica.Client client) {
     replica.time += 1;
     return client.applyMany(1_000, i -> new Command.GrantLease(0, TTL)).stream()
         .map(result -> ((Result.LeaseGranted) result).id())

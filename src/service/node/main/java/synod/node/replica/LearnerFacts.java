@@ -75,7 +75,7 @@ final class LearnerFacts {
         .publishIfChanged(
             new ReplicaSize(machine.keyCount(), machine.leaseCount(), machine.indexBytes()));
     ReplicaStats seen = published.replica().get();
-    Set<String> differing = machine.agreement().differing();
+    Set<String> differing = machine.comparison().differing();
     published
         .replica()
         .publishIfChanged(

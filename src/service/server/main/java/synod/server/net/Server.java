@@ -37,7 +37,7 @@ public final class Server {
   private final Backlog backlog;
 
   /** The listening sockets. Confined to the event loop. */
-  private final List<ListeningChannel> acceptors = new ArrayList<>();
+  private final List<ListeningChannel> serverChannels = new ArrayList<>();
 
   /** At most one thread, so that a burst of handshakes leaves CPU time for other work. */
   private final Handshakes handshakes =
@@ -116,7 +116,7 @@ public final class Server {
             bound.completeExceptionally(result.cause());
             return;
           }
-          acceptors.add((ListeningChannel) binding.channel());
+          serverChannels.add((ListeningChannel) binding.channel());
           InetSocketAddress local = (InetSocketAddress) binding.channel().localAddress();
           if (tls != null && tls.needsWarmUp()) {
             daemon(() -> tls.warmUp(local), "synod-tls-warm-up").start();
@@ -139,8 +139,8 @@ public final class Server {
   }
 
   private CompletableFuture<Void> closePorts() {
-    List<ListeningChannel> open = List.copyOf(acceptors);
-    acceptors.clear();
+    List<ListeningChannel> open = List.copyOf(serverChannels);
+    serverChannels.clear();
     return CompletableFuture.allOf(
         open.stream().map(ListeningChannel::stop).toArray(CompletableFuture<?>[]::new));
   }
