@@ -305,7 +305,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   }
 
   @Override
-  public Result publish(Command.Publish change) {
+  public Result setMemberAttributes(Command.SetMemberAttributes change) {
     if (change.from() != attributes.revision()) {
       return new Result.ConditionFailed(attributes.revision());
     }
@@ -327,7 +327,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   }
 
   @Override
-  public Result configure(Command.Configure change) {
+  public Result changeMembers(Command.ChangeMembers change) {
     // The submitter reads the outcome from the next epoch.
     isEpochOver |= change.expectedEpoch() == epoch.number();
     return new Result.Done();

@@ -9,8 +9,8 @@ import synod.store.backend.StoreReader;
 import synod.store.log.EntryCodec;
 
 /**
- * A set of members and the first slot that they decide. {@link Command.Configure} starts the next
- * epoch.
+ * A set of members and the first slot that they decide. {@link Command.ChangeMembers} starts the
+ * next epoch.
  *
  * @param number 0 for the members that formed the cluster
  * @param from the epoch's first slot
@@ -35,7 +35,7 @@ public record Epoch(long number, long from, byte[] members) {
    * Returns the epoch after the given entry, which is this object unless the entry ends this epoch.
    */
   Epoch after(long slot, byte[] entry) {
-    Command.Configure change = EntryCodec.change(entry, number);
+    Command.ChangeMembers change = EntryCodec.change(entry, number);
     return change == null ? this : new Epoch(number + 1, slot + 1, change.members());
   }
 

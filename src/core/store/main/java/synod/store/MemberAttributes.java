@@ -7,8 +7,8 @@ import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
 /**
- * The attributes that members have published with {@link Command.Publish}. They are stored
- * separately from the {@link Epoch}, so that publishing does not require a leader change.
+ * The attributes that members have published with {@link Command.SetMemberAttributes}. They are
+ * stored separately from the {@link Epoch}, so that publishing does not require a leader change.
  *
  * @param revision the number of changes so far
  * @param encoded opaque to the store; empty before the first change

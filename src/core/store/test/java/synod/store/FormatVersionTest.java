@@ -29,7 +29,7 @@ class FormatVersionTest {
   @Test
   void aRaiseThatWasCheckedInAnEarlierEpochHasNoEffectEvenOnAnOldReplica() {
     SessionCommand change =
-        new SessionCommand(1, null, 0, 0, new Command.Configure(0, new byte[1]));
+        new SessionCommand(1, null, 0, 0, new Command.ChangeMembers(0, new byte[1]));
     SessionCommand raise =
         InMemoryReplica.sent(client.session, 1, 0, new Command.RaiseVersion(NEXT, 0));
     SessionCommand later =

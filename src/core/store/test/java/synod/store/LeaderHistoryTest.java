@@ -134,7 +134,7 @@ class LeaderHistoryTest {
         InMemoryReplica.sent(session, 2, 0, new Command.Tick()),
         InMemoryReplica.sent(session, 3, 0, new Command.Compact(1)),
         InMemoryReplica.sent(session, 4, 0, new Command.KeepAlive()),
-        new SessionCommand(0, null, 0, 0, new Command.Configure(0, new byte[1])));
+        new SessionCommand(0, null, 0, 0, new Command.ChangeMembers(0, new byte[1])));
     replica.restart();
     assertThat(replica.machine.leaderHistory().lastWrite()).isEqualTo(2);
     replica.apply(InMemoryReplica.sent(session, 6, 0, new Command.SetAccess(AccessControl.NONE)));

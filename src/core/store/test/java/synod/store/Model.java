@@ -124,7 +124,7 @@ final class Model {
    * @param index the command's position in the entry
    */
   Result apply(SessionCommand sent, int index, String node) {
-    return sent.command() instanceof Command.Configure
+    return sent.command() instanceof Command.ChangeMembers
         ? apply(sent.command())
         : applyInSession(sent, index, node);
   }
@@ -256,7 +256,7 @@ final class Model {
       }
       users.access = change.access();
     }
-    if (command instanceof Command.Configure change) {
+    if (command instanceof Command.ChangeMembers change) {
       if (change.expectedEpoch() == epoch && nextMembers == null) {
         nextMembers = new String(change.members(), UTF_8);
       }

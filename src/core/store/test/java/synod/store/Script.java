@@ -162,7 +162,7 @@ final class Script {
     if (step.command().bare() instanceof Command.OpenSession) {
       return new SessionCommand(tag++, null, 0, 0, step.command());
     }
-    if (step.command() instanceof Command.Configure) {
+    if (step.command() instanceof Command.ChangeMembers) {
       return new SessionCommand(tag++, null, 0, 0, withRevision(step.command()));
     }
     int index = sessions.size() - 1 - step.session();
@@ -184,8 +184,9 @@ final class Script {
     if (command instanceof Command.Delete delete && delete.condition() == CURRENT) {
       return new Command.Delete(delete.key(), current(delete.key()), delete.wantPrevious());
     }
-    if (command instanceof Command.Configure change && change.expectedEpoch() == CURRENT_EPOCH) {
-      return new Command.Configure(model.epoch, change.members());
+    if (command instanceof Command.ChangeMembers change
+        && change.expectedEpoch() == CURRENT_EPOCH) {
+      return new Command.ChangeMembers(model.epoch, change.members());
     }
     // Revision 0 is a placeholder for the next access control revision.
     return command instanceof Command.SetAccess change && change.access().revision() == 0
@@ -356,7 +357,7 @@ final class Script {
         Tuple.of(
             8,
             Combinators.combine(Arbitraries.of(CURRENT_EPOCH, 0L, 1L), values)
-                .as(Command.Configure::new)),
+                .as(Command.ChangeMembers::new)),
         Tuple.of(1, Arbitraries.just(new Command.CloseSession())));
   }
 }

@@ -88,7 +88,7 @@ public final class FakeGateway {
     Command command = ((Operation.Write) request.operation()).command();
     Request.Stamp stamp = request.session();
     if (stamp == null
-        && !(command instanceof Command.OpenSession || command instanceof Command.Configure)) {
+        && !(command instanceof Command.OpenSession || command instanceof Command.ChangeMembers)) {
       stamp = new Request.Stamp(own, ++sequence, sequence - 1);
     }
     Result result =

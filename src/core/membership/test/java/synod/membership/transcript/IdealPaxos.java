@@ -34,7 +34,7 @@ final class IdealPaxos {
     long announced;
 
     /** The change that the proposer has received in this step, or null. */
-    Command.Configure submitted;
+    Command.ChangeMembers submitted;
   }
 
   private final Cluster cluster;
@@ -58,7 +58,7 @@ final class IdealPaxos {
     }
   }
 
-  void submit(Node from, String proposer, Command.Configure change) {
+  void submit(Node from, String proposer, Command.ChangeMembers change) {
     cluster.running().stream()
         .filter(node -> node.view().name().equals(proposer) && from.canSend(node, ACCEPT))
         .filter(node -> !node.has(Node.Fault.LOST_CHANGES) && node.roles.submitted == null)
@@ -68,7 +68,7 @@ final class IdealPaxos {
   /** Chooses the submitted changes, and lets every node fetch the entries that it lacks. */
   void chooseAndLearn() {
     for (Node node : cluster.running()) {
-      Command.Configure change = node.roles.submitted;
+      Command.ChangeMembers change = node.roles.submitted;
       node.roles.submitted = null;
       long epoch = node.disk.epoch().number();
       if (change != null

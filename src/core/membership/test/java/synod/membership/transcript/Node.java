@@ -349,7 +349,7 @@ final class Node {
   private void submit(MembershipEffect.Submit submit) {
     Members present = view().members();
     byte[] entry = EntryCodec.encode(0, List.of(submit.message().commands()));
-    Command.Configure change = EntryCodec.change(entry, present.epoch());
+    Command.ChangeMembers change = EntryCodec.change(entry, present.epoch());
     Members next = Members.of(new Epoch(present.epoch() + 1, 0, change.members()));
     say("submits epoch " + next.epoch() + ": " + Descriptions.change(present, next));
     cluster.paxos.submit(this, submit.leader(), change);

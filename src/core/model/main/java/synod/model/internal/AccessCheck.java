@@ -117,12 +117,12 @@ record AccessCheck(AccessControl access, AccessControl.User user)
   }
 
   @Override
-  public Boolean publish(Command.Publish change) {
+  public Boolean setMemberAttributes(Command.SetMemberAttributes change) {
     return false;
   }
 
   @Override
-  public Boolean configure(Command.Configure change) {
+  public Boolean changeMembers(Command.ChangeMembers change) {
     return false;
   }
 

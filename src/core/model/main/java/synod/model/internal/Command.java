@@ -62,8 +62,8 @@ public sealed interface Command {
       case TICK -> visitor.tick();
       case SET_ACCESS -> visitor.setAccess((SetAccess) this);
       case AUTHORIZED -> visitor.authorized((Authorized) this);
-      case CONFIGURE -> visitor.configure((Configure) this);
-      case PUBLISH -> visitor.publish((Publish) this);
+      case CONFIGURE -> visitor.changeMembers((ChangeMembers) this);
+      case PUBLISH -> visitor.setMemberAttributes((SetMemberAttributes) this);
     };
   }
 
@@ -100,11 +100,11 @@ public sealed interface Command {
 
     R setAccess(SetAccess change);
 
-    R publish(Publish change);
+    R setMemberAttributes(SetMemberAttributes change);
 
     R authorized(Authorized authorized);
 
-    R configure(Configure change);
+    R changeMembers(ChangeMembers change);
   }
 
   /** A command that changes one key. Size limits, quotas and logs treat all of them alike. */
@@ -436,8 +436,8 @@ public sealed interface Command {
    *     no effect
    * @param members the encoded members, opaque to the store
    */
-  record Configure(long expectedEpoch, byte[] members) implements Internal {
-    public Configure {
+  record ChangeMembers(long expectedEpoch, byte[] members) implements Internal {
+    public ChangeMembers {
       Objects.requireNonNull(members, "members");
     }
 
@@ -456,7 +456,7 @@ public sealed interface Command {
    * Replaces the encoded names and URLs of the members, provided that their current revision is
    * {@code from}.
    */
-  record Publish(long from, byte[] attributes) implements Internal {
+  record SetMemberAttributes(long from, byte[] attributes) implements Internal {
     @Override
     public int payloadBytes() {
       return attributes.length;

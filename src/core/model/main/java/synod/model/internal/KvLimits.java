@@ -144,12 +144,12 @@ public final class KvLimits {
         }
 
         @Override
-        public Optional<String> publish(Command.Publish change) {
+        public Optional<String> setMemberAttributes(Command.SetMemberAttributes change) {
           return tooLong("the members' attributes", change.attributes(), MAX_MEMBERS_BYTES);
         }
 
         @Override
-        public Optional<String> configure(Command.Configure change) {
+        public Optional<String> changeMembers(Command.ChangeMembers change) {
           return tooLong("the list of members", change.members(), MAX_MEMBERS_BYTES);
         }
       };

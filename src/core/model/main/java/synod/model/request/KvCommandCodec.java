@@ -125,12 +125,12 @@ public final class KvCommandCodec {
     }
 
     @Override
-    public ByteWriter publish(Command.Publish change) {
+    public ByteWriter setMemberAttributes(Command.SetMemberAttributes change) {
       return to.varint(change.from()).bytes(change.attributes());
     }
 
     @Override
-    public ByteWriter configure(Command.Configure change) {
+    public ByteWriter changeMembers(Command.ChangeMembers change) {
       return to.varint(change.expectedEpoch()).bytes(change.members());
     }
   }
@@ -158,8 +158,8 @@ public final class KvCommandCodec {
       case TICK -> new Command.Tick();
       case SET_ACCESS -> new Command.SetAccess(AccessControl.read(from));
       case AUTHORIZED -> readAuthorized(from);
-      case PUBLISH -> new Command.Publish(from.varint(), from.bytes());
-      case CONFIGURE -> new Command.Configure(from.varint(), from.bytes());
+      case PUBLISH -> new Command.SetMemberAttributes(from.varint(), from.bytes());
+      case CONFIGURE -> new Command.ChangeMembers(from.varint(), from.bytes());
     };
   }
 

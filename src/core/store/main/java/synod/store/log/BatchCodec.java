@@ -20,7 +20,7 @@ public final class BatchCodec {
   private static final int VERSION = 1;
 
   /**
-   * The format version of a batch that contains a {@link Command.Configure}. A separate version
+   * The format version of a batch that contains a {@link Command.ChangeMembers}. A separate version
    * lets the first byte identify such a batch.
    */
   private static final int VERSION_WITH_CHANGE = 2;
@@ -65,14 +65,14 @@ public final class BatchCodec {
     return read(new ByteReader(bytes));
   }
 
-  /** Whether an encoded batch holds a {@link Command.Configure}. */
+  /** Whether an encoded batch holds a {@link Command.ChangeMembers}. */
   static boolean changesMembers(byte[] batch) {
     return batch.length > 0 && batch[0] == VERSION_WITH_CHANGE;
   }
 
   private static boolean hasChange(List<SessionCommand> commands) {
     for (SessionCommand sent : commands) {
-      if (sent.command() instanceof Command.Configure) {
+      if (sent.command() instanceof Command.ChangeMembers) {
         return true;
       }
     }

@@ -9,8 +9,8 @@ import synod.model.internal.SessionId;
  * A command with its session data, as stored in the log.
  *
  * @param tag the gateway's number for this attempt, returned with the result
- * @param session null exactly for {@link Command.OpenSession} and for {@link Command.Configure},
- *     whose epoch makes a retry harmless
+ * @param session null exactly for {@link Command.OpenSession} and for {@link
+ *     Command.ChangeMembers}, whose epoch makes a retry harmless
  * @param sequence the command's number within its session, from 1; a retry uses the same number
  * @param acknowledged all commands up to this number have been answered, so their results may be
  *     discarded; at least {@code sequence - KvLimits.SESSION_WINDOW}
@@ -28,6 +28,7 @@ public record SessionCommand(
   /** Whether the given command may be sent with the given session, which may be null. */
   static boolean fit(@Nullable SessionId session, Command command) {
     return (session == null)
-        == (command.bare() instanceof Command.OpenSession || command instanceof Command.Configure);
+        == (command.bare() instanceof Command.OpenSession
+            || command instanceof Command.ChangeMembers);
   }
 }

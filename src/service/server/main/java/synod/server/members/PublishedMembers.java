@@ -96,7 +96,7 @@ public final class PublishedMembers {
   /**
    * Returns the command that sets a node's attributes and deletes the attributes of removed nodes.
    */
-  Command.Publish with(String node, Attributes attributes, List<String> removed) {
+  Command.SetMemberAttributes with(String node, Attributes attributes, List<String> removed) {
     SortedMap<String, Attributes> next = new TreeMap<>(byNode);
     removed.forEach(next::remove);
     next.put(node, attributes);
@@ -106,7 +106,7 @@ public final class PublishedMembers {
             to.string(name)
                 .list(each.clientUrls(), ByteWriter::string)
                 .varint(each.servesHttp() ? 1 : 0));
-    return new Command.Publish(revision, to.toBytes());
+    return new Command.SetMemberAttributes(revision, to.toBytes());
   }
 
   /**

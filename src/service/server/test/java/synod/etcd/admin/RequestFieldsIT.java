@@ -46,7 +46,7 @@ class RequestFieldsIT {
             old.quorums(),
             old.voterDisks(),
             old.addedAs());
-    Operation change = new Operation.Write(new Command.Configure(0, next.toEpoch().members()));
+    Operation change = new Operation.Write(new Command.ChangeMembers(0, next.toEpoch().members()));
     server.gateway.answer =
         request -> {
           server.gateway.serve(new Request(0, change, null, 1_000));

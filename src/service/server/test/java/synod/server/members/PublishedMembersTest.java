@@ -16,10 +16,10 @@ class PublishedMembersTest {
   private static final PublishedMembers.Attributes B =
       new PublishedMembers.Attributes(List.of("http://b:2379"), false);
 
-  private final Command.Publish first =
+  private final Command.SetMemberAttributes first =
       new PublishedMembers(MemberAttributes.NONE, "cluster").with("n1", A, List.of());
 
-  private static PublishedMembers after(Command.Publish command, String cluster) {
+  private static PublishedMembers after(Command.SetMemberAttributes command, String cluster) {
     return new PublishedMembers(
         new MemberAttributes(command.from() + 1, command.attributes()), cluster);
   }

@@ -40,9 +40,9 @@ public final class Payloads {
     if (command instanceof Command.Delete delete) {
       return "delete " + text(delete.key());
     }
-    if (command instanceof Command.Configure configure) {
+    if (command instanceof Command.ChangeMembers change) {
       return "Configure[from=%d, members=%d B]"
-          .formatted(configure.expectedEpoch(), configure.members().length);
+          .formatted(change.expectedEpoch(), change.members().length);
     }
     return command instanceof Command.Transact
         ? operations(command).stream()
