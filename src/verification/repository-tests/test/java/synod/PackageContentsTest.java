@@ -74,7 +74,7 @@ class PackageContentsTest {
     assertThat(find(files, SCRIPT, isMissing())).isEmpty();
   }
 
-  /** {@link synod.cli.io.Launcher} recognizes a command by the quote before it. */
+  /** {@link synod.cli.io.ProgramName} recognizes a command by the quote before it. */
   @Test
   void messagesQuoteTheirCommands() throws IOException {
     String commands = String.join("|", Main.commandLine().getSubcommands().keySet());

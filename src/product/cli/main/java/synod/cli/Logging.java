@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.cli.io.Timestamps;
 import synod.cli.logs.LogRotation;
 import synod.log.Log;
@@ -140,9 +140,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
   }
 
   /** Puts the launcher's name into advice, but not into a key that looks like a command. */
-  static String message(ILoggingEvent event, Launcher launcher) {
+  static String message(ILoggingEvent event, ProgramName programName) {
     String text = String.valueOf(event.getFormattedMessage());
-    return Log.quotesClients(event.getLoggerName()) ? text : launcher.adapt(text);
+    return Log.quotesClients(event.getLoggerName()) ? text : programName.adapt(text);
   }
 
   /** A console that a launcher has redirected to a file. */
@@ -244,7 +244,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
       field(line, "ts", time.format(timeOf(event)));
       field(line, "logger", event.getLoggerName());
       field(line, "node", System.getProperty("synod.node", ""));
-      field(line, "msg", message(event, Launcher.CURRENT));
+      field(line, "msg", message(event, ProgramName.CURRENT));
       field(line, "stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
       return line.append("}\n").toString();
     }
@@ -270,7 +270,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
       String logger = event.getLoggerName();
       // Read the node name for each line, because logging may start before the name is known.
       String node = System.getProperty("synod.node", "-");
-      String message = message(event, Launcher.CURRENT);
+      String message = message(event, ProgramName.CURRENT);
       boolean namesNode = message.startsWith(node + " ") || message.startsWith(node + ": ");
       return new StringBuilder(Timestamps.format(timeOf(event)))
           .append(' ')

@@ -25,7 +25,7 @@ import synod.cli.console.StoreCommands;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.Failures;
 import synod.cli.io.FileArgument;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.cli.io.StandardOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageErrors;
@@ -133,9 +133,9 @@ public final class Main {
    */
   private static CommandLine withHandlers(CommandLine synod) {
     return synod
-        .setCommandName(Launcher.CURRENT.name())
-        .setOut(Launcher.CURRENT.adapting(synod.getOut()))
-        .setErr(Launcher.CURRENT.adapting(synod.getErr()))
+        .setCommandName(ProgramName.CURRENT.name())
+        .setOut(ProgramName.CURRENT.adapting(synod.getOut()))
+        .setErr(ProgramName.CURRENT.adapting(synod.getErr()))
         .setExpandAtFiles(false)
         .registerConverter(Path.class, new FileArgument())
         .setExecutionExceptionHandler(new Failures())

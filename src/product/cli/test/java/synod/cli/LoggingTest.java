@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.log.Log;
 import synod.log.LogQueue;
 
@@ -127,12 +127,12 @@ class LoggingTest {
 
   @Test
   void adviceNamesTheLauncherButAKeyThatLooksLikeAdviceIsUnchanged() {
-    Launcher launcher = new Launcher("scripts/synod");
+    ProgramName programName = new ProgramName("scripts/synod");
     String text = "\"synod health\"";
-    assertThat(Logging.message(event("synod.events", text), launcher))
+    assertThat(Logging.message(event("synod.events", text), programName))
         .isEqualTo("\"scripts/synod health\"");
     for (String logger : List.of(Log.VERBOSE + ".requests", Log.AUDIT, Log.SLOW)) {
-      assertThat(Logging.message(event(logger, text), launcher)).isEqualTo(text);
+      assertThat(Logging.message(event(logger, text), programName)).isEqualTo(text);
     }
   }
 

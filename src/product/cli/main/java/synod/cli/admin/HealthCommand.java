@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.cli.remote.HttpNodes;
@@ -94,7 +94,7 @@ public final class HealthCommand extends StoreCommand {
     Map<Finding, JsonNode> notices = notices(best, reports);
     ObjectNode json = best.json().deepCopy();
     json.putArray("notices").addAll(notices.values());
-    print(json, Launcher.CURRENT.adapt(text(best.health(), notices.keySet())));
+    print(json, ProgramName.CURRENT.adapt(text(best.health(), notices.keySet())));
     return switch (best.health().verdict()) {
       case "healthy" -> ExitCode.OK;
       case "degraded" -> ExitCodes.DEGRADED;
@@ -156,7 +156,7 @@ public final class HealthCommand extends StoreCommand {
     }
     List<String> lines = findings(report.health().findings());
     lines.add(name + " cannot be stopped now: " + obstacle + ".");
-    print(json, Launcher.CURRENT.adapt(String.join(System.lineSeparator(), lines)));
+    print(json, ProgramName.CURRENT.adapt(String.join(System.lineSeparator(), lines)));
     return ExitCodes.CONDITION_FAILED;
   }
 

@@ -14,7 +14,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
@@ -46,8 +46,8 @@ public final class StatusCommand extends StoreCommand {
     List<NodeAnswer<StatusJson>> answers = PresentMembers.statuses(access(), timeout());
     print(json(answers), table(answers));
     if (!wantsJson()) {
-      explanations(answers).stream().map(Launcher.CURRENT::adapt).forEach(streams()::line);
-      tolerance(answers).map(Launcher.CURRENT::adapt).ifPresent(streams()::line);
+      explanations(answers).stream().map(ProgramName.CURRENT::adapt).forEach(streams()::line);
+      tolerance(answers).map(ProgramName.CURRENT::adapt).ifPresent(streams()::line);
     }
     if (statuses(answers).isEmpty() && access().refusesConnections()) {
       sayError(

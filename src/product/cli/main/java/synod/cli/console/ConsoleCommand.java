@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ErrorText;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
@@ -128,7 +128,7 @@ public final class ConsoleCommand implements Callable<Integer> {
           .expect(HealthJson.class)
           .summary();
     } catch (RefusedException e) {
-      return Launcher.CURRENT.adapt(
+      return ProgramName.CURRENT.adapt(
           ErrorText.of("The cluster's state is unknown", access.explain(e)));
     }
   }

@@ -14,7 +14,7 @@ import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import synod.cli.io.Failures;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.UsageErrors;
@@ -115,7 +115,7 @@ final class LineRunner {
         };
     int exitCode =
         command
-            .setErr(Launcher.CURRENT.adapting(new PrintWriter(errors)))
+            .setErr(ProgramName.CURRENT.adapting(new PrintWriter(errors)))
             .setExpandAtFiles(false)
             .setParameterExceptionHandler(LineRunner::explain)
             .setExecutionExceptionHandler(new Failures())
@@ -154,7 +154,7 @@ final class LineRunner {
     if (command == null) {
       return noSuch(String.join(" ", path));
     }
-    streams.line(Launcher.CURRENT.adapt(command.getUsageMessage().stripTrailing()));
+    streams.line(ProgramName.CURRENT.adapt(command.getUsageMessage().stripTrailing()));
     return ExitCode.OK;
   }
 

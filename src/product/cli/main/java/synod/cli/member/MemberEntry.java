@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;
 import synod.cli.io.Text;
 import synod.http.admin.MembersHandler.MemberJson;
@@ -15,7 +15,7 @@ import synod.membership.Member;
 
 /** One member in a {@link MemberList}. */
 record MemberEntry(MemberJson json) {
-  private static final String HEALTH = Launcher.CURRENT.adapt("\"synod health\"");
+  private static final String HEALTH = ProgramName.CURRENT.adapt("\"synod health\"");
 
   String name() {
     return json.name();

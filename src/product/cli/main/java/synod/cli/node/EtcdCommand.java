@@ -16,7 +16,7 @@ import synod.cli.etcd.EtcdFlags;
 import synod.cli.etcd.FlagTable;
 import synod.cli.etcd.LogFlags;
 import synod.cli.io.Failures;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.cli.io.Version;
 import synod.endpoint.ClientEndpoint;
 import synod.etcd.admin.EtcdOptions;
@@ -54,7 +54,7 @@ public final class EtcdCommand implements Runnable {
   /** Runs the command without picocli, and returns the exit code. */
   public static int execute(List<String> flags) {
     PrintWriter err =
-        Launcher.CURRENT.adapting(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        ProgramName.CURRENT.adapting(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     try {
       run(flags, new PrintWriter(System.out, true, StandardCharsets.UTF_8));
       return 0;
@@ -82,7 +82,7 @@ public final class EtcdCommand implements Runnable {
 
   private static void run(List<String> flags, PrintWriter out) {
     if (flags.contains("--help") || flags.contains("-help") || flags.contains("-h")) {
-      out.print(HELP.formatted(Launcher.CURRENT.name(), FlagTable.help()));
+      out.print(HELP.formatted(ProgramName.CURRENT.name(), FlagTable.help()));
       out.flush();
       return;
     }

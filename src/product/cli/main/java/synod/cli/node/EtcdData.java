@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Launcher;
+import synod.cli.io.ProgramName;
 import synod.node.config.NodeConfig;
 import synod.storage.Restore;
 import synod.storage.StoppedNode;
@@ -204,7 +204,8 @@ record EtcdData(Path directory) {
     }
     if (restoredFor.isEmpty()) {
       throw new CommandFailedException(
-          IN_USE_BY_ETCD.formatted(absolute, unused(absolute, ".etcd"), Launcher.CURRENT.name()));
+          IN_USE_BY_ETCD.formatted(
+              absolute, unused(absolute, ".etcd"), ProgramName.CURRENT.name()));
     }
     if (!isForced && !restoredFor.keySet().equals(members)) {
       throw new CommandFailedException(

@@ -15,11 +15,12 @@ import java.util.regex.Pattern;
  *
  * @param name the shell word that starts the launch script, such as {@code scripts/synod}
  */
-public record Launcher(String name) {
+public record ProgramName(String name) {
   /** The launcher of this process, whose name the launch script passes in SYNOD_COMMAND. */
-  public static final Launcher CURRENT =
-      new Launcher(
-          Objects.requireNonNullElseGet(System.getenv("SYNOD_COMMAND"), Launcher::withoutScript));
+  public static final ProgramName CURRENT =
+      new ProgramName(
+          Objects.requireNonNullElseGet(
+              System.getenv("SYNOD_COMMAND"), ProgramName::withoutScript));
 
   /** Help texts are wrapped, so a line break may follow the first word. */
   private static final Pattern QUOTED = Pattern.compile("(?<=\")synod(?=\\s)");

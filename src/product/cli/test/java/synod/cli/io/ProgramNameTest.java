@@ -6,13 +6,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
-class LauncherTest {
-  private final Launcher launcher = new Launcher("/opt/my\\ $/synod");
+class ProgramNameTest {
+  private final ProgramName programName = new ProgramName("/opt/my\\ $/synod");
 
   @Test
   void quotedCommandsGetTheLaunchersName() {
     StringWriter printed = new StringWriter();
-    PrintWriter out = launcher.adapting(printed);
+    PrintWriter out = programName.adapting(printed);
 
     out.println("Run \"synod health\".");
     out.printf("Then %s.", "\"synod\n  member list\"");
@@ -26,6 +26,6 @@ class LauncherTest {
   void otherUsesOfTheWordAreKept() {
     String message = "synod: the cluster synod is named \"synod\" in \"synod.cluster.name\"";
 
-    assertThat(launcher.adapt(message)).isEqualTo(message);
+    assertThat(programName.adapt(message)).isEqualTo(message);
   }
 }
