@@ -5,11 +5,11 @@ package synod.client;
  * history when another cluster answers, so revisions of different clusters are never compared.
  */
 final class ObservedRevisions {
-  final Revisions revisions;
+  final RevisionPoller revisions;
   final ChangeFeed feed;
 
   ObservedRevisions(ClientContext client) {
-    revisions = new Revisions(client);
+    revisions = new RevisionPoller(client);
     feed = new ChangeFeed(client);
   }
 }

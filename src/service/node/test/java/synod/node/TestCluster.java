@@ -58,7 +58,7 @@ import synod.node.message.MembersMessage;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
-import synod.storage.DamagedData;
+import synod.storage.DataQuarantine;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -458,7 +458,8 @@ public final class TestCluster implements AutoCloseable {
   /** A node repairs itself, so a test could otherwise pass although intact data was discarded. */
   private void requireIntact(String name) {
     Optional<String> damage = latest.get(name).get().monitor().damage();
-    if (damage.isPresent() || Files.exists(dataDirectory(name).resolve(DamagedData.PREFIX + 1))) {
+    if (damage.isPresent()
+        || Files.exists(dataDirectory(name).resolve(DataQuarantine.PREFIX + 1))) {
       throw new AssertionError(
           name
               + " has found damage that the test did not inject: "

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.Members;
 import synod.model.request.Outcome;
+import synod.storage.OfflineBackup;
 import synod.storage.Restore;
-import synod.storage.StoppedNode;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageFailure;
@@ -93,7 +93,7 @@ class UpgradeFromRelease1IT {
       assertThatThrownBy(() -> cluster.start("n3"))
           .hasMessageContainingAll("is an older copy", "Recover from the loss of a majority");
     }
-    assertRestores(StoppedNode.backUp(data, scratch));
+    assertRestores(OfflineBackup.backUp(data, scratch));
   }
 
   @Test

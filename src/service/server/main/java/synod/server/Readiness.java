@@ -11,7 +11,7 @@ import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeMonitor;
-import synod.node.health.NotReady;
+import synod.node.health.NotReadyReasons;
 import synod.node.state.NodeSummary;
 import synod.paxos.Role;
 
@@ -57,7 +57,7 @@ public final class Readiness {
 
   /** Returns the reason why the node is not ready, or empty if the node is ready. */
   public CompletionStage<Optional<String>> whyNot() {
-    Optional<String> known = NotReady.reason(monitor.summary());
+    Optional<String> known = NotReadyReasons.reason(monitor.summary());
     return known.isEmpty() ? whyNotServed(FRESH) : CompletableFuture.completedFuture(known);
   }
 
@@ -69,7 +69,7 @@ public final class Readiness {
   private synchronized CompletionStage<Optional<String>> whyNotServed(Duration maxAge) {
     NodeSummary view = monitor.summary();
     if (!view.roles().containsKey(Role.GATEWAY)) {
-      return CompletableFuture.completedFuture(NotReady.reason(view));
+      return CompletableFuture.completedFuture(NotReadyReasons.reason(view));
     }
     long now = nanoTime.getAsLong();
     if (latest == null || (latest.isDone() && now - startedAt >= maxAge.toNanos())) {

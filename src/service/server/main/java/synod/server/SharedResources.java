@@ -5,7 +5,7 @@ import synod.model.internal.RequestLimits;
 import synod.node.NodeApi;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
-import synod.node.health.NotReady;
+import synod.node.health.NotReadyReasons;
 import synod.node.request.RequestService;
 import synod.node.runtime.ReaderThreads;
 import synod.paxos.Role;
@@ -78,7 +78,9 @@ public record SharedResources(
   /** Returns the error for a client whose request this node cannot serve or cannot authorize. */
   public String refusal() {
     String refusal =
-        requests().whyNotServing().orElseGet(() -> NotReady.refusal(nodeApi().monitor().summary()));
+        requests()
+            .whyNotServing()
+            .orElseGet(() -> NotReadyReasons.refusal(nodeApi().monitor().summary()));
     return nodeApi.config().has(Role.GATEWAY) && nodeApi.monitor().access().isOutdated()
         ? refusal
             + ". This node has missed a change of the users, so ask another member, or present a"

@@ -43,7 +43,7 @@ import synod.store.StoredPosition;
  * checkpoints/ copies of the state for other nodes ({@link Checkpoints})
  * incoming/    the snapshot that is being fetched ({@link IncomingSnapshot})
  * native/      RocksDB's library, unpacked, except on Windows ({@link NativeLibrary})
- * damaged-N/   damaged data that a repair has moved aside ({@link DamagedData})
+ * damaged-N/   damaged data that a repair has moved aside ({@link DataQuarantine})
  * RESTORING     exists while a backup is being restored ({@link Restore}): the rest is incomplete
  * </pre>
  */
@@ -100,7 +100,7 @@ public final class DataDirectory implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.acquire(path);
     try {
       Restore.requireNoneUnfinished(path);
-      DamagedData.finish(path, step -> {});
+      DataQuarantine.finish(path, step -> {});
       return new DataDirectory(path, lock, identity(path, cluster, node));
     } catch (RuntimeException e) {
       lock.close();

@@ -211,7 +211,7 @@ class DamagedStorageTest {
 
     assertThat(reported(again)).isEqualTo(reason);
     again.close();
-    assertThatThrownBy(() -> StoppedNode.backUp(data(), directory)).hasMessageContaining(reason);
+    assertThatThrownBy(() -> OfflineBackup.backUp(data(), directory)).hasMessageContaining(reason);
   }
 
   private static String reported(DiskStorage storage) throws Exception {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import synod.checker.history.HistoryWriter;
 import synod.cli.io.Http;
-import synod.cli.workload.Failover;
+import synod.cli.workload.FailoverSender;
 import synod.cli.workload.OperationPacer;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.StoreClient;
@@ -25,16 +25,17 @@ final class HttpLoad implements TortureLoad {
    */
   private static final Duration MARGIN = Duration.ofMillis(300);
 
-  private static final Failover.Timeouts SHORT_TIMEOUTS =
-      new Failover.Timeouts(
+  private static final FailoverSender.Timeouts SHORT_TIMEOUTS =
+      new FailoverSender.Timeouts(
           Duration.ofMillis(700), MARGIN, Duration.ofSeconds(15), Duration.ofSeconds(3));
 
   /**
    * Timeouts that are longer than any injected pause of the leader, so that some clients receive
    * responses after the leader resumes.
    */
-  private static final Failover.Timeouts LONG_TIMEOUTS =
-      new Failover.Timeouts(Duration.ofSeconds(12), MARGIN, Duration.ofSeconds(25), Duration.ZERO);
+  private static final FailoverSender.Timeouts LONG_TIMEOUTS =
+      new FailoverSender.Timeouts(
+          Duration.ofSeconds(12), MARGIN, Duration.ofSeconds(25), Duration.ZERO);
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
   private static final int LONG_TIMEOUTS_ONE_IN = 8;
@@ -72,7 +73,7 @@ final class HttpLoad implements TortureLoad {
   private TortureClient client(int number) {
     String name = "c" + number;
     Random random = new Random(seed + number);
-    Failover.Timeouts timeouts =
+    FailoverSender.Timeouts timeouts =
         number % LONG_TIMEOUTS_ONE_IN == 0 ? LONG_TIMEOUTS : SHORT_TIMEOUTS;
     StoreClient client =
         new StoreClient(

@@ -19,7 +19,7 @@ import synod.node.Finalization;
 import synod.node.LocalWorker;
 import synod.node.NodeApi;
 import synod.node.Synod;
-import synod.node.health.NotReady;
+import synod.node.health.NotReadyReasons;
 import synod.node.state.NodeSummary;
 import synod.paxos.Ballot;
 
@@ -59,7 +59,7 @@ final class HostedNode implements NodeHandle {
     if (node.hasEnded()) {
       return Optional.of("the replica has stopped");
     } else if (!node.isReady()) {
-      return Optional.of(NotReady.reason(view).orElse("the replica has not caught up"));
+      return Optional.of(NotReadyReasons.reason(view).orElse("the replica has not caught up"));
     }
     return node.api().monitor().whyStuck();
   }
@@ -69,7 +69,7 @@ final class HostedNode implements NodeHandle {
       return Optional.empty();
     }
     return node.whyFailed()
-        .or(() -> NotReady.failure(view))
+        .or(() -> NotReadyReasons.failure(view))
         .or(
             () ->
                 Optional.of("it ended after a fatal error; see the log")

@@ -28,7 +28,7 @@ import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
-import synod.cli.workload.Failover;
+import synod.cli.workload.FailoverSender;
 import synod.cli.workload.NodeStatuses;
 import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
@@ -56,8 +56,8 @@ final class DemoRun {
    * Client timeouts. Fault injection stops roles, not nodes, so a node may respond again
    * immediately after a timeout.
    */
-  private static final Failover.Timeouts CLIENT_TIMEOUTS =
-      new Failover.Timeouts(
+  private static final FailoverSender.Timeouts CLIENT_TIMEOUTS =
+      new FailoverSender.Timeouts(
           Duration.ofMillis(1_500), HTTP_TIMEOUT, Duration.ofSeconds(8), Duration.ZERO);
 
   private final Screen screen;

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ProgramName;
 import synod.node.config.NodeConfig;
+import synod.storage.OfflineBackup;
 import synod.storage.Restore;
-import synod.storage.StoppedNode;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.EtcdDirectory;
 import synod.storage.file.DurableFiles;
@@ -295,7 +295,7 @@ record EtcdData(Path directory) {
       }
       DurableFiles.createDirectory(scratch);
       try {
-        BackupFile backup = BackupFile.verify(StoppedNode.backUp(old, scratch));
+        BackupFile backup = BackupFile.verify(OfflineBackup.backUp(old, scratch));
         DurableFiles.deleteTree(restored());
         // Other members may have acknowledged later revisions, which must not be used again.
         Restore.unassigned(

@@ -16,7 +16,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
-import synod.cli.workload.Failover.Timeouts;
+import synod.cli.workload.FailoverSender.Timeouts;
 import synod.http.io.ProblemJson;
 import synod.http.kv.SessionHandler;
 
@@ -35,7 +35,7 @@ public final class StoreClient {
   private final Acknowledged acknowledged;
   private final OperationTally tally;
   private final StoreRequests requests;
-  private final Failover failover;
+  private final FailoverSender failover;
 
   private @Nullable String session;
   private long sequence;
@@ -68,7 +68,7 @@ public final class StoreClient {
     this.acknowledged = acknowledged;
     this.tally = tally;
     this.requests = new StoreRequests(timeouts);
-    this.failover = new Failover(http, timeouts, random);
+    this.failover = new FailoverSender(http, timeouts, random);
   }
 
   public String name() {
@@ -83,7 +83,7 @@ public final class StoreClient {
     OperationTally.Kind kind =
         write instanceof Invocation.Put ? OperationTally.Kind.PUT : OperationTally.Kind.DELETE;
     sequence = session == null ? 1 : sequence + 1;
-    Failover.Attempt attempt =
+    FailoverSender.Attempt attempt =
         node -> {
           if (session == null) {
             HttpAnswer opened = http.ask(requests.openSession(node, SESSION_TTL)).requireOk();
@@ -118,12 +118,12 @@ public final class StoreClient {
       OperationTally.Kind kind,
       Invocation operation,
       List<? extends HttpNode> at,
-      Failover.Attempt attempt) {
+      FailoverSender.Attempt attempt) {
     long start = System.nanoTime();
     HttpNode first = failover.choose(at);
     String process = name + (incarnation > 1 ? "." + incarnation : "");
     long id = history.invoke(process, first.name(), operation);
-    Failover.FinalResponse answer = failover.ask(first, at, attempt);
+    FailoverSender.FinalResponse answer = failover.ask(first, at, attempt);
     HttpAnswer response = answer.response();
     Response outcome =
         response == null

@@ -10,7 +10,7 @@ import synod.checker.history.Invocation.Condition;
 import synod.cli.io.HttpNode;
 
 /** Translates the operations of a history into requests to Synod's HTTP API. */
-record StoreRequests(Failover.Timeouts timeouts) {
+record StoreRequests(FailoverSender.Timeouts timeouts) {
   /** Builds the request for a put or a delete, including its condition. */
   HttpRequest.Builder write(HttpNode node, Invocation write) {
     HttpRequest.Builder request = timeouts.request(node, path(write));

@@ -71,7 +71,7 @@ class StoreClientIT {
             history,
             acknowledged,
             new OperationTally(),
-            new Failover.Timeouts(
+            new FailoverSender.Timeouts(
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(20),

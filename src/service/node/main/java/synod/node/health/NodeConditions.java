@@ -31,12 +31,12 @@ public final class NodeConditions {
             && monitor.access().isKnown()
             && view.membership().kind().isSettled();
     return new NodeCondition(
-        NotReady.failure(view).orElse(""),
+        NotReadyReasons.failure(view).orElse(""),
         monitor
             .whyStuck()
             .map(Trouble::of)
             .or(() -> monitor.hungRoles().stream().findFirst().map(NodeConditions::hung))
-            .orElseGet(() -> NotReady.trouble(view)),
+            .orElseGet(() -> NotReadyReasons.trouble(view)),
         new NodeCondition.Space(
             disk.low() || disk.nearlyFull(),
             monitor.exceedsQuota(),

@@ -123,7 +123,7 @@ public interface NodeMonitor {
 
   /** Returns why only a restart can make the node serve; empty if the node is live. */
   default Optional<String> whyNotLive() {
-    return whyStuck().or(() -> NotReady.failure(summary()));
+    return whyStuck().or(() -> NotReadyReasons.failure(summary()));
   }
 
   /**

@@ -24,7 +24,7 @@ import synod.node.config.NodeConfig;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.peer.channel.PeerPort;
 import synod.node.peer.channel.ReportChannels;
-import synod.storage.DamagedData;
+import synod.storage.DataQuarantine;
 import synod.storage.DiskStorage;
 import synod.storage.file.Identity;
 import synod.storage.file.StartupCleanup;
@@ -85,7 +85,7 @@ public final class DiskRepair {
   /** Moves the data of a stopped node aside. Blocks. */
   public static void moveAside(NodeConfig config, MembershipEffect.Discard discard) {
     Path aside =
-        DamagedData.moveAside(
+        DataQuarantine.moveAside(
             config.dataDirectory(), config.clusterName(), config.self().name(), discard.next());
     LOG.warn(
         "the data was moved to {}, and is fetched from the other members again: {}",
@@ -107,7 +107,7 @@ public final class DiskRepair {
             .map(Member::address)
             .distinct()
             .toList();
-    Optional<String> whyFull = DamagedData.whyFull(config.dataDirectory());
+    Optional<String> whyFull = DataQuarantine.whyFull(config.dataDirectory());
     String obstacle;
     if (peers.isEmpty()) {
       obstacle =

@@ -268,7 +268,7 @@ class ClusterHealthTest {
   void anOutageNamesTheRolesThatAreDown() {
     answering.values().forEach(node -> node.trouble = Trouble.outage("no leader is known"));
     node("n1").leads = false;
-    node("n2").trouble = NotReady.describe(Role.PROPOSER, RoleStatus.INITIAL.stopped(1));
+    node("n2").trouble = NotReadyReasons.describe(Role.PROPOSER, RoleStatus.INITIAL.stopped(1));
     List.of("n3", "n4", "n5").forEach(name -> node(name).accepts = false);
 
     assertThat(findings())

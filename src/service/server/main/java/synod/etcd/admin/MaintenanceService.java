@@ -38,7 +38,7 @@ import synod.model.request.Operation;
 import synod.node.NodeApi;
 import synod.node.admin.LeaderTransfer;
 import synod.node.config.NodeConfig;
-import synod.node.health.NotReady;
+import synod.node.health.NotReadyReasons;
 import synod.node.state.MemberAdvice;
 import synod.node.state.NodeSummary;
 import synod.server.SharedResources;
@@ -108,7 +108,7 @@ public final class MaintenanceService {
       errors.add(EtcdError.NO_LEADER.getMessage());
     }
     if (!view.live()) {
-      NotReady.failure(view).ifPresent(errors::add);
+      NotReadyReasons.failure(view).ifPresent(errors::add);
     } else if (!view.membership().kind().isSettled()) {
       MemberAdvice.problem(view.membership()).ifPresent(errors::add);
     }

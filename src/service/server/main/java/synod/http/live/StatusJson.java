@@ -15,7 +15,7 @@ import synod.node.NodeApi;
 import synod.node.config.NodeConfig;
 import synod.node.health.AkkaStatus;
 import synod.node.health.NodeMonitor;
-import synod.node.health.NotReady;
+import synod.node.health.NotReadyReasons;
 import synod.node.maintenance.CredentialRenewal;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaStats;
@@ -231,8 +231,8 @@ public record StatusJson(
         new Cluster(config.clusterName(), view.clusterId(), view.membership().kind().label()),
         view.live(),
         view.ready(),
-        NotReady.reason(view).orElse(null),
-        NotReady.isOutage(view),
+        NotReadyReasons.reason(view).orElse(null),
+        NotReadyReasons.isOutage(view),
         BallotJson.of(view.leader()),
         view.leading(),
         BallotJson.of(view.promised()),

@@ -22,7 +22,7 @@ import synod.cli.io.Http;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
 import synod.cli.workload.DiskAudit;
-import synod.cli.workload.Failover;
+import synod.cli.workload.FailoverSender;
 import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
 import synod.cli.workload.RunReport;
@@ -45,8 +45,8 @@ import synod.torture.upgrade.MixedCluster.Node;
  */
 final class UpgradeLoad implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Failover.Timeouts TIMEOUTS =
-      new Failover.Timeouts(
+  private static final FailoverSender.Timeouts TIMEOUTS =
+      new FailoverSender.Timeouts(
           Duration.ofSeconds(2), Duration.ofSeconds(1), TIMEOUT, Duration.ofSeconds(1));
 
   private static final int SMALL_BYTES = 4 << 10;

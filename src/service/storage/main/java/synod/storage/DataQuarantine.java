@@ -21,7 +21,7 @@ import synod.storage.rocksdb.StateStorage;
  * Moves the contents of a damaged data directory into a subdirectory. The directory itself may be a
  * mount point, so it cannot be renamed. Nothing is deleted.
  */
-public final class DamagedData {
+public final class DataQuarantine {
   /** The name of the subdirectories, which a number follows. */
   public static final String PREFIX = "damaged-";
 
@@ -37,7 +37,7 @@ public final class DamagedData {
           DataDirectory.CHECKPOINTS,
           "incoming");
 
-  private DamagedData() {}
+  private DataQuarantine() {}
 
   /** Returns why no further data may be moved aside in a data directory; empty if it may. */
   public static Optional<String> whyFull(Path directory) {

@@ -19,7 +19,7 @@ import synod.cli.io.HttpNode;
  * Sends a request to random nodes, one after another, until a node returns a definite result. Not
  * thread-safe.
  */
-public final class Failover {
+public final class FailoverSender {
   /** Backoff before the first retry. The backoff doubles with each retry, to let nodes recover. */
   private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -71,7 +71,7 @@ public final class Failover {
     }
   }
 
-  public Failover(Http http, Timeouts timeouts, Random random) {
+  public FailoverSender(Http http, Timeouts timeouts, Random random) {
     this.http = http;
     this.timeouts = timeouts;
     this.random = random;

@@ -14,8 +14,8 @@ import synod.paxos.Ballot;
 import synod.paxos.Role;
 
 /** Explains to clients and operators why a node does not serve requests. */
-public final class NotReady {
-  private NotReady() {}
+public final class NotReadyReasons {
+  private NotReadyReasons() {}
 
   /** Returns why the node is not {@linkplain NodeSummary#live live}; empty if it is. */
   public static Optional<String> failure(NodeSummary view) {

@@ -21,7 +21,7 @@ import synod.store.InMemoryReplica;
 import synod.store.StoredPosition;
 import synod.store.backend.MemoryStore;
 
-class StoppedNodeTest {
+class OfflineBackupTest {
   private static final Ballot BALLOT = new Ballot(1, "n1", 1);
 
   @TempDir Path temporary;
@@ -47,11 +47,11 @@ class StoppedNodeTest {
         WriteAheadLog log = directory.openAcceptor()) {
       directory.openState(DescriptorBudget.ofProcess(100)).close();
       log.write(records);
-      assertThatThrownBy(() -> StoppedNode.backUp(data, scratch)).hasMessageContaining("in use");
+      assertThatThrownBy(() -> OfflineBackup.backUp(data, scratch)).hasMessageContaining("in use");
     }
 
     MemoryStore restored = new MemoryStore();
-    BackupFile.verify(StoppedNode.backUp(data, scratch)).loadInto(restored);
+    BackupFile.verify(OfflineBackup.backUp(data, scratch)).loadInto(restored);
 
     assertThat(new InMemoryReplica(restored).keys())
         .containsExactly(cluster.get("accepted"), cluster.get("chosen"));

@@ -8,9 +8,9 @@ import synod.model.KeyRange;
 import synod.model.internal.Query;
 import synod.model.request.Outcome;
 
-class RevisionsTest {
+class RevisionPollerTest {
   private final ManualStore store = new ManualStore();
-  private final Revisions revisions = new Revisions(new ClientContext(store, store));
+  private final RevisionPoller revisions = new RevisionPoller(new ClientContext(store, store));
 
   private void await(long revision, long seen) {
     revisions.await(revision, seen, KeyRange.ALL, new CompletableFuture<>(), () -> {});

@@ -16,7 +16,7 @@ import synod.membership.NodeRecord;
 import synod.storage.file.Identity;
 import synod.storage.log.WriteAheadLog;
 
-class DamagedDataTest {
+class DataQuarantineTest {
   private static final NodeRecord NEXT = NodeRecord.empty("next");
   private static final List<String> FILES =
       List.of(
@@ -34,7 +34,7 @@ class DamagedDataTest {
   @Test
   void afterACrashAtAnyStepTheNextStartFinishesTheMove() throws IOException {
     List<String> steps = new ArrayList<>();
-    DamagedData.moveAside(damaged(), "synod", "n1", NEXT, steps::add);
+    DataQuarantine.moveAside(damaged(), "synod", "n1", NEXT, steps::add);
     assertThat(steps).startsWith("record", "create").endsWith("identify").hasSize(4 + FILES.size());
 
     for (int first = 1; first < steps.size(); first++) {
@@ -42,9 +42,9 @@ class DamagedDataTest {
         Path data = damaged();
         Consumer<String> crash = crashAfter(first);
         Consumer<String> secondCrash = crashAfter(second);
-        assertThatThrownBy(() -> DamagedData.moveAside(data, "synod", "n1", NEXT, crash))
+        assertThatThrownBy(() -> DataQuarantine.moveAside(data, "synod", "n1", NEXT, crash))
             .hasMessage("crash");
-        assertThatThrownBy(() -> DamagedData.finish(data, secondCrash)).hasMessage("crash");
+        assertThatThrownBy(() -> DataQuarantine.finish(data, secondCrash)).hasMessage("crash");
 
         try (DataDirectory opened = DataDirectory.open(data, "synod", "n1");
             WriteAheadLog log = opened.openAcceptor()) {
@@ -63,10 +63,10 @@ class DamagedDataTest {
   @Test
   void aCrashBeforeTheNewRecordIsWrittenMovesNothing() throws IOException {
     Path data = damaged();
-    assertThatThrownBy(() -> DamagedData.moveAside(data, "synod", "n1", NEXT, crashAfter(0)))
+    assertThatThrownBy(() -> DataQuarantine.moveAside(data, "synod", "n1", NEXT, crashAfter(0)))
         .hasMessage("crash");
 
-    DamagedData.finish(data, step -> {});
+    DataQuarantine.finish(data, step -> {});
 
     FILES.forEach(file -> assertThat(data.resolve(file)).hasContent("old"));
     assertThat(data.resolve("damaged-1")).doesNotExist();
@@ -75,11 +75,12 @@ class DamagedDataTest {
   @Test
   void aThirdRepairIsRefusedAndMovesNothing() throws IOException {
     Path data = damaged();
-    DamagedData.moveAside(data, "synod", "n1", NEXT);
-    assertThat(DamagedData.whyFull(data)).isEmpty();
-    assertThat(DamagedData.moveAside(data, "synod", "n1", NEXT)).hasFileName("damaged-2");
+    DataQuarantine.moveAside(data, "synod", "n1", NEXT);
+    assertThat(DataQuarantine.whyFull(data)).isEmpty();
+    assertThat(DataQuarantine.moveAside(data, "synod", "n1", NEXT)).hasFileName("damaged-2");
 
-    assertThatThrownBy(() -> DamagedData.moveAside(data, "synod", "n1", NodeRecord.empty("third")))
+    assertThatThrownBy(
+            () -> DataQuarantine.moveAside(data, "synod", "n1", NodeRecord.empty("third")))
         .hasMessageContaining("keeps failing");
     assertThat(Identity.read(data).membership()).isEqualTo(NEXT);
     FILES.forEach(file -> assertThat(data.resolve("damaged-1").resolve(file)).hasContent("old"));

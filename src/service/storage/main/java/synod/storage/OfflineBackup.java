@@ -33,10 +33,10 @@ import synod.store.StoredPosition;
  * because those writes may have been acknowledged to clients. These entries are applied to a copy
  * of the state, so the node can still rejoin its cluster.
  */
-public final class StoppedNode {
+public final class OfflineBackup {
   private static final int PART_BYTES = 1 << 20;
 
-  private StoppedNode() {}
+  private OfflineBackup() {}
 
   /**
    * Writes the backup. Blocks.

@@ -15,7 +15,7 @@ import synod.model.request.Outcome;
  * Waits for the store's next revision on behalf of all watches of a client, so that they share one
  * long-poll request. Thread-safe.
  */
-final class Revisions {
+final class RevisionPoller {
   /**
    * Timeout of a long poll. When a poll times out, a linearizable read checks whether the node is
    * lagging.
@@ -45,7 +45,7 @@ final class Revisions {
    */
   private record Waiter(long revision, Query scope, Future<?> end, Runnable then) {}
 
-  Revisions(ClientContext client) {
+  RevisionPoller(ClientContext client) {
     this.client = client;
     askedAt = client.scheduler().nanoTime() - GATHER.toNanos();
   }
