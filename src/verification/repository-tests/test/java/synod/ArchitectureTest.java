@@ -381,7 +381,7 @@ class ArchitectureTest {
           entry("MembershipView", "MembershipPublishers"),
           entry("AdmissionLimits", "MembershipPublishers|PeerConditions"),
           entry("UsersElsewhere", "MembershipPublishers|ReportedUsers"),
-          entry("Finding", "MembershipPublishers|MembershipLog"),
+          entry("Finding", "MembershipPublishers|MembershipLogger"),
           entry("MembershipPublishers", "MembershipActor"),
           entry("AkkaStatus", "AkkaTransport|AkkaClusterActor|RouteMonitor"),
           entry("BackupStatus", "ScheduledBackups"),

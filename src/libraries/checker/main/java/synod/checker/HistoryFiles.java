@@ -35,10 +35,10 @@ public final class HistoryFiles {
       return LinearizabilityChecker.check(HistoryReader.read(file));
     }
     if (beginning.startsWith("{:")) {
-      return new MapLog().check(file);
+      return new MapLogParser().check(file);
     }
     if (beginning.startsWith("INFO")) {
-      return new RegisterLog().check(file);
+      return new RegisterLogParser().check(file);
     }
     throw new HistoryFormatException(
         file,

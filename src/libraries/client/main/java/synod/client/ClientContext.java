@@ -34,7 +34,7 @@ final class ClientContext {
   private final LeaseRenewer renewer;
   private final Operations operations;
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
-  private final RetryLog watchRetries = new RetryLog(this, "watch for changes");
+  private final RetryLogger watchRetries = new RetryLogger(this, "watch for changes");
   private final LockHolds holds = new LockHolds();
   private final KeyUpdates updates = new KeyUpdates();
   private final LeaseKeeper leases = new LeaseKeeper();
@@ -46,7 +46,7 @@ final class ClientContext {
     this.worker = worker;
     this.scheduler = scheduler;
     this.operations = new Operations(worker);
-    this.renewer = new LeaseRenewer(operations, scheduler, new RetryLog(this, "renew leases"));
+    this.renewer = new LeaseRenewer(operations, scheduler, new RetryLogger(this, "renew leases"));
     this.history = new ObservedRevisions(this);
     operations.onStoreReplaced(this::storeReplaced);
     stopped = worker.stopped().handle((done, failure) -> true).thenRun(this::stop);
@@ -89,7 +89,7 @@ final class ClientContext {
   }
 
   /** All watches share one log, so that an outage causes one warning instead of thousands. */
-  RetryLog watchRetries() {
+  RetryLogger watchRetries() {
     return watchRetries;
   }
 

@@ -33,7 +33,7 @@ public final class EphemeralKey implements AutoCloseable {
   private final String key;
   private final String value;
   private final Duration ttl;
-  private final RetryLog retries;
+  private final RetryLogger retries;
   private final CompletableFuture<Void> registered = new CompletableFuture<>();
 
   @GuardedBy("this")
@@ -62,7 +62,7 @@ public final class EphemeralKey implements AutoCloseable {
     }
     this.value = Objects.requireNonNull(value, "value");
     this.ttl = LeaseBudget.requireValid(ttl);
-    this.retries = new RetryLog(Internals.context(client), "register " + key);
+    this.retries = new RetryLogger(Internals.context(client), "register " + key);
   }
 
   static EphemeralKey register(SynodClient client, String key, String value, Duration ttl) {

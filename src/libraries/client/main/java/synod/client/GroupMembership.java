@@ -119,9 +119,9 @@ public final class GroupMembership implements AutoCloseable {
 
   private final SynodClient client;
   private final Scheduler scheduler;
-  private final RetryLog joining;
-  private final RetryLog following;
-  private final RetryLog publishing;
+  private final RetryLogger joining;
+  private final RetryLogger following;
+  private final RetryLogger publishing;
   private final String name;
   private final String prefix;
   private final Duration ttl;
@@ -173,9 +173,9 @@ public final class GroupMembership implements AutoCloseable {
     ttl = builder.ttl;
     listener = new SerialListener<>(builder.listener, scheduler.callbacks());
     ClientContext context = Internals.context(client);
-    joining = new RetryLog(context, "join the group " + name);
-    following = new RetryLog(context, "follow the group " + name);
-    publishing = new RetryLog(context, "publish the payload in the group " + name);
+    joining = new RetryLogger(context, "join the group " + name);
+    following = new RetryLogger(context, "follow the group " + name);
+    publishing = new RetryLogger(context, "publish the payload in the group " + name);
   }
 
   /**
@@ -360,12 +360,13 @@ public final class GroupMembership implements AutoCloseable {
     return hasEnded;
   }
 
-  private synchronized void retry(RetryLog log, @Nullable Throwable failure, Runnable attempt) {
+  private synchronized void retry(
+      RetryLogger logger, @Nullable Throwable failure, Runnable attempt) {
     if (hasEnded()) {
       return;
     }
     if (failure != null) {
-      log.failed(failure);
+      logger.failed(failure);
       if (!Retries.isTransient(client, failure)) {
         ready.completeExceptionally(failure);
       }

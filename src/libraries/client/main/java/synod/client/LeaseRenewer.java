@@ -28,13 +28,13 @@ final class LeaseRenewer {
 
   private final Operations operations;
   private final Scheduler scheduler;
-  private final RetryLog retries;
+  private final RetryLogger retries;
 
   /** The leases without a renewal in flight, and their timers. */
   @GuardedBy("this")
   private final Map<Lease, Future<?>> waiting = new LinkedHashMap<>();
 
-  LeaseRenewer(Operations operations, Scheduler scheduler, RetryLog retries) {
+  LeaseRenewer(Operations operations, Scheduler scheduler, RetryLogger retries) {
     this.operations = operations;
     this.scheduler = scheduler;
     this.retries = retries;

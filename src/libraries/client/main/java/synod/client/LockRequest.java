@@ -39,7 +39,7 @@ final class LockRequest {
   private final LockQueue queue;
   private final byte[] value;
   private final boolean waits;
-  private final RetryLog retries;
+  private final RetryLogger retries;
   private final CompletableFuture<Optional<Ownership>> granted = new CompletableFuture<>();
 
   /** Completes when the request has to wait for another holder or for the store. */
@@ -52,7 +52,7 @@ final class LockRequest {
   private final @Nullable Thread caller;
 
   private LockRequest(
-      LockQueue queue, byte[] value, boolean waits, RetryLog retries, @Nullable Thread caller) {
+      LockQueue queue, byte[] value, boolean waits, RetryLogger retries, @Nullable Thread caller) {
     this.caller = caller;
     this.client = queue.client();
     this.queue = queue;
@@ -66,18 +66,18 @@ final class LockRequest {
    *     to wait, or {@link #FOREVER}
    */
   static LockRequest start(LockQueue queue, byte[] value, long nanos) {
-    return start(queue, value, nanos, retryLog(queue));
+    return start(queue, value, nanos, retryLogger(queue));
   }
 
   /**
    * @param retries the log of a recipe that repeats a request that the store has rejected
    */
-  static LockRequest start(LockQueue queue, byte[] value, long nanos, RetryLog retries) {
+  static LockRequest start(LockQueue queue, byte[] value, long nanos, RetryLogger retries) {
     return start(queue, value, nanos, retries, null);
   }
 
   private static LockRequest start(
-      LockQueue queue, byte[] value, long nanos, RetryLog retries, @Nullable Thread caller) {
+      LockQueue queue, byte[] value, long nanos, RetryLogger retries, @Nullable Thread caller) {
     LockRequest request = new LockRequest(queue, value, nanos > 0, retries, caller);
     if (nanos > 0 && nanos != FOREVER) {
       request.after(nanos, () -> request.blocked.thenRun(request::giveUp));
@@ -88,11 +88,11 @@ final class LockRequest {
   }
 
   private static LockRequest startForThisThread(LockQueue queue, long nanos) {
-    return start(queue, LockQueue.NO_VALUE, nanos, retryLog(queue), Thread.currentThread());
+    return start(queue, LockQueue.NO_VALUE, nanos, retryLogger(queue), Thread.currentThread());
   }
 
-  private static RetryLog retryLog(LockQueue queue) {
-    return new RetryLog(Internals.context(queue.client()), "acquire " + queue.name());
+  private static RetryLogger retryLogger(LockQueue queue) {
+    return new RetryLogger(Internals.context(queue.client()), "acquire " + queue.name());
   }
 
   private void after(long nanos, Runnable task) {

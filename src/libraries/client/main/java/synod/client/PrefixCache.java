@@ -62,7 +62,7 @@ public final class PrefixCache implements AutoCloseable {
   private final ClientContext context;
   private final String prefix;
   private final Listener listener;
-  private final RetryLog retries;
+  private final RetryLogger retries;
   private final CompletableFuture<PrefixCache> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -105,7 +105,7 @@ public final class PrefixCache implements AutoCloseable {
     this.context = Internals.context(client);
     this.prefix = Objects.requireNonNull(prefix, "prefix");
     this.listener = Objects.requireNonNull(listener, "listener");
-    this.retries = new RetryLog(context, "reload the cache of " + prefix);
+    this.retries = new RetryLogger(context, "reload the cache of " + prefix);
     this.history = context.history();
   }
 

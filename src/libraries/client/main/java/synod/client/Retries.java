@@ -50,10 +50,10 @@ final class Retries {
    */
   static CompletionStage<?> revoke(SynodClient client, Lease lease) {
     String work = "revoke the lease " + lease.name();
-    return revoke(client, lease, new RetryLog(Internals.context(client), work));
+    return revoke(client, lease, new RetryLogger(Internals.context(client), work));
   }
 
-  private static CompletionStage<?> revoke(SynodClient client, Lease lease, RetryLog retries) {
+  private static CompletionStage<?> revoke(SynodClient client, Lease lease, RetryLogger retries) {
     if (client.isClosed()) {
       // A closing client revokes its leases itself, after it has notified their holders.
       return CompletableFuture.completedStage(null);

@@ -12,14 +12,14 @@ import synod.checker.TextModel.Op;
  * compare-and-set shows that the register did not hold the expected value. The type {@code :info}
  * means that the outcome is unknown.
  */
-final class RegisterLog extends EventLog {
+final class RegisterLogParser extends EventLogParser {
   private static final Pattern LINE =
       Pattern.compile("INFO\\s+jepsen\\.util\\s+-\\s+(\\S+)\\s+:(\\w+)\\s+:(\\w+)\\s+(.+)");
   private static final Pattern PAIR = Pattern.compile("\\[(\\w+) (\\w+)]");
   private static final String PART = "the register";
   private static final String TIMED_OUT = ":timed-out";
 
-  RegisterLog() {
+  RegisterLogParser() {
     super("nil");
   }
 

@@ -31,7 +31,7 @@ import synod.node.state.Publisher;
  * once, and only if it needs attention or has lasted for some time. Used only by the {@link
  * MembershipActor}.
  */
-final class MembershipLog {
+final class MembershipLogger {
   private static final Log LOG = Log.of("synod.members");
 
   /** How long a problem that every start passes through must last before it is logged. */
@@ -53,7 +53,7 @@ final class MembershipLog {
   /** Why this node lacks its vote; null if it has it, or is not meant to have one. */
   private NodeEvent.@Nullable Repair pending;
 
-  MembershipLog(
+  MembershipLogger(
       NodeContext node,
       Publisher<Optional<ClusterHealth.Finding>> fileNotice,
       NodeMonitor monitor) {

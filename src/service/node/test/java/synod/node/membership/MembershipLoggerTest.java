@@ -9,7 +9,7 @@ import synod.node.health.ClusterHealth;
 import synod.node.health.ClusterHealth.MemberHealth;
 import synod.node.health.ClusterHealth.Verdict;
 
-class MembershipLogTest {
+class MembershipLoggerTest {
   @Test
   void aMemberThatIsNotCountedIsNotCalledVoting() {
     List<MemberHealth> members =
@@ -20,7 +20,7 @@ class MembershipLogTest {
     ClusterHealth health =
         new ClusterHealth(Verdict.UNAVAILABLE, "", null, 3, 1, 2, 0, members, List.of(), List.of());
 
-    assertThat(MembershipLog.describe(health))
+    assertThat(MembershipLogger.describe(health))
         .isEqualTo("1 of 3 acceptors vote, and 2 are needed; not voting: n2; catching up: n3");
   }
 

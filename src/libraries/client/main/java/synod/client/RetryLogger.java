@@ -11,8 +11,8 @@ import synod.model.request.Outcome;
  * causes a warning, which is repeated once a minute with the latest reason. The next success is
  * logged too. Thread-safe.
  */
-final class RetryLog {
-  private static final Log LOG = Log.of(RetryLog.class);
+final class RetryLogger {
+  private static final Log LOG = Log.of(RetryLogger.class);
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
   private final ClientContext client;
@@ -27,7 +27,7 @@ final class RetryLog {
   /**
    * @param work completes the sentence "Cannot ...", as in "renew leases"
    */
-  RetryLog(ClientContext client, String work) {
+  RetryLogger(ClientContext client, String work) {
     this.client = client;
     this.work = work;
   }

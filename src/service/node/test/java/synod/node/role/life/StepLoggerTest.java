@@ -11,10 +11,10 @@ import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 
-class StepLogTest {
+class StepLoggerTest {
   @Test
   void aPromiseNamesTheSlotsThatItCoversAndIsMarkedIfItIsRepeated() {
-    StepLog steps = new StepLog("n1");
+    StepLogger steps = new StepLogger("n1");
     Effect promise =
         new Effect.ToProposer(
             "n3", new Message.Promise(new Ballot(3, "n3", 0), 87, List.of(), 0, 1));

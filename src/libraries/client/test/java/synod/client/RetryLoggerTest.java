@@ -20,7 +20,7 @@ import synod.model.internal.Result;
 import synod.model.request.Outcome;
 
 /** Tests that work that keeps retrying reports both the outage and its end. */
-class RetryLogTest {
+class RetryLoggerTest {
   private static final Duration TTL = Duration.ofMinutes(1);
   private static final Outcome DOWN = new Outcome.Refused(Reason.UNAVAILABLE, "n1 is off");
   private static final Outcome GRANTED =
@@ -30,7 +30,7 @@ class RetryLogTest {
 
   private final ManualStore store = new ManualStore();
   private final DefaultClient client = new DefaultClient(store, store);
-  private final Logger logger = (Logger) LoggerFactory.getLogger("synod.client.RetryLog");
+  private final Logger logger = (Logger) LoggerFactory.getLogger("synod.client.RetryLogger");
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   @BeforeEach

@@ -16,7 +16,7 @@ import synod.checker.search.Interval;
  * Base class for parsers of other checkers' logs. Each line is one event, in real-time order, and
  * each process has one operation in flight at a time. Times are line numbers.
  */
-abstract class EventLog implements Lines.Parser {
+abstract class EventLogParser implements Lines.Parser {
   private final TextModel model;
   private final Map<String, Started> running = new LinkedHashMap<>();
   private final Map<String, List<Interval<Op>>> parts = new LinkedHashMap<>();
@@ -31,7 +31,7 @@ abstract class EventLog implements Lines.Parser {
   private record Started(String part, String what, @Nullable Op open, long line) {}
 
   /** Starts an empty log in which every key has the given initial value. */
-  EventLog(String initial) {
+  EventLogParser(String initial) {
     this.model = new TextModel(initial);
   }
 

@@ -12,7 +12,7 @@ import synod.checker.history.Bytes;
  * :f :get|:put|:append, :key "K", :value "V"}}. A key that was never written reads as the empty
  * string.
  */
-final class MapLog extends EventLog {
+final class MapLogParser extends EventLogParser {
   private static final String TEXT = "\"((?:[^\"\\\\]|\\\\.)*)\"";
   private static final Pattern LINE =
       Pattern.compile(
@@ -22,7 +22,7 @@ final class MapLog extends EventLog {
               + TEXT
               + ")}");
 
-  MapLog() {
+  MapLogParser() {
     super("");
   }
 

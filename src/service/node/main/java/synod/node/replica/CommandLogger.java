@@ -8,7 +8,7 @@ import synod.store.CommandListener;
 import synod.store.log.Descriptions;
 
 /** Writes to the verbose log what a node's state machine does with each write of a client. */
-record CommandLog(String node) implements CommandListener {
+record CommandLogger(String node) implements CommandListener {
   private static final Log LOG = Log.of(Log.VERBOSE + ".paxos");
 
   @Override

@@ -16,7 +16,7 @@ import synod.store.log.EntryCodec;
  * Logs one line for each step that a role takes for a client's write or in an election. Nothing is
  * decoded while the logger is off. An instance belongs to one actor.
  */
-final class StepLog {
+final class StepLogger {
   private static final Log LOG = Log.of(Log.VERBOSE + ".paxos");
 
   private final String node;
@@ -34,7 +34,7 @@ final class StepLog {
   /** The writes of the slot that has just been chosen, since the event that follows lacks them. */
   private Optional<String> chosen = Optional.empty();
 
-  StepLog(String node) {
+  StepLogger(String node) {
     this.node = node;
   }
 
@@ -65,7 +65,7 @@ final class StepLog {
           promise.ballot().equals(promised) ? " again" : "",
           promise.entries().isEmpty()
               ? "no vote from slot " + promise.from() + " on"
-              : Descriptions.list(promise.entries(), StepLog::vote));
+              : Descriptions.list(promise.entries(), StepLogger::vote));
       promised = promise.ballot();
     } else if (message instanceof Message.ChosenHere notice) {
       chosen = Descriptions.writes(notice.value());
