@@ -239,7 +239,7 @@ class FailoverTest {
           cluster.submit(10);
           for (int i = 0; i < 100; i++) {
             cluster.run(100);
-            assertThat(leader.proposer.isHandingOver()).isFalse();
+            assertThat(leader.proposer.isTransferring()).isFalse();
           }
           assertThat(cluster.leader()).isEqualTo(leader);
         });

@@ -111,13 +111,13 @@ final class ClientContext {
 
   Pending<Void> close() {
     if (isClosed.compareAndSet(false, true)) {
-      handOverLeases(lease -> true).thenRun(worker::close);
+      notifyAndRevokeLeases(lease -> true).thenRun(worker::close);
     }
     return deliver(stopped.thenCompose(done -> worker.finished()).thenAccept(finished -> {}));
   }
 
   /** Notifies the holders of leases and then revokes them, for a limited time. Never fails. */
-  CompletionStage<Void> handOverLeases(Predicate<Lease> which) {
+  CompletionStage<Void> notifyAndRevokeLeases(Predicate<Lease> which) {
     CompletableFuture<Void> revoked = leases.revokeAll(which);
     scheduler.later(
         REVOKING,

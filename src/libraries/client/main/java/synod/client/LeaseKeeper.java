@@ -97,7 +97,7 @@ final class LeaseKeeper {
     CompletableFuture<Void> revoked =
         CompletableFuture.allOf(
             leases.stream()
-                .map(lease -> lease.handOver().toCompletableFuture())
+                .map(lease -> lease.notifyAndRevoke().toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     revoked.whenComplete((done, failure) -> leases.forEach(Lease::stopRenewing));
     return revoked;

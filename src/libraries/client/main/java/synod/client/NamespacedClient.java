@@ -145,7 +145,7 @@ final class NamespacedClient extends ForwardingClient {
       return Pending.of(CompletableFuture.allOf());
     }
     if (isFirst) {
-      context.handOverLeases(Lease::hasClosedUser).thenRun(() -> stop(context));
+      context.notifyAndRevokeLeases(Lease::hasClosedUser).thenRun(() -> stop(context));
     }
     return context.deliver(closed);
   }

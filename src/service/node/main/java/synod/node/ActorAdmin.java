@@ -19,7 +19,7 @@ import synod.node.admin.NodeAdmin;
 import synod.node.admin.ReplicaDigest;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
-import synod.node.message.LeaderMessage;
+import synod.node.message.LeaderTransferMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
 import synod.node.message.RelayMessage;
@@ -32,7 +32,7 @@ import synod.paxos.Role;
 public record ActorAdmin(
     ActorSystem<?> system,
     ActorRef<MembersMessage> membership,
-    ActorRef<LeaderMessage> leadership,
+    ActorRef<LeaderTransferMessage> leadership,
     ActorRef<LearnerMessage> learner,
     ActorRef<ChaosMessage> chaos,
     ActorRef<RelayMessage> relay)
@@ -69,7 +69,7 @@ public record ActorAdmin(
     return ask(
         leadership,
         timeout.plus(TRANSFER_GRACE),
-        replyTo -> new LeaderMessage.Move(to, timeout, replyTo));
+        replyTo -> new LeaderTransferMessage.Move(to, timeout, replyTo));
   }
 
   @Override

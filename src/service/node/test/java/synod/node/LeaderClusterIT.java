@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.admin.LeaderTransfer;
-import synod.node.message.LeaderMessage;
+import synod.node.message.LeaderTransferMessage;
 
 /** Tests leadership transfers in clusters of real nodes. */
 class LeaderClusterIT {
@@ -24,9 +24,9 @@ class LeaderClusterIT {
   private static LeaderTransfer move(
       TestCluster cluster, String asked, String to, Duration timeout) {
     NodeApi nodeApi = cluster.node(asked).api();
-    return AskPattern.<LeaderMessage, LeaderTransfer>ask(
+    return AskPattern.<LeaderTransferMessage, LeaderTransfer>ask(
             TestFacts.actors(nodeApi).leadership(),
-            replyTo -> new LeaderMessage.Move(to, timeout, replyTo),
+            replyTo -> new LeaderTransferMessage.Move(to, timeout, replyTo),
             TestCluster.TIMEOUT,
             TestFacts.actors(nodeApi).system().scheduler())
         .toCompletableFuture()

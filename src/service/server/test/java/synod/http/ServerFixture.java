@@ -52,7 +52,7 @@ import synod.node.health.Limit;
 import synod.node.health.NodeEvents;
 import synod.node.health.NodeMonitor;
 import synod.node.message.ChaosMessage;
-import synod.node.message.LeaderMessage;
+import synod.node.message.LeaderTransferMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.RelayMessage;
 import synod.node.peer.channel.NodeLoops;
@@ -82,7 +82,7 @@ public final class ServerFixture implements AutoCloseable {
   /** The last request sent to the chaos scheduler, and the reply that the scheduler gives. */
   volatile ChaosMessage lastChaos;
 
-  public volatile LeaderMessage.Move lastMove;
+  public volatile LeaderTransferMessage.Move lastMove;
 
   public volatile LeaderTransfer.Result moveResult = LeaderTransfer.Result.MOVED;
 
@@ -114,7 +114,7 @@ public final class ServerFixture implements AutoCloseable {
     ActorRef<LearnerMessage> learner = system.systemActorOf(learner(), "learner", Props.empty());
     ActorRef<RelayMessage> relay =
         system.systemActorOf(NodeControls.relay(config), "relay", Props.empty());
-    ActorRef<LeaderMessage> leadership =
+    ActorRef<LeaderTransferMessage> leadership =
         system.systemActorOf(leadership(), "leadership", Props.empty());
     nodeApi =
         facts.api(
@@ -290,10 +290,10 @@ public final class ServerFixture implements AutoCloseable {
         });
   }
 
-  private Behavior<LeaderMessage> leadership() {
+  private Behavior<LeaderTransferMessage> leadership() {
     return Behaviors.receiveMessage(
         message -> {
-          if (message instanceof LeaderMessage.Move move) {
+          if (message instanceof LeaderTransferMessage.Move move) {
             lastMove = move;
             move.replyTo().tell(new LeaderTransfer(moveResult, new Ballot(7, "n2", 1)));
           }

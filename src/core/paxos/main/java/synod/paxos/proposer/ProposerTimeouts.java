@@ -88,7 +88,7 @@ final class ProposerTimeouts {
   }
 
   /** How long a leader waits for its successor to take over. */
-  long handoverTimeout() {
+  long transferTimeout() {
     return scaled(settings.electionTimeoutMax().toNanos());
   }
 

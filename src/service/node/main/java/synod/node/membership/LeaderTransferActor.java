@@ -14,7 +14,7 @@ import synod.log.Log;
 import synod.node.admin.LeaderTransfer;
 import synod.node.admin.LeaderTransfer.Result;
 import synod.node.health.NodeMonitor;
-import synod.node.message.LeaderMessage;
+import synod.node.message.LeaderTransferMessage;
 import synod.node.peer.Peers;
 import synod.node.runtime.NodeContext;
 import synod.node.state.NodeSummary;
@@ -27,7 +27,7 @@ import synod.paxos.Message;
  * the actor repeatedly asks the target's proposer to take over. The old leader continues until a
  * higher ballot deposes it, so an unresponsive target causes no outage.
  */
-public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
+public final class LeaderTransferActor extends AbstractBehavior<LeaderTransferMessage> {
   private static final Log LOG = Log.of(LeaderTransferActor.class);
 
   public static final String NAME = "leader";
@@ -35,22 +35,22 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   private final NodeContext node;
   private final Peers peers;
   private final NodeMonitor monitor;
-  private final TimerScheduler<LeaderMessage> timers;
+  private final TimerScheduler<LeaderTransferMessage> timers;
   private final List<Transfer> transfers = new ArrayList<>();
 
   private final class Transfer {
-    private final LeaderMessage.Move move;
+    private final LeaderTransferMessage.Move move;
     private final long deadline;
     private final CompletableFuture<Boolean> moved;
     private long askAt;
 
-    Transfer(LeaderMessage.Move move) {
+    Transfer(LeaderTransferMessage.Move move) {
       this.move = move;
       askAt = node.now();
       deadline = askAt + move.timeout().toNanos();
       moved =
           monitor.waiters().until(() -> monitor.summary().leader().proposer().equals(move.to()));
-      getContext().pipeToSelf(moved, (done, failure) -> LeaderMessage.Timer.LOOK);
+      getContext().pipeToSelf(moved, (done, failure) -> LeaderTransferMessage.Timer.LOOK);
     }
 
     /** Resends the takeover request when due, and ends the transfer on success or timeout. */
@@ -80,8 +80,8 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   }
 
   private LeaderTransferActor(
-      ActorContext<LeaderMessage> context,
-      TimerScheduler<LeaderMessage> timers,
+      ActorContext<LeaderTransferMessage> context,
+      TimerScheduler<LeaderTransferMessage> timers,
       NodeContext node,
       Peers peers,
       NodeMonitor monitor) {
@@ -92,7 +92,8 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
     this.monitor = monitor;
   }
 
-  public static Behavior<LeaderMessage> create(NodeContext node, Peers peers, NodeMonitor monitor) {
+  public static Behavior<LeaderTransferMessage> create(
+      NodeContext node, Peers peers, NodeMonitor monitor) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -100,14 +101,14 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   }
 
   @Override
-  public Receive<LeaderMessage> createReceive() {
+  public Receive<LeaderTransferMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(LeaderMessage.Move.class, this::onMove)
-        .onMessageEquals(LeaderMessage.Timer.LOOK, this::onLook)
+        .onMessage(LeaderTransferMessage.Move.class, this::onMove)
+        .onMessageEquals(LeaderTransferMessage.Timer.LOOK, this::onLook)
         .build();
   }
 
-  private Behavior<LeaderMessage> onMove(LeaderMessage.Move move) {
+  private Behavior<LeaderTransferMessage> onMove(LeaderTransferMessage.Move move) {
     NodeSummary view = monitor.summary();
     if (!view.leadership().isHeard()) {
       move.replyTo().tell(new LeaderTransfer(Result.NO_LEADER, view.leader()));
@@ -120,13 +121,14 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
     return this;
   }
 
-  private Behavior<LeaderMessage> onLook() {
+  private Behavior<LeaderTransferMessage> onLook() {
     transfers.removeIf(Transfer::isOver);
     transfers.stream()
         .mapToLong(transfer -> Math.min(transfer.askAt, transfer.deadline) - node.now())
         .min()
         .ifPresentOrElse(
-            nanos -> timers.startSingleTimer(LeaderMessage.Timer.LOOK, Duration.ofNanos(nanos)),
+            nanos ->
+                timers.startSingleTimer(LeaderTransferMessage.Timer.LOOK, Duration.ofNanos(nanos)),
             timers::cancelAll);
     return this;
   }

@@ -7,14 +7,14 @@ import java.time.Duration;
 /** The protocol of the proposer actor. Paxos messages arrive as a {@link RoleMessage}. */
 public sealed interface ProposerMessage extends RoleProtocol
     permits RoleMessage,
-        ProposerMessage.HandOver,
+        ProposerMessage.TransferLeadership,
         ProposerMessage.LearnerWentBack,
         ProposerMessage.StopAfterProposing {
   /**
    * Asks the proposer to transfer leadership, if it is the leader, because the node is stopping.
    * The proposer replies when another proposer has taken over or the transfer has failed.
    */
-  record HandOver(ActorRef<Done> replyTo) implements ProposerMessage {}
+  record TransferLeadership(ActorRef<Done> replyTo) implements ProposerMessage {}
 
   /**
    * Reports that the learner has restarted and lost its latest commits. The proposer would

@@ -21,7 +21,7 @@ import synod.node.TestViews;
 import synod.node.admin.LeaderTransfer;
 import synod.node.admin.LeaderTransfer.Result;
 import synod.node.config.ConfigFiles;
-import synod.node.message.LeaderMessage;
+import synod.node.message.LeaderTransferMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.peer.Peers;
@@ -51,7 +51,7 @@ class LeaderTransferActorTest {
           new FakeStorage(), nanos::get, () -> 0, new Random(1), FormatVersion.LATEST);
   private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
   private final TestProbe<LeaderTransfer> asker = kit.createTestProbe("asker");
-  private ActorRef<LeaderMessage> actor;
+  private ActorRef<LeaderTransferMessage> actor;
 
   @BeforeEach
   void start() {
@@ -73,14 +73,14 @@ class LeaderTransferActorTest {
   }
 
   private void move() {
-    actor.tell(new LeaderMessage.Move("n1", Duration.ofSeconds(2), asker.getRef()));
+    actor.tell(new LeaderTransferMessage.Move("n1", Duration.ofSeconds(2), asker.getRef()));
   }
 
   /** The actor sets its timer after it has sent a handover, so time must not pass before that. */
   private void pass(Duration duration) {
     TestProbe<LeaderTransfer> idle = kit.createTestProbe();
     String leader = facts.monitor.summary().leader().proposer();
-    actor.tell(new LeaderMessage.Move(leader, Duration.ZERO, idle.getRef()));
+    actor.tell(new LeaderTransferMessage.Move(leader, Duration.ZERO, idle.getRef()));
     idle.receiveMessage();
 
     nanos.addAndGet(duration.toNanos());

@@ -18,7 +18,7 @@ import synod.node.TestFacts;
 import synod.node.admin.LeaderTransfer;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
-import synod.node.message.LeaderMessage;
+import synod.node.message.LeaderTransferMessage;
 import synod.node.message.MembersMessage;
 import synod.node.state.RoleState;
 import synod.paxos.Role;
@@ -81,8 +81,8 @@ class SupervisionIT {
     }
   }
 
-  private static LeaderMessage move(String to, ActorRef<LeaderTransfer> replyTo) {
-    return new LeaderMessage.Move(to, Duration.ofMillis(100), replyTo);
+  private static LeaderTransferMessage move(String to, ActorRef<LeaderTransfer> replyTo) {
+    return new LeaderTransferMessage.Move(to, Duration.ofMillis(100), replyTo);
   }
 
   private static <Q, A> A ask(NodeApi node, ActorRef<Q> actor, Function<ActorRef<A>, Q> question) {

@@ -206,9 +206,9 @@ final class Host extends Computer {
   }
 
   @Override
-  public void handOver() {
+  public void transferLeadership() {
     if (isUp()) {
-      node().handOver();
+      node().transferLeadership();
     }
   }
 

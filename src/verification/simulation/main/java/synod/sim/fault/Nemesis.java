@@ -93,20 +93,20 @@ public final class Nemesis {
         sim.duringFaults(victim.spaceCheckInterval() + lasting, () -> victim.setLowSpace(false));
       }
       case CLOCK_JUMP -> victim.setWallSkew(skew());
-      case HANDOVER -> victim.handOver();
+      case HANDOVER -> victim.transferLeadership();
       case POWER_CUT -> sim.nodes().forEach(Computer::crash);
       case FREEZE -> victim.pause(sim.millis(1_000, 2_500));
       case CHANGE -> sim.operator().change();
       case JOIN -> sim.operator().list(sim.anyNode());
       case DISK_LOSS,
-          MACHINE_LOSS,
-          ROLLBACK,
-          HIDDEN_ROLLBACK,
-          LATE_MOUNT,
-          TWIN,
-          DAMAGE,
-          FOREIGN_DISK,
-          RENAME ->
+              MACHINE_LOSS,
+              ROLLBACK,
+              HIDDEN_ROLLBACK,
+              LATE_MOUNT,
+              TWIN,
+              DAMAGE,
+              FOREIGN_DISK,
+              RENAME ->
           machines.strike(fault, victim);
     }
   }

@@ -32,7 +32,7 @@ class EncoderTest {
             "proposer.Campaign",
             "proposer.Leadership",
             "proposer.Leadership$Recovery",
-            "proposer.Handover",
+            "proposer.LeadershipTransfer",
             "simple.Phase1",
             "simple.Phase2",
             "proposer.PiecewisePhase1",

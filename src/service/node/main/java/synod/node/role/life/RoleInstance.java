@@ -233,7 +233,8 @@ public final class RoleInstance {
   /** Completes the behavior of a stage in which the role drops the messages of other actors. */
   private Behavior<RoleProtocol> notRunning(ReceiveBuilder<RoleProtocol> stage) {
     return withInterruptions(stage)
-        .onMessage(ProposerMessage.HandOver.class, request -> alreadyDone(request.replyTo()))
+        .onMessage(
+            ProposerMessage.TransferLeadership.class, request -> alreadyDone(request.replyTo()))
         .onMessage(GatewayMessage.Drain.class, request -> alreadyDone(request.replyTo()))
         .onMessage(RoleProtocol.class, dropped -> Behaviors.same())
         .build();

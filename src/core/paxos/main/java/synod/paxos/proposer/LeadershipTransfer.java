@@ -14,7 +14,7 @@ import synod.paxos.Message;
  * so an unresponsive successor causes no outage. If the successor declines or times out, the next
  * best node is asked.
  */
-final class Handover {
+final class LeadershipTransfer {
   private final ProposerContext context;
   private final AcceptorContacts contacts;
   private final String successor;
@@ -25,7 +25,7 @@ final class Handover {
   private final long deadline;
   private long repeatAt;
 
-  private Handover(
+  private LeadershipTransfer(
       ProposerContext context,
       AcceptorContacts contacts,
       String successor,
@@ -36,7 +36,7 @@ final class Handover {
     this.successor = successor;
     this.asked = new HashSet<>(askedBefore);
     this.asked.add(successor);
-    this.deadline = now + context.timeouts.handoverTimeout();
+    this.deadline = now + context.timeouts.transferTimeout();
   }
 
   /**
@@ -46,7 +46,7 @@ final class Handover {
    * @param excluded the nodes that must not be asked again
    * @return null if no node is left to ask
    */
-  static @Nullable Handover start(
+  static @Nullable LeadershipTransfer start(
       ProposerContext context,
       AcceptorContacts contacts,
       Set<String> excluded,
@@ -60,9 +60,10 @@ final class Handover {
     if (best.isEmpty()) {
       return null;
     }
-    Handover handover = new Handover(context, contacts, best.get(), excluded, now);
-    handover.ask(now, effects);
-    return handover;
+    LeadershipTransfer transfer =
+        new LeadershipTransfer(context, contacts, best.get(), excluded, now);
+    transfer.ask(now, effects);
+    return transfer;
   }
 
   String successor() {
@@ -77,7 +78,7 @@ final class Handover {
    * Repeats the request or moves on to the next node. Returns the current handover, or null if no
    * node is left to ask.
    */
-  @Nullable Handover tick(long now, List<Effect> effects) {
+  @Nullable LeadershipTransfer tick(long now, List<Effect> effects) {
     if (now >= deadline) {
       return askNext(now, effects);
     }
@@ -91,7 +92,7 @@ final class Handover {
    * Gives up on the current successor. Returns a handover to the next node, or null if no node is
    * left to ask.
    */
-  @Nullable Handover askNext(long now, List<Effect> effects) {
+  @Nullable LeadershipTransfer askNext(long now, List<Effect> effects) {
     return start(context, contacts, asked, now, effects);
   }
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import synod.node.admin.LeaderTransfer;
 
 /** A message to the actor that transfers leadership to a chosen node. */
-public sealed interface LeaderMessage {
+public sealed interface LeaderTransferMessage {
   /**
    * Transfers leadership to a node, which must run a proposer.
    *
@@ -13,10 +13,10 @@ public sealed interface LeaderMessage {
    * @param timeout how long to wait for the transfer
    */
   record Move(String to, Duration timeout, ActorRef<LeaderTransfer> replyTo)
-      implements LeaderMessage {}
+      implements LeaderTransferMessage {}
 
   /** The target leads, or a request or a deadline is due. */
-  enum Timer implements LeaderMessage {
+  enum Timer implements LeaderTransferMessage {
     LOOK
   }
 }
