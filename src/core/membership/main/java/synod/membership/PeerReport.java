@@ -14,7 +14,7 @@ import synod.bytes.CodecException;
  * opened the connection, so it knows at which address the sender really is.
  *
  * @param self the sender, as its own configuration describes it
- * @param process the random ID of the sender's process
+ * @param incarnation the random ID of the sender's process
  * @param members the cluster that the sender proposes, has agreed to or belongs to, in the latest
  *     epoch that the sender knows; null if the stage is {@link NodeRecord.Stage#EMPTY}
  * @param origin see {@link NodeRecord#origin}
@@ -34,7 +34,7 @@ import synod.bytes.CodecException;
  */
 public record PeerReport(
     Member self,
-    long process,
+    long incarnation,
     NodeRecord.Stage stage,
     String disk,
     @Nullable Members members,
@@ -59,7 +59,7 @@ public record PeerReport(
    * @param isCompared whether the sender has compared its log with the log of that process
    * @param fork the slot from which the two logs differ; null if no difference was found
    */
-  public record Echo(long process, long poll, boolean isCompared, @Nullable Long fork) {}
+  public record Echo(long incarnation, long poll, boolean isCompared, @Nullable Long fork) {}
 
   public String name() {
     return self.name();
@@ -79,7 +79,7 @@ public record PeerReport(
 
   Optional<Echo> echoOf(long other) {
     for (Echo echo : echoes) {
-      if (echo.process == other) {
+      if (echo.incarnation == other) {
         return Optional.of(echo);
       }
     }
@@ -89,7 +89,7 @@ public record PeerReport(
   PeerReport withPoll(long number, List<Echo> latest) {
     return new PeerReport(
         self,
-        process,
+        incarnation,
         stage,
         disk,
         members,
@@ -130,14 +130,14 @@ public record PeerReport(
   public byte[] encode() {
     ByteWriter to = new ByteWriter();
     self.write(to);
-    to.varint(process).oneByte(stage.ordinal()).string(disk);
+    to.varint(incarnation).oneByte(stage.ordinal()).string(disk);
     to.optional(members, (out, each) -> each.write(out)).string(origin).string(initialQuorumsText);
     progress.write(to.oneByte(state.ordinal()));
     to.bool(repairs).list(endorsed, ByteWriter::string).varint(poll);
     to.list(
         echoes,
         (out, echo) ->
-            out.varint(echo.process)
+            out.varint(echo.incarnation)
                 .varint(echo.poll)
                 .bool(echo.isCompared)
                 .optional(echo.fork, ByteWriter::varint));

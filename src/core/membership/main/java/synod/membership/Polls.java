@@ -39,7 +39,7 @@ final class Polls {
   }
 
   /** Ends the poll if all connected members have answered, or if it has timed out. */
-  void step(Map<String, Peer> connected, long process, long now) {
+  void step(Map<String, Peer> connected, long incarnation, long now) {
     if (!isOpen()) {
       return;
     }
@@ -48,8 +48,11 @@ final class Polls {
         .values()
         .removeIf(
             peer ->
-                peer.report.process() != process
-                    && peer.report.echoOf(process).filter(echo -> echo.poll() >= number).isEmpty());
+                peer.report.incarnation() != incarnation
+                    && peer.report
+                        .echoOf(incarnation)
+                        .filter(echo -> echo.poll() >= number)
+                        .isEmpty());
     if (answered.size() == connected.size() || now - deadline >= 0) {
       List<Consumer<Map<String, Peer>>> ended = List.copyOf(waiting);
       waiting.clear();

@@ -67,7 +67,7 @@ final class StartupCheck {
     return known
         .table()
         .at(address)
-        .map(peer -> !peer.isEvidenceFor(cluster) || peer.isVerified(cluster, known.process()))
+        .map(peer -> !peer.isEvidenceFor(cluster) || peer.isVerified(cluster, known.incarnation()))
         .orElseGet(() -> isSilentToPeers(known, address));
   }
 
@@ -97,7 +97,8 @@ final class StartupCheck {
     return known.table().awake() - replayingAt < known.settings().silence()
         && known.ownPeers().stream()
             .filter(peer -> peer.isConnected && peer.progress().leaderHistory() != null)
-            .anyMatch(peer -> !peer.isVerified(known.nodeRecord().clusterId(), known.process()));
+            .anyMatch(
+                peer -> !peer.isVerified(known.nodeRecord().clusterId(), known.incarnation()));
   }
 
   /** Whether a peer can show this node that its epoch is over, in which case no vote is needed. */

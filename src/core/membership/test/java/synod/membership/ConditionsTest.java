@@ -226,7 +226,7 @@ class ConditionsTest {
         new TreeMap<>());
   }
 
-  private static long process(Member node) {
+  private static long incarnation(Member node) {
     return Long.parseLong(node.name().substring(1));
   }
 
@@ -252,7 +252,7 @@ class ConditionsTest {
   private static PeerReport report(Member node, Members members, RoleProgress progress) {
     return new PeerReport(
         node,
-        process(node),
+        incarnation(node),
         NodeRecord.Stage.FORMED,
         node.name(),
         members,

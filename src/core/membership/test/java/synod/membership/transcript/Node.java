@@ -66,7 +66,7 @@ final class Node {
 
   // The present process. The core is null while the node is down.
   private Membership core;
-  private long process;
+  private long incarnation;
   MembershipSettings settings;
   IdealPaxos.Roles roles;
 
@@ -89,7 +89,7 @@ final class Node {
     this.cluster = cluster;
     this.name = name;
     configuration = new NodeSettings(name);
-    process = (long) number * PROCESS_IDS;
+    incarnation = (long) number * PROCESS_IDS;
     wipe();
   }
 
@@ -114,7 +114,7 @@ final class Node {
         new Membership(
             settings,
             disk.stored(),
-            ++process,
+            ++incarnation,
             cluster.now(),
             cluster::newClusterId,
             this::newDiskId);
@@ -206,8 +206,8 @@ final class Node {
     return to == this
         || (!unreachable.contains(to)
             && view().maySend(to.settings.self().name(), message)
-            && view().isVerified(to.settings.self().name(), to.process)
-            && to.view().mayReceive(settings.self().name(), process, message, cluster.now()));
+            && view().isVerified(to.settings.self().name(), to.incarnation)
+            && to.view().mayReceive(settings.self().name(), incarnation, message, cluster.now()));
   }
 
   /** Receives a new report of a node that this node contacts, or that has called this node. */

@@ -21,7 +21,7 @@ class LogClockTest {
   private long monotonic = -123_456;
 
   private int leases;
-  private long processes = 17;
+  private long incarnationSum = 17;
 
   @Test
   void theSlowPeriodBeginsAgainWhenAnotherMemberHasRestarted() {
@@ -31,7 +31,7 @@ class LogClockTest {
     monotonic += period;
     long before = leader.millis();
 
-    processes++;
+    incarnationSum++;
     monotonic += 3_000;
     assertThat(leader.millis()).isEqualTo(before + 1_000);
     monotonic += period + 500;
@@ -144,7 +144,7 @@ class LogClockTest {
     return new LogClock(
         () -> replica.machine.logTime(),
         () -> leases,
-        () -> processes,
+        () -> incarnationSum,
         () -> monotonic * 1_000_000,
         0);
   }

@@ -125,7 +125,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
                     new PeerChannels.Peer(
                         route.address().host(),
                         route.address().port(),
-                        route.isMember() && route.process() != 0)));
+                        route.isMember() && route.incarnation() != 0)));
     if (!next.equals(peers)) {
       peers = next;
       refusals.clear();
@@ -173,8 +173,8 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   }
 
   @Override
-  public void receive(String from, long process, Role role, Message message) {
-    if (node.membership().get().mayReceive(from, process, message, node.now())) {
+  public void receive(String from, long incarnation, Role role, Message message) {
+    if (node.membership().get().mayReceive(from, incarnation, message, node.now())) {
       roles.get(role).send(new RoleMessage.FromPeer(from, message));
     }
   }
@@ -186,9 +186,9 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   }
 
   @Override
-  public void receive(String from, long process, PeerChannels.ActorMessage message) {
+  public void receive(String from, long incarnation, PeerChannels.ActorMessage message) {
     ActorRef<ActorMessage> actor = actors.get(message.actor());
-    if (actor == null || !node.membership().get().isVerified(from, process)) {
+    if (actor == null || !node.membership().get().isVerified(from, incarnation)) {
       return;
     }
     try {

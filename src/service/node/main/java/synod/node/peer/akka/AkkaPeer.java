@@ -48,7 +48,7 @@ record AkkaPeer(String name, Address address, String channelHost, boolean hasJoi
           && route != null
           && channel != null
           && channel.isConnected()
-          && channel.process() == report.process()) {
+          && channel.incarnation() == report.incarnation()) {
         String host = Hosts.bracketed(report.self().host());
         Address address = new Address("akka", node.config().clusterName(), host, akka.port());
         peers.add(

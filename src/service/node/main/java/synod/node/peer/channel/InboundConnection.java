@@ -41,7 +41,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private final FrameCodec frames;
   private @Nullable String from;
   private @Nullable PeerTraffic traffic;
-  private long process;
+  private long incarnation;
 
   /** Whether the peer has opened this connection to receive reports. */
   private boolean isForReports;
@@ -90,7 +90,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
           .local()
           .receive(
               from,
-              process,
+              incarnation,
               new PeerChannels.ActorMessage(reader.string(), reader.string(), reader.rest()));
     }
   }
@@ -118,7 +118,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
         && from != null
         && heartbeat != null
         && System.nanoTime() - heartbeatAt < TimeUnit.SECONDS.toNanos(REDELIVERY_SECONDS)) {
-      channels.local().receive(from, process, Role.PROPOSER, heartbeat);
+      channels.local().receive(from, incarnation, Role.PROPOSER, heartbeat);
     }
     confirmProgress(context.channel());
     context.fireChannelReadComplete();
@@ -155,7 +155,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       return;
     }
     from = hello.from();
-    process = hello.incarnation();
+    incarnation = hello.incarnation();
     traffic = channels.traffic(from);
     long ticket = channels.known(hello, context.channel());
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
@@ -197,7 +197,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
         heartbeat = beat;
         heartbeatAt = System.nanoTime();
       }
-      channels.local().receive(from, process, message.role(), message.message());
+      channels.local().receive(from, incarnation, message.role(), message.message());
     } catch (CodecException e) {
       LOG.warn(
           "a message from {} can't be decoded and is dropped as if it were lost: {}",

@@ -131,7 +131,7 @@ final class TestPeer implements PeerChannels.Local, ReportChannels.Listener {
   }
 
   @Override
-  public void receive(String from, long process, Role role, Message message) {
+  public void receive(String from, long incarnation, Role role, Message message) {
     received.add(message);
   }
 
@@ -141,7 +141,7 @@ final class TestPeer implements PeerChannels.Local, ReportChannels.Listener {
   }
 
   @Override
-  public void receive(String from, long process, PeerChannels.ActorMessage message) {
+  public void receive(String from, long incarnation, PeerChannels.ActorMessage message) {
     probes.add(message.actor());
   }
 
