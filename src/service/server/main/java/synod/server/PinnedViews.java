@@ -22,11 +22,11 @@ import synod.store.ReadView;
  * Confined to the event loop.
  */
 final class PinnedViews {
-  private record Waiter(SliceSink<?> receiver, CompletableFuture<Void> place) {}
+  private record Waiter(SliceSink<?> receiver, CompletableFuture<Void> permit) {}
 
   private final EventLoop loop;
   private final Runnable onUse;
-  private final int places;
+  private final int permits;
   private final long maxHeapBytes;
   private final Set<ResponseTransfer<?>> holders = new LinkedHashSet<>();
   private final Map<String, Integer> byClient = new HashMap<>();
@@ -45,24 +45,24 @@ final class PinnedViews {
    * @param onUse called when a response is added or begins to wait. Its owner must then call {@link
    *     #admit} periodically, until this object {@link #isEmpty}
    */
-  PinnedViews(EventLoop loop, int places, long maxHeapBytes, Runnable onUse) {
+  PinnedViews(EventLoop loop, int permits, long maxHeapBytes, Runnable onUse) {
     this.loop = loop;
-    this.places = places;
+    this.permits = permits;
     this.maxHeapBytes = maxHeapBytes;
     this.onUse = onUse;
   }
 
-  private boolean hasPlaceFor(String client) {
-    return byClient.getOrDefault(client, 0) < places - placed.size();
+  private boolean hasPermitFor(String client) {
+    return byClient.getOrDefault(client, 0) < permits - placed.size();
   }
 
   /** Gives the transfer a place if it has none. Returns false if no place is available. */
-  boolean tryPlace(ResponseTransfer<?> transfer) {
+  boolean tryAcquire(ResponseTransfer<?> transfer) {
     if (placed.contains(transfer)) {
       return true;
     }
     String client = transfer.client();
-    if (!hasPlaceFor(client)) {
+    if (!hasPermitFor(client)) {
       return false;
     }
     placed.add(transfer);
@@ -90,26 +90,26 @@ final class PinnedViews {
   }
 
   /** Completes when a place is free for the receiver's client, and fails if the receiver ends. */
-  CompletionStage<Void> awaitPlace(SliceSink<?> receiver) {
-    if (hasPlaceFor(receiver.client())) {
+  CompletionStage<Void> awaitPermit(SliceSink<?> receiver) {
+    if (hasPermitFor(receiver.client())) {
       return CompletableFuture.completedFuture(null);
     }
     Waiter waiter = new Waiter(receiver, new CompletableFuture<>());
     waiting.add(waiter);
     onUse.run();
-    return waiter.place();
+    return waiter.permit();
   }
 
   /** Ends the waits for which a place is free, or whose receivers have ended. */
   void admit() {
     isAdmitting = false;
     for (Waiter waiter : List.copyOf(waiting)) {
-      if (hasPlaceFor(waiter.receiver().client())) {
+      if (hasPermitFor(waiter.receiver().client())) {
         waiting.remove(waiter);
-        waiter.place().complete(null);
+        waiter.permit().complete(null);
       } else if (waiter.receiver().isOver()) {
         waiting.remove(waiter);
-        waiter.place().completeExceptionally(new ViewLostException("too many large responses"));
+        waiter.permit().completeExceptionally(new ViewLostException("too many large responses"));
       }
     }
   }

@@ -34,7 +34,7 @@ final class ResponseTransfer<T> {
   /** What a transfer is waiting for. */
   private enum WaitingFor {
     /** A place among the {@link PinnedViews}. */
-    PLACE,
+    PERMIT,
     /** Its step, which is queued or running. */
     READER,
     /** The memory for its next step. */
@@ -78,7 +78,7 @@ final class ResponseTransfer<T> {
   private @Nullable ReadView view;
   private @Nullable Slices<T> slices;
 
-  private WaitingFor state = WaitingFor.PLACE;
+  private WaitingFor state = WaitingFor.PERMIT;
 
   /** Whether the response must release its view because of its age. Confined to the event loop. */
   private boolean isTooOld;
@@ -184,7 +184,7 @@ final class ResponseTransfer<T> {
     } else if (isComplete) {
       release();
       deliver().whenComplete((taken, thrown) -> end(thrown));
-    } else if (pin != null && !shared.pinned().tryPlace(this)) {
+    } else if (pin != null && !shared.pinned().tryAcquire(this)) {
       restartLater(pin);
     } else {
       shared.pinned().add(this);
@@ -206,7 +206,7 @@ final class ResponseTransfer<T> {
       end(thrown);
     } else if (isTooOld) {
       end(new ViewLostException("the response took too long"));
-    } else if (!shared.pinned().tryPlace(this)) {
+    } else if (!shared.pinned().tryAcquire(this)) {
       continueLater();
     } else if (needed != Slices.UNPLANNED) {
       awaitMemory(shared.responses(), needed, reserved -> memory = reserved);
@@ -233,26 +233,26 @@ final class ResponseTransfer<T> {
    * Makes the response to a write wait for a place. It keeps only its view, if it can start over.
    */
   private void continueLater() {
-    state = WaitingFor.PLACE;
+    state = WaitingFor.PERMIT;
     if (!hasBegun) {
       discardPlan();
     }
-    shared.pinned().awaitPlace(receiver).whenComplete((free, thrown) -> proceed(thrown));
+    shared.pinned().awaitPermit(receiver).whenComplete((free, thrown) -> proceed(thrown));
   }
 
   /** Makes a read wait for a place without its view, and then start over with the latest view. */
   private void restartLater(Supplier<ReadView> latest) {
-    state = WaitingFor.PLACE;
+    state = WaitingFor.PERMIT;
     unpin();
     shared
         .pinned()
-        .awaitPlace(receiver)
+        .awaitPermit(receiver)
         .whenComplete(
             (free, thrown) -> {
               if (thrown != null || receiver.isOver()) {
                 end(thrown);
               } else {
-                shared.pinned().tryPlace(this);
+                shared.pinned().tryAcquire(this);
                 start(latest.get(), false);
               }
             });
@@ -266,15 +266,15 @@ final class ResponseTransfer<T> {
   /**
    * Ends a transfer whose client has gone or is too slow, unless its step is queued or running.
    *
-   * @param arePlacesWanted whether other responses are waiting for a place
+   * @param arePermitsWanted whether other responses are waiting for a place
    * @param areSortsWaiting whether other responses are waiting for memory to sort in
    */
-  void checkProgress(boolean arePlacesWanted, boolean areSortsWaiting) {
+  void checkProgress(boolean arePermitsWanted, boolean areSortsWaiting) {
     isTooOld |= shared.loop().hasPassed(receiver.maxAge(), startedAt);
     if (state == WaitingFor.READER || state == WaitingFor.ENDED) {
       return;
     }
-    Duration timeout = receiver.maxPause(arePlacesWanted || (areSortsWaiting && sortBytes > 0));
+    Duration timeout = receiver.maxPause(arePermitsWanted || (areSortsWaiting && sortBytes > 0));
     if (receiver.isOver()) {
       end(null);
     } else if (isTooOld || (state == WaitingFor.CLIENT && receiver.isStalledFor(timeout))) {

@@ -48,15 +48,15 @@ public final class ViewReader {
   public static final int SMALL_BYTES = 8 << 10;
 
   /** Maximum number of responses that may keep a view pinned beyond their first step. */
-  private static final int MAX_PLACES = 256;
+  private static final int MAX_PERMITS = 256;
 
   /**
    * A waiting response keeps the plan of its next slice, which can take about 350 KiB. A small heap
    * therefore has fewer places: one for this many bytes of the limit on pinned views.
    */
-  private static final long VIEW_BYTES_PER_PLACE = 320 << 10;
+  private static final long VIEW_BYTES_PER_PERMIT = 320 << 10;
 
-  private static final int MIN_PLACES = 32;
+  private static final int MIN_PERMITS = 32;
 
   private static final Duration TICK = Duration.ofMillis(200);
 
@@ -95,14 +95,14 @@ public final class ViewReader {
     this.threads = threads;
     longReads = new LongReads(threads.longReads());
     sorts = new MemoryBudget(loop, viewBytes / 2);
-    pinned = new PinnedViews(loop, places(viewBytes), viewBytes, this::keepTicking);
+    pinned = new PinnedViews(loop, permits(viewBytes), viewBytes, this::keepTicking);
     shared =
         new ResponseTransfer.Shared(loop, pinned, budget, sorts, whyNotServing, this::schedule);
   }
 
   /** The number of responses that may keep a view pinned beyond their first step. */
-  static int places(long viewBytes) {
-    return (int) Math.max(MIN_PLACES, Math.min(MAX_PLACES, viewBytes / VIEW_BYTES_PER_PLACE));
+  static int permits(long viewBytes) {
+    return (int) Math.max(MIN_PERMITS, Math.min(MAX_PERMITS, viewBytes / VIEW_BYTES_PER_PERMIT));
   }
 
   /**
@@ -203,7 +203,7 @@ public final class ViewReader {
           .thenCompose(done -> sendFromLoop(open.apply(result.apply(done), null), receiver));
     }
     return pinned
-        .awaitPlace(receiver)
+        .awaitPermit(receiver)
         .thenCompose(
             free -> {
               ReadViews.Reservation reservation = views.reserve();
@@ -288,12 +288,12 @@ public final class ViewReader {
 
   private void tick() {
     stepping.forEach(ResponseTransfer::abandonIfOver);
-    boolean arePlacesWanted = pinned.isContended();
+    boolean arePermitsWanted = pinned.isContended();
     boolean areSortsWaiting = sorts.isContended();
     try (ReadView latest = views.pin()) {
       pinned.limitHeap(latest);
     }
-    pinned.holders().forEach(transfer -> transfer.checkProgress(arePlacesWanted, areSortsWaiting));
+    pinned.holders().forEach(transfer -> transfer.checkProgress(arePermitsWanted, areSortsWaiting));
     pinned.admit();
     isTicking = false;
     if (!pinned.isEmpty() || !stepping.isEmpty()) {

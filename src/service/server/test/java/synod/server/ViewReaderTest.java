@@ -44,7 +44,7 @@ import synod.store.mvcc.PacedIterator;
 /** Tests how reads are scheduled, and the limits on the views that reads may pin. */
 class ViewReaderTest {
   private static final Duration SOON = Duration.ofSeconds(10);
-  private static final int PLACES = ViewReader.places(40_000);
+  private static final int PLACES = ViewReader.permits(40_000);
   private static final Query GET = new Query.Get(new byte[] {1});
 
   private final EventLoop loop = new EventLoop(new NodeLoop("test"));
@@ -155,8 +155,8 @@ class ViewReaderTest {
 
   @Test
   void aSmallHeapKeepsThePlansOfFewerResponses() {
-    assertThat(ViewReader.places(HeapBudget.KEY_INDEX_COPY.of(184L << 20))).isEqualTo(32);
-    assertThat(ViewReader.places(HeapBudget.KEY_INDEX_COPY.of(736L << 20))).isEqualTo(256);
+    assertThat(ViewReader.permits(HeapBudget.KEY_INDEX_COPY.of(184L << 20))).isEqualTo(32);
+    assertThat(ViewReader.permits(HeapBudget.KEY_INDEX_COPY.of(736L << 20))).isEqualTo(256);
   }
 
   @Test
