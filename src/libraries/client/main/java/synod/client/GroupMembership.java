@@ -158,7 +158,7 @@ public final class GroupMembership implements AutoCloseable {
   private @Nullable LockRequest request;
 
   @GuardedBy("this")
-  private @Nullable Ownership place;
+  private @Nullable Ownership queueEntry;
 
   @GuardedBy("this")
   private boolean isClosed;
@@ -201,7 +201,7 @@ public final class GroupMembership implements AutoCloseable {
   }
 
   private synchronized GroupView currentView() {
-    long token = place != null && place.isHeld() ? place.token() : 0;
+    long token = queueEntry != null && queueEntry.isHeld() ? queueEntry.token() : 0;
     return new GroupView(
         members,
         members.stream().filter(each -> each.token() == token && each.id().equals(id)).findAny());
@@ -236,7 +236,7 @@ public final class GroupMembership implements AutoCloseable {
   private synchronized void writePayload() {
     // Encoding replaces unpaired surrogates, so the text itself might never appear in a view.
     byte[] wanted = payload.getBytes(UTF_8);
-    Ownership current = place;
+    Ownership current = queueEntry;
     boolean differs =
         currentView()
             .self()
@@ -276,7 +276,7 @@ public final class GroupMembership implements AutoCloseable {
   private synchronized CompletionStage<?> stay(Ownership granted) {
     granted.keepUntilReleased();
     if (!isClosed) {
-      place = granted;
+      queueEntry = granted;
       publishChange();
     }
     return granted
@@ -342,7 +342,7 @@ public final class GroupMembership implements AutoCloseable {
       published = view;
       listener.accept(view);
     }
-    long token = place != null && place.isHeld() ? place.token() : Long.MAX_VALUE;
+    long token = queueEntry != null && queueEntry.isHeld() ? queueEntry.token() : Long.MAX_VALUE;
     boolean hasJoined =
         members.stream().anyMatch(each -> each.id().equals(id) && each.token() >= token);
     if (cache != null && (id == null || hasJoined)) {
@@ -382,8 +382,8 @@ public final class GroupMembership implements AutoCloseable {
       if (cache != null) {
         cache.close();
       }
-      if (place != null) {
-        place.stepDown(LossReason.CLOSED, "the member left");
+      if (queueEntry != null) {
+        queueEntry.stepDown(LossReason.CLOSED, "the member left");
       }
       publishChange().thenRun(this::leave);
       // A listener that never returns must not keep this member in the group.

@@ -99,11 +99,11 @@ record LockQueue(
   }
 
   /** Selects up to {@code capacity} conflicting keys that directly precede the given key. */
-  RangeQuery predecessors(Ownership place) {
+  RangeQuery predecessors(Ownership queueEntry) {
     RangeQuery keys =
         RangeQuery.of(conflicts)
             .orderBy(RangeQuery.SortBy.CREATE_REVISION)
-            .createdUpTo(place.token() - 1)
+            .createdUpTo(queueEntry.token() - 1)
             .descending()
             .limit(capacity);
     return isShared() ? keys : keys.keysOnly();

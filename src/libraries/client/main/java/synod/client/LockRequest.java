@@ -46,7 +46,7 @@ final class LockRequest {
   private final CompletableFuture<Void> blocked = new CompletableFuture<>();
 
   /** This request's latest key in the queue; null until the request has joined the queue. */
-  private volatile @Nullable Ownership place;
+  private volatile @Nullable Ownership queueEntry;
 
   /** The thread that blocks for this request and then works under the lock, if there is one. */
   private final @Nullable Thread caller;
@@ -180,7 +180,7 @@ final class LockRequest {
   CompletionStage<?> withdraw() {
     // A key that is created after this line is released by queued().
     granted.cancel(false);
-    Ownership last = place;
+    Ownership last = queueEntry;
     return last == null ? CompletableFuture.completedStage(null) : last.leave();
   }
 
@@ -229,7 +229,7 @@ final class LockRequest {
   }
 
   private void queued(Ownership own, boolean isFirst) {
-    place = own;
+    queueEntry = own;
     if (caller != null) {
       // This precedes the grant, so that a concurrent close cannot miss the holder.
       own.keepFor(caller);

@@ -51,10 +51,10 @@ public final class DataQuarantine {
   }
 
   private static Optional<Path> free(Path directory) {
-    return places(directory).filter(path -> !Files.exists(path)).findFirst();
+    return paths(directory).filter(path -> !Files.exists(path)).findFirst();
   }
 
-  private static Stream<Path> places(Path directory) {
+  private static Stream<Path> paths(Path directory) {
     return IntStream.rangeClosed(1, MAX_REPAIRS)
         .mapToObj(number -> directory.resolve(PREFIX + number));
   }
@@ -95,7 +95,7 @@ public final class DataQuarantine {
   /** Completes a move that has begun. The caller must hold the directory's lock. */
   static void finish(Path directory, Consumer<String> step) {
     Path aside =
-        places(directory).filter(path -> Files.exists(nextIdentity(path))).findFirst().orElse(null);
+        paths(directory).filter(path -> Files.exists(nextIdentity(path))).findFirst().orElse(null);
     if (aside == null) {
       return;
     }

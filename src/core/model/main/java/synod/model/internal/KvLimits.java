@@ -185,7 +185,7 @@ public final class KvLimits {
    * Describes why a command's sequence numbers are invalid; empty if they are valid. The state
    * machine also refuses such commands, with {@link Result.OutsideWindow}.
    */
-  public static Optional<String> checkPlace(long sequence, long acknowledged) {
+  public static Optional<String> checkSequence(long sequence, long acknowledged) {
     if (inWindow(sequence, acknowledged)) {
       return Optional.empty();
     }

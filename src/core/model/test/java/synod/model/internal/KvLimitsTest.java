@@ -112,16 +112,16 @@ class KvLimitsTest {
 
   @Test
   void aSequenceIsWithinTheWindowAboveTheAcknowledgedOne() {
-    assertThat(KvLimits.checkPlace(1, 0)).isEmpty();
-    assertThat(KvLimits.checkPlace(1024, 0)).isEmpty();
-    assertThat(KvLimits.checkPlace(Long.MAX_VALUE, Long.MAX_VALUE - 1)).isEmpty();
-    assertThat(KvLimits.checkPlace(1025, 0))
+    assertThat(KvLimits.checkSequence(1, 0)).isEmpty();
+    assertThat(KvLimits.checkSequence(1024, 0)).isEmpty();
+    assertThat(KvLimits.checkSequence(Long.MAX_VALUE, Long.MAX_VALUE - 1)).isEmpty();
+    assertThat(KvLimits.checkSequence(1025, 0))
         .hasValueSatisfying(
             problem -> assertThat(problem).startsWith("sequence 1025 does not fit"));
-    assertThat(KvLimits.checkPlace(0, 0)).isPresent();
-    assertThat(KvLimits.checkPlace(5, 5)).isPresent();
-    assertThat(KvLimits.checkPlace(5, -1)).isPresent();
-    assertThat(KvLimits.checkPlace(Long.MIN_VALUE, Long.MAX_VALUE)).isPresent();
+    assertThat(KvLimits.checkSequence(0, 0)).isPresent();
+    assertThat(KvLimits.checkSequence(5, 5)).isPresent();
+    assertThat(KvLimits.checkSequence(5, -1)).isPresent();
+    assertThat(KvLimits.checkSequence(Long.MIN_VALUE, Long.MAX_VALUE)).isPresent();
   }
 
   private static Command put(byte[] key, byte[] value) {

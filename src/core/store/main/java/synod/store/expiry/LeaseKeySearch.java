@@ -12,24 +12,24 @@ import synod.model.internal.AccessControl.SortedKeys;
 /**
  * Remembers the searches among the keys of leases during one log entry. Such a search is slow if
  * the lease has lost many keys, because the store skips each deleted record. What is remembered
- * does not depend on the user, so the store repeats a search only after {@link #MAX_PLACES} others
- * have filled the memory.
+ * does not depend on the user, so the store repeats a search only after {@link #MAX_POSITIONS}
+ * others have filled the memory.
  *
  * <p>Invariant: within each {@link #searched} interval, {@link #attached} has exactly the keys that
  * are attached to the lease.
  */
 final class LeaseKeySearch {
   /** Maximum number of remembered intervals and keys. Each takes 64 to 80 bytes of heap. */
-  static final int MAX_PLACES = 40_000;
+  static final int MAX_POSITIONS = 40_000;
 
   private static final byte[] FIRST = {};
 
   /** Marks an interval without an upper bound. Compared by identity. */
   private static final byte[] OPEN = {};
 
-  private record Place(long lease, byte[] key) implements Comparable<Place> {
+  private record LeaseKey(long lease, byte[] key) implements Comparable<LeaseKey> {
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(LeaseKey other) {
       return lease == other.lease
           ? Arrays.compareUnsigned(key, other.key)
           : Long.compare(lease, other.lease);
@@ -37,9 +37,9 @@ final class LeaseKeySearch {
   }
 
   /** The last key of each interval, by its first key. Both bounds are inclusive. */
-  private final NavigableMap<Place, byte[]> searched = new TreeMap<>();
+  private final NavigableMap<LeaseKey, byte[]> searched = new TreeMap<>();
 
-  private final NavigableSet<Place> attached = new TreeSet<>();
+  private final NavigableSet<LeaseKey> attached = new TreeSet<>();
 
   /** Forgets all searches. */
   void clear() {
@@ -52,10 +52,10 @@ final class LeaseKeySearch {
     if (searched.isEmpty()) {
       return;
     }
-    attached.remove(new Place(from, key));
-    Place some = searched.ceilingKey(new Place(to, FIRST));
+    attached.remove(new LeaseKey(from, key));
+    LeaseKey some = searched.ceilingKey(new LeaseKey(to, FIRST));
     if (some != null && some.lease() == to) {
-      attached.add(new Place(to, key));
+      attached.add(new LeaseKey(to, key));
     }
   }
 
@@ -65,14 +65,14 @@ final class LeaseKeySearch {
    * @param stored searches the lease's keys in the store; its results are retained
    */
   byte @Nullable [] firstFrom(long lease, byte[] key, SortedKeys stored) {
-    if (searched.size() + attached.size() >= MAX_PLACES) {
+    if (searched.size() + attached.size() >= MAX_POSITIONS) {
       clear();
     }
-    Place start = new Place(lease, key);
-    Map.Entry<Place, byte[]> interval = searched.floorEntry(start);
+    LeaseKey start = new LeaseKey(lease, key);
+    Map.Entry<LeaseKey, byte[]> interval = searched.floorEntry(start);
     byte[] unknown = key;
     if (interval != null && interval.getKey().lease() == lease && reaches(interval, key)) {
-      Place next = attached.ceiling(start);
+      LeaseKey next = attached.ceiling(start);
       byte[] last = interval.getValue();
       if (next != null && next.lease() == lease && reaches(interval, next.key())) {
         return next.key();
@@ -85,12 +85,12 @@ final class LeaseKeySearch {
     byte[] found = stored.firstFrom(unknown);
     searched.put(start, found == null ? OPEN : found);
     if (found != null) {
-      attached.add(new Place(lease, found));
+      attached.add(new LeaseKey(lease, found));
     }
     return found;
   }
 
-  private static boolean reaches(Map.Entry<Place, byte[]> interval, byte[] key) {
+  private static boolean reaches(Map.Entry<LeaseKey, byte[]> interval, byte[] key) {
     return interval.getValue() == OPEN || Arrays.compareUnsigned(key, interval.getValue()) <= 0;
   }
 }

@@ -202,8 +202,8 @@ public final class Leases {
   private long chooseId() {
     long id;
     do {
-      SessionId place = new SessionId(entry, generatedIds++);
-      id = RecordHash.of(StoreKeys.session(place), NO_KEY) >>> 1;
+      SessionId sequence = new SessionId(entry, generatedIds++);
+      id = RecordHash.of(StoreKeys.session(sequence), NO_KEY) >>> 1;
     } while (id == 0 || open.containsKey(id));
     return id;
   }

@@ -44,14 +44,14 @@ class LeaseKeySearchTest {
           searches.incrementAndGet();
           return null;
         };
-    for (int lease = 1; lease < LeaseKeySearch.MAX_PLACES; lease++) {
+    for (int lease = 1; lease < LeaseKeySearch.MAX_POSITIONS; lease++) {
       search.firstFrom(lease, key, stored);
     }
     searches.set(0);
     search.firstFrom(1, key, stored);
     assertThat(searches).hasValue(0);
 
-    search.firstFrom(LeaseKeySearch.MAX_PLACES, key, stored);
+    search.firstFrom(LeaseKeySearch.MAX_POSITIONS, key, stored);
     search.firstFrom(1, key, stored);
     assertThat(searches).hasValue(2);
   }

@@ -12,13 +12,13 @@ import synod.model.KeyChange;
  * in a replica's change history; the remaining writes are missing. Thread-safe.
  */
 public final class Acknowledged {
-  private final Map<Place, Invocation> writes = new HashMap<>();
+  private final Map<WriteId, Invocation> writes = new HashMap<>();
 
   /** Identifies a write in the history. The writes of a transaction share a revision. */
-  private record Place(long revision, Bytes key) {}
+  private record WriteId(long revision, Bytes key) {}
 
   public synchronized void add(long revision, Invocation write) {
-    writes.put(new Place(revision, write.key()), write);
+    writes.put(new WriteId(revision, write.key()), write);
   }
 
   public synchronized int size() {
@@ -34,7 +34,7 @@ public final class Acknowledged {
   /** Removes the write that caused the given change. */
   synchronized void remove(KeyChange change) {
     writes.computeIfPresent(
-        new Place(change.revision(), Bytes.of(change.key())),
+        new WriteId(change.revision(), Bytes.of(change.key())),
         (any, write) -> isMadeBy(change, write) ? null : write);
   }
 

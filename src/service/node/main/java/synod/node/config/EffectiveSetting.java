@@ -27,13 +27,13 @@ public record EffectiveSetting(String path, String value, String from) {
                 new EffectiveSetting(
                     entry.getKey(),
                     entry.getValue().render(ConfigRenderOptions.concise()),
-                    place(entry.getValue().origin())))
+                    source(entry.getValue().origin())))
         .sorted(Comparator.comparing(EffectiveSetting::path))
         .toList();
   }
 
   /** The path of Synod's jar would only make every row longer. */
-  private static String place(ConfigOrigin origin) {
-    return origin.resource() == null ? Settings.place(origin) : "built-in";
+  private static String source(ConfigOrigin origin) {
+    return origin.resource() == null ? Settings.source(origin) : "built-in";
   }
 }

@@ -313,7 +313,7 @@ final class Settings {
         .map(ConfigValue::origin)
         .filter(origin -> !ConfigFiles.DEFAULTS.equals("/" + origin.resource()))
         .min(Comparator.comparingInt(ConfigOrigin::lineNumber))
-        .map(origin -> " (" + place(origin) + ")")
+        .map(origin -> " (" + source(origin) + ")")
         .orElse("");
   }
 
@@ -324,7 +324,7 @@ final class Settings {
         : Stream.of(value);
   }
 
-  static String place(ConfigOrigin origin) {
+  static String source(ConfigOrigin origin) {
     String file = origin.filename() == null ? origin.resource() : origin.filename();
     if (file == null) {
       return origin.description();

@@ -112,11 +112,11 @@ public final class AccessTokens {
     int number = 0;
     for (String text : CredentialFiles.secret(file).lines().map(String::strip).toList()) {
       number++;
-      String place = file + ": line " + number;
+      String source = file + ": line " + number;
       if (!text.isEmpty() && !text.startsWith("#")) {
-        Line line = parse(text, place);
+        Line line = parse(text, source);
         if (lines.stream().anyMatch(earlier -> earlier.token.equals(line.token))) {
-          throw new IOException(place + " repeats a token from above");
+          throw new IOException(source + " repeats a token from above");
         }
         lines.add(line);
       }
@@ -125,22 +125,22 @@ public final class AccessTokens {
   }
 
   /**
-   * @param place the file and line, for error messages
+   * @param source the file and line, for error messages
    */
-  private static Line parse(String line, String place) throws IOException {
+  private static Line parse(String line, String source) throws IOException {
     String[] words = line.split("\\s+");
     if (words.length != 2) {
-      throw new IOException(place + " must hold permissions and a token, as in: read,write TOKEN");
+      throw new IOException(source + " must hold permissions and a token, as in: read,write TOKEN");
     }
     if (!TOKEN.matcher(words[1]).matches()) {
       throw new IOException(
-          place
+          source
               + ": a token has 16 to 500 letters, digits or . _ ~ + / -; openssl rand -hex 32 makes one");
     }
-    return new Line(words[1], permissions(words[0], place));
+    return new Line(words[1], permissions(words[0], source));
   }
 
-  private static Set<Permission> permissions(String words, String place) throws IOException {
+  private static Set<Permission> permissions(String words, String source) throws IOException {
     Set<Permission> permissions = EnumSet.of(Permission.READ);
     for (String word : words.split(",")) {
       if (word.equals("root")) {
@@ -151,7 +151,7 @@ public final class AccessTokens {
           Stream.of(Permission.values()).filter(known -> known.label().equals(word)).findAny();
       if (permission.isEmpty()) {
         throw new IOException(
-            place + ": permissions are read, write, admin, chaos, members, backup and root");
+            source + ": permissions are read, write, admin, chaos, members, backup and root");
       }
       permissions.add(permission.get());
     }

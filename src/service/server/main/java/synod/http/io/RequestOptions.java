@@ -126,7 +126,7 @@ public final class RequestOptions {
         seen == null
             ? Math.max(0, sequence - DEFAULT_OUTSTANDING)
             : Parameters.number("header Synod-Acknowledged", seen, 0, Long.MAX_VALUE);
-    check(KvLimits.checkPlace(sequence, acknowledged));
+    check(KvLimits.checkSequence(sequence, acknowledged));
     return new Request.Stamp(id, sequence, acknowledged);
   }
 

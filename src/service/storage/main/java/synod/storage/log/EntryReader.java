@@ -17,7 +17,7 @@ final class EntryReader implements Closeable {
 
   private @Nullable LogSegment segment;
   private @Nullable RandomAccessFile file;
-  private int place;
+  private int offset;
   private @Nullable List<DurableRecord> frame;
 
   /**
@@ -42,7 +42,7 @@ final class EntryReader implements Closeable {
   /** The latest entry of a slot, null if there is none. */
   @Nullable Entry entry(long slot) throws IOException {
     for (int i = segments.size() - 1; i >= 0; i--) {
-      int found = segments.get(i).place(slot);
+      int found = segments.get(i).offset(slot);
       if (found >= 0) {
         return latest(read(segments.get(i), found), slot);
       }
@@ -53,7 +53,7 @@ final class EntryReader implements Closeable {
   /** The value of a slot that the log records as chosen; null if its file has been deleted. */
   byte @Nullable [] chosen(long slot) throws IOException {
     for (LogSegment each : segments) {
-      int found = each.placeOfLearned(slot);
+      int found = each.offsetOfLearned(slot);
       if (found >= 0) {
         for (DurableRecord record : read(each, found)) {
           if (record instanceof DurableRecord.Learned learned && learned.slot() == slot) {
@@ -73,9 +73,9 @@ final class EntryReader implements Closeable {
       segment = from;
       frame = null;
     }
-    if (frame == null || at != place) {
+    if (frame == null || at != offset) {
       frame = from.read(file, at);
-      place = at;
+      offset = at;
     }
     return frame;
   }

@@ -69,12 +69,12 @@ record Frames(long mark) {
   }
 
   /** Returns the offset after a frame that starts at {@code place} and has records of this size. */
-  static long end(int place, int recordBytes) {
-    return (endOfRecords(place, recordBytes) + HEADER - 1) & -HEADER;
+  static long end(int offset, int recordBytes) {
+    return (endOfRecords(offset, recordBytes) + HEADER - 1) & -HEADER;
   }
 
-  private static long endOfRecords(int place, int recordBytes) {
-    long start = (long) place + HEADER;
+  private static long endOfRecords(int offset, int recordBytes) {
+    long start = (long) offset + HEADER;
     long inLaterSectors = Math.max(0, recordBytes - leftInSector(start));
     long stamps = (inLaterSectors + SECTOR - STAMP - 1) / (SECTOR - STAMP);
     return start + recordBytes + stamps * STAMP;
@@ -90,9 +90,9 @@ record Frames(long mark) {
    *
    * @param records the encoded pieces of the frame's records
    */
-  void write(int place, long number, List<byte[]> records, Sink sink) throws IOException {
+  void write(int offset, long number, List<byte[]> records, Sink sink) throws IOException {
     int size = RecordCodec.size(records);
-    byte[] padding = new byte[(int) (end(place, size) - endOfRecords(place, size))];
+    byte[] padding = new byte[(int) (end(offset, size) - endOfRecords(offset, size))];
     CRC32C crc = new CRC32C();
     records.forEach(crc::update);
     crc.update(padding);
@@ -101,7 +101,7 @@ record Frames(long mark) {
     header.putLong(checksum(header.array(), CHECKED_HEADER));
 
     ByteBuffer to = sink.nextSector().put(header.array());
-    int left = leftInSector((long) place + HEADER);
+    int left = leftInSector((long) offset + HEADER);
     for (byte[] piece : records) {
       for (int from = 0; from < piece.length; ) {
         if (left == 0) {
@@ -122,8 +122,8 @@ record Frames(long mark) {
    *
    * @param in positioned at {@code place}
    */
-  Found read(DataInput in, int place, long fileLength) throws IOException {
-    if (fileLength - place < HEADER) {
+  Found read(DataInput in, int offset, long fileLength) throws IOException {
+    if (fileLength - offset < HEADER) {
       return Unreadable.UNWRITTEN;
     }
     ByteBuffer header = ByteBuffer.allocate(HEADER);
@@ -135,15 +135,15 @@ record Frames(long mark) {
       return Unreadable.DAMAGED;
     }
     int length = header.getInt(16);
-    long end = end(place, length);
+    long end = end(offset, length);
     if (end > fileLength) {
       return Unreadable.UNWRITTEN;
     }
-    byte[] body = new byte[(int) (end - place - HEADER)];
+    byte[] body = new byte[(int) (end - offset - HEADER)];
     in.readFully(body);
     boolean hasExactStamps = true;
     ByteBuffer stamps = ByteBuffer.wrap(body);
-    int kept = leftInSector((long) place + HEADER);
+    int kept = leftInSector((long) offset + HEADER);
     for (int at = kept; at < body.length; at += SECTOR) {
       if (!resembles(stamps.getLong(at), stamp())) {
         return Unreadable.UNWRITTEN;

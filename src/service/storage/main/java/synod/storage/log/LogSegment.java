@@ -58,7 +58,7 @@ final class LogSegment {
   /**
    * The offset of the last frame that has been indexed. A rebuilt index must include this frame.
    */
-  private volatile int lastPlace;
+  private volatile int lastOffset;
 
   /** The slot index. It is rebuilt from the file if the garbage collector has cleared it. */
   private volatile SoftReference<SlotIndex> index = new SoftReference<>(null);
@@ -138,16 +138,16 @@ final class LogSegment {
   }
 
   /** Indexes the entries of a durable frame, which makes them visible to reads. */
-  void add(SlotIndex to, int place, List<DurableRecord> records) {
-    lastPlace = Math.max(lastPlace, place);
+  void add(SlotIndex to, int offset, List<DurableRecord> records) {
+    lastOffset = Math.max(lastOffset, offset);
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Accepted accepted) {
         long slot = accepted.entry().slot();
-        to.put(slot, place);
+        to.put(slot, offset);
         lowestSlot = Math.min(lowestSlot, slot);
         highestSlot = Math.max(highestSlot, slot);
       } else if (record instanceof DurableRecord.Learned learned) {
-        to.learned().put(learned.slot(), place);
+        to.learned().put(learned.slot(), offset);
         lowestLearned = Math.min(lowestLearned, learned.slot());
         highestLearned = Math.max(highestLearned, learned.slot());
       }
@@ -160,13 +160,13 @@ final class LogSegment {
   }
 
   /** The offset of the frame with a slot's latest entry in this file; -1 if there is none. */
-  int place(long slot) throws IOException {
-    return slot < lowestSlot || slot > highestSlot ? -1 : index().place(slot);
+  int offset(long slot) throws IOException {
+    return slot < lowestSlot || slot > highestSlot ? -1 : index().offset(slot);
   }
 
   /** The offset of the frame with a slot's learned value in this file; -1 if there is none. */
-  int placeOfLearned(long slot) throws IOException {
-    return slot < lowestLearned || slot > highestLearned ? -1 : index().learned().place(slot);
+  int offsetOfLearned(long slot) throws IOException {
+    return slot < lowestLearned || slot > highestLearned ? -1 : index().learned().offset(slot);
   }
 
   /**
@@ -204,7 +204,7 @@ final class LogSegment {
    */
   Contents read(Consumer<List<DurableRecord>> visitor) throws IOException {
     SlotIndex made = new SlotIndex();
-    int required = lastPlace;
+    int required = lastOffset;
     long length = Files.size(file);
     int end = FILE_HEADER;
     long next = firstFrame;
@@ -246,16 +246,16 @@ final class LogSegment {
    *
    * @param in an open handle to this file
    */
-  List<DurableRecord> read(RandomAccessFile in, int place) throws IOException {
-    in.seek(place);
-    if (frames.read(in, place, in.length()) instanceof Frames.Intact frame) {
+  List<DurableRecord> read(RandomAccessFile in, int offset) throws IOException {
+    in.seek(offset);
+    if (frames.read(in, offset, in.length()) instanceof Frames.Intact frame) {
       return RecordCodec.decode(frame.records());
     }
-    throw damagedAt(place);
+    throw damagedAt(offset);
   }
 
-  private StorageFailure damagedAt(int place) {
-    return StorageFailure.damage("the log " + file + " is damaged at byte " + place);
+  private StorageFailure damagedAt(int offset) {
+    return StorageFailure.damage("the log " + file + " is damaged at byte " + offset);
   }
 
   private DataInputStream stream(long from) throws IOException {

@@ -94,9 +94,9 @@ final class SegmentWriter implements Closeable {
               segment, channel, segment.beginIndex(), LogSegment.FILE_HEADER, firstFrame, bytes);
       writer.drain(BUFFER.get().clear().put(segment.header()), 0);
       for (List<DurableRecord> frame : frames) {
-        int place = writer.end;
+        int offset = writer.end;
         writer.write(RecordCodec.encode(frame));
-        segment.add(writer.index, place, frame);
+        segment.add(writer.index, offset, frame);
       }
       writer.fillAndSync(channel.size(), fills ? bytes : 0);
       DurableFiles.renameDurably(temporary, file);
@@ -163,7 +163,7 @@ final class SegmentWriter implements Closeable {
     if (frameEnd > capacity) {
       return false;
     }
-    int place = end;
+    int offset = end;
     try {
       write(pieces);
     } catch (IOException e) {
@@ -171,13 +171,13 @@ final class SegmentWriter implements Closeable {
         throw e;
       }
       // The disk is probably full. Earlier frames are safe, since no sync has failed.
-      channel.truncate(place);
-      allocated = place;
+      channel.truncate(offset);
+      allocated = offset;
       throw new TransientStorageFailure(
           "can't extend " + segment.file() + ": " + Causes.message(e), e);
     }
     channel.force(false);
-    segment.add(index, place, records);
+    segment.add(index, offset, records);
     return true;
   }
 

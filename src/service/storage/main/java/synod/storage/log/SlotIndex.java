@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotIndex {
   private long[] slots = new long[64];
-  private int[] places = new int[64];
+  private int[] offsets = new int[64];
   private int size;
   private @Nullable SlotIndex learned;
 
@@ -25,25 +25,25 @@ final class SlotIndex {
   }
 
   /** Sets the offset of the slot's entry, replacing any earlier offset. */
-  synchronized void put(long slot, int place) {
+  synchronized void put(long slot, int offset) {
     int at = find(slot);
     if (at == size || slots[at] != slot) {
       if (size == slots.length) {
         slots = Arrays.copyOf(slots, 2 * size);
-        places = Arrays.copyOf(places, 2 * size);
+        offsets = Arrays.copyOf(offsets, 2 * size);
       }
       System.arraycopy(slots, at, slots, at + 1, size - at);
-      System.arraycopy(places, at, places, at + 1, size - at);
+      System.arraycopy(offsets, at, offsets, at + 1, size - at);
       slots[at] = slot;
       size++;
     }
-    places[at] = place;
+    offsets[at] = offset;
   }
 
   /** Returns the offset of the slot's entry, or -1 if there is none. */
-  synchronized int place(long slot) {
+  synchronized int offset(long slot) {
     int at = find(slot);
-    return at < size && slots[at] == slot ? places[at] : -1;
+    return at < size && slots[at] == slot ? offsets[at] : -1;
   }
 
   /**

@@ -50,7 +50,7 @@ class LastFrameTest {
     Frames.Intact intact = (Frames.Intact) write.read(write.after);
     assertThat(intact.records()).isEqualTo(Arrays.copyOf(write.records, intact.records().length));
     assertThat(intact.end()).isEqualTo(write.end);
-    for (int bit = 8 * write.place; bit < 8 * write.end; bit++) {
+    for (int bit = 8 * write.offset; bit < 8 * write.end; bit++) {
       write.after[bit / 8] ^= (byte) (1 << bit % 8);
       assertThat(write.read(write.after)).isSameAs(Frames.Unreadable.DAMAGED);
       write.after[bit / 8] ^= (byte) (1 << bit % 8);
@@ -65,13 +65,13 @@ class LastFrameTest {
       @ForAll Before before)
       throws IOException {
     Write write = new Write(seed, position, size, before);
-    int first = write.place / SECTOR;
+    int first = write.offset / SECTOR;
     int sectors = (write.end - 1) / SECTOR - first + 1;
     for (int unwritten = 1; unwritten < 1 << sectors; unwritten++) {
       byte[] torn = torn(write.before, write.after, unwritten << first);
       assertThat(write.read(torn)).isSameAs(Frames.Unreadable.UNWRITTEN);
     }
-    for (int length = write.place; length < write.end; length++) {
+    for (int length = write.offset; length < write.end; length++) {
       assertThat(write.read(Arrays.copyOf(write.after, length)))
           .isSameAs(Frames.Unreadable.UNWRITTEN);
     }
@@ -158,7 +158,7 @@ class LastFrameTest {
   /** A file before and after one frame was written to it. */
   private static final class Write {
     final Frames frames;
-    final int place;
+    final int offset;
     final int end;
     final byte[] records;
     final byte[] before = new byte[FILE];
@@ -167,8 +167,8 @@ class LastFrameTest {
     Write(long seed, int position, int size, Before content) throws IOException {
       Random random = new Random(seed);
       frames = new Frames(random.nextLong());
-      place = position * Frames.HEADER;
-      end = (int) Frames.end(place, size);
+      offset = position * Frames.HEADER;
+      end = (int) Frames.end(offset, size);
       records = new byte[size];
       if (random.nextBoolean()) {
         random.nextBytes(records);
@@ -183,14 +183,14 @@ class LastFrameTest {
     }
 
     private void write(Frames layout, byte[] file) throws IOException {
-      ByteBuffer buffer = ByteBuffer.wrap(file).position(place);
-      layout.write(place, 7, List.of(records), () -> buffer);
+      ByteBuffer buffer = ByteBuffer.wrap(file).position(offset);
+      layout.write(offset, 7, List.of(records), () -> buffer);
       assertThat(buffer.position()).isEqualTo(end);
     }
 
     Frames.Found read(byte[] file) throws IOException {
       return frames.read(
-          new DataInputStream(new ByteArrayInputStream(file, place, FILE)), place, file.length);
+          new DataInputStream(new ByteArrayInputStream(file, offset, FILE)), offset, file.length);
     }
   }
 }
