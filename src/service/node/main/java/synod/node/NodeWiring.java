@@ -239,10 +239,10 @@ public final class NodeWiring {
   }
 
   /** Publishes what the disk holds, on behalf of the owners, which have not started yet. */
-  void showStorage(NodeStorage storage) {
+  void publishStorage(NodeStorage storage) {
     // The first response needs the use of the disk.
     disk.publish(new DiskStatus(storage.diskUse(), false, storage.whyNoRepair()));
-    learner.showStored(storage.state());
+    learner.publishStored(storage.state());
     // The acceptor of a fenced node never starts, but its votes decide whether the data may be
     // given up.
     AcceptorLog log = storage.acceptorLog();
@@ -250,7 +250,7 @@ public final class NodeWiring {
   }
 
   /** Publishes the first view of the members, before any actor starts. */
-  public void showMembers(MembershipView view) {
+  public void publishMembers(MembershipView view) {
     membership.view().publish(view);
   }
 

@@ -138,7 +138,7 @@ public final class TestFacts {
 
   public Behavior<MembersMessage> membershipActor(RoleEnvironment env) {
     Membership core = MembershipActor.core(env.node());
-    wiring.showMembers(core.view());
+    wiring.publishMembers(core.view());
     return wiring.membershipActor(env, core);
   }
 

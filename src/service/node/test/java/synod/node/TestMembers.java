@@ -40,7 +40,7 @@ public final class TestMembers {
 
   /** Publishes the view of the node n1, which has heard of no peer. */
   public static void publish(TestFacts node, MemberState state, NodeRecord stored) {
-    node.wiring.showMembers(
+    node.wiring.publishMembers(
         new MembershipView(
             "n1",
             state,

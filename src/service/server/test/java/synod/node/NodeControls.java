@@ -74,7 +74,7 @@ public final class NodeControls {
     Members members = members(facts.config);
     NodeRecord stored =
         new NodeRecord(NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, null, null);
-    facts.wiring.showMembers(
+    facts.wiring.publishMembers(
         new MembershipView(
             facts.config.self().name(),
             present,

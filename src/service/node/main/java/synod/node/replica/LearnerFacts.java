@@ -41,8 +41,8 @@ final class LearnerFacts {
     leaderHeard = true;
   }
 
-  void show(FetchingLearner learner, KvStateMachine machine) {
-    showReplica(machine);
+  void publish(FetchingLearner learner, KvStateMachine machine) {
+    publishReplica(machine);
     leaderHeard &= node.now() - leaderHeardAt < LEADER_SILENCE * electionTimeoutNanos();
     LearnerStatus now =
         new LearnerStatus(
@@ -69,7 +69,7 @@ final class LearnerFacts {
     published.logStatus().update(logStatus -> logStatus.withDamage(reason));
   }
 
-  private void showReplica(KvStateMachine machine) {
+  private void publishReplica(KvStateMachine machine) {
     published
         .size()
         .publishIfChanged(

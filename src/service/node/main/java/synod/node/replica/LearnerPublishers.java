@@ -43,7 +43,7 @@ public record LearnerPublishers(
   }
 
   /** Publishes what a stored state holds, before the learner of a new process starts. Blocks. */
-  public void showStored(OrderedStore state) {
+  public void publishStored(OrderedStore state) {
     // The acceptor needs its epoch even if the learner cannot start.
     Epoch epoch = Epoch.load(state);
     if (epoch.number() > 0) {
