@@ -47,13 +47,16 @@ final class NamespacedClient extends ForwardingClient {
   public Pending<WriteResult> put(byte[] key, byte[] value, WriteOptions options) {
     return ifOpen(
         () ->
-            super.put(stored(key), value, options).map(result -> result.withEntries(this::shown)));
+            super.put(stored(key), value, options)
+                .map(result -> result.withEntries(this::stripPrefix)));
   }
 
   @Override
   public Pending<WriteResult> delete(byte[] key, WriteOptions options) {
     return ifOpen(
-        () -> super.delete(stored(key), options).map(result -> result.withEntries(this::shown)));
+        () ->
+            super.delete(stored(key), options)
+                .map(result -> result.withEntries(this::stripPrefix)));
   }
 
   @Override
@@ -61,7 +64,7 @@ final class NamespacedClient extends ForwardingClient {
     return ifOpen(
         () ->
             super.get(stored(key), options)
-                .map(read -> new GetResult(read.entry().map(this::shown), read.revision())));
+                .map(read -> new GetResult(read.entry().map(this::stripPrefix), read.revision())));
   }
 
   @Override
@@ -69,7 +72,10 @@ final class NamespacedClient extends ForwardingClient {
     return ifOpen(
         () ->
             super.range(new RangeQuery(stored(range.selection())), options)
-                .map(read -> new RangeResult(shown(read.entries()), read.more(), read.revision())));
+                .map(
+                    read ->
+                        new RangeResult(
+                            stripPrefix(read.entries()), read.more(), read.revision())));
   }
 
   @Override
@@ -80,7 +86,7 @@ final class NamespacedClient extends ForwardingClient {
   @Override
   public Pending<TxnResult> transact(Txn transaction) {
     return ifOpen(
-        () -> super.transact(transaction.with(stored(transaction.build()))).map(this::shown));
+        () -> super.transact(transaction.with(stored(transaction.build()))).map(this::stripPrefix));
   }
 
   @Override
@@ -89,14 +95,14 @@ final class NamespacedClient extends ForwardingClient {
     return super.watch(
         stored(query),
         (changes, revision) ->
-            listener.changed(changes.stream().map(this::shown).toList(), revision));
+            listener.changed(changes.stream().map(this::stripPrefix).toList(), revision));
   }
 
   @Override
   public Flow.Publisher<KeyChange> changes(WatchQuery query) {
     Flow.Publisher<KeyChange> changes = super.changes(stored(query));
     return subscriber ->
-        changes.subscribe(new Shown(Objects.requireNonNull(subscriber, "subscriber")));
+        changes.subscribe(new PrefixStripper(Objects.requireNonNull(subscriber, "subscriber")));
   }
 
   @Override
@@ -233,13 +239,13 @@ final class NamespacedClient extends ForwardingClient {
         stored(((Transaction.NestedTransaction) step).transaction()));
   }
 
-  private byte[] shown(byte[] key) {
+  private byte[] stripPrefix(byte[] key) {
     return Arrays.copyOfRange(key, prefix.length, key.length);
   }
 
-  private KeyValue shown(KeyValue entry) {
+  private KeyValue stripPrefix(KeyValue entry) {
     return new KeyValue(
-        shown(entry.key()),
+        stripPrefix(entry.key()),
         entry.value(),
         entry.createRevision(),
         entry.modRevision(),
@@ -247,37 +253,37 @@ final class NamespacedClient extends ForwardingClient {
         entry.lease());
   }
 
-  private List<KeyValue> shown(List<KeyValue> entries) {
-    return entries.stream().map(this::shown).toList();
+  private List<KeyValue> stripPrefix(List<KeyValue> entries) {
+    return entries.stream().map(this::stripPrefix).toList();
   }
 
-  private TxnResult shown(TxnResult result) {
+  private TxnResult stripPrefix(TxnResult result) {
     List<TxnResult.StepResult> steps =
         result.steps().stream()
             .map(
                 step ->
                     new TxnResult.StepResult(
-                        shown(step.entries()), step.deleted(), step.isComplete()))
+                        stripPrefix(step.entries()), step.deleted(), step.isComplete()))
             .toList();
     return new TxnResult(result.succeeded(), result.revision(), steps, result.slot);
   }
 
-  private KeyChange shown(KeyChange change) {
+  private KeyChange stripPrefix(KeyChange change) {
     return new KeyChange(
         change.revision(),
-        shown(change.key()),
+        stripPrefix(change.key()),
         change.value(),
         change.createRevision(),
         change.version(),
         change.lease(),
-        change.previous().map(this::shown));
+        change.previous().map(this::stripPrefix));
   }
 
   /** Removes the prefix from the changes that a subscriber receives. */
-  private final class Shown implements Flow.Subscriber<KeyChange> {
+  private final class PrefixStripper implements Flow.Subscriber<KeyChange> {
     private final Flow.Subscriber<? super KeyChange> subscriber;
 
-    Shown(Flow.Subscriber<? super KeyChange> subscriber) {
+    PrefixStripper(Flow.Subscriber<? super KeyChange> subscriber) {
       this.subscriber = subscriber;
     }
 
@@ -288,7 +294,7 @@ final class NamespacedClient extends ForwardingClient {
 
     @Override
     public void onNext(KeyChange change) {
-      subscriber.onNext(shown(change));
+      subscriber.onNext(stripPrefix(change));
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class LocalWorker implements Worker {
 
   @Override
   public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
-    if (!RequestLog.shows(operation)) {
+    if (!RequestLog.shouldLog(operation)) {
       execute(operation, timeout, whenDone);
       return;
     }

@@ -26,7 +26,7 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
 
   private Query.@Nullable OpenLease find(long id) {
     byte[] stored = store.get(StoreKeys.lease(id));
-    return stored == null ? null : show(LeaseRecord.decode(id, stored));
+    return stored == null ? null : toSummary(LeaseRecord.decode(id, stored));
   }
 
   /** Returns the keys that are attached to a lease. */
@@ -83,7 +83,8 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
             page,
             query.limit(),
             after(StoreKeys.lease(Math.max(0, query.after()))),
-            record -> show(LeaseRecord.decode(StoreKeys.leaseId(record.key()), record.value())));
+            record ->
+                toSummary(LeaseRecord.decode(StoreKeys.leaseId(record.key()), record.value())));
     return new Query.LeasesAnswer(page, more, revision);
   }
 
@@ -91,7 +92,7 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
    * Converts a lease for a query response. Returns null if the lease has expired and its keys are
    * awaiting deletion.
    */
-  private Query.@Nullable OpenLease show(LeaseRecord lease) {
+  private Query.@Nullable OpenLease toSummary(LeaseRecord lease) {
     return lease.deadline() < logTime
         ? null
         : new Query.OpenLease(lease.id(), lease.ttlMillis(), lease.deadline() - logTime);
@@ -109,7 +110,8 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
                 : after(StoreKeys.session(query.after())),
             record -> {
               Query.OpenSession session =
-                  Session.decode(StoreKeys.sessionId(record.key()), record.value()).show(logTime);
+                  Session.decode(StoreKeys.sessionId(record.key()), record.value())
+                      .toSummary(logTime);
               return query.client().isEmpty() || query.client().equals(session.client())
                   ? session
                   : null;

@@ -129,7 +129,7 @@ public final class Session {
   }
 
   /** Converts the session for a query response. */
-  Query.OpenSession show(long logTime) {
+  Query.OpenSession toSummary(long logTime) {
     return new Query.OpenSession(
         id, holder.client(), holder.node(), ttlMillis, Math.max(0, logTime - lastUsed));
   }

@@ -70,9 +70,9 @@ public final class SessionsCommand extends StoreCommand {
    *
    * @param json the same sessions as the nodes sent them
    */
-  private record Listing(List<SessionHandler.Shown> sessions, ArrayNode json) {
+  private record Listing(List<SessionHandler.SessionJson> sessions, ArrayNode json) {
     List<String> ids() {
-      return sessions.stream().map(SessionHandler.Shown::session).toList();
+      return sessions.stream().map(SessionHandler.SessionJson::session).toList();
     }
   }
 
@@ -101,9 +101,9 @@ public final class SessionsCommand extends StoreCommand {
     return answer.status() != GONE && answer.expectOk().isOk();
   }
 
-  private static String table(List<SessionHandler.Shown> sessions) {
+  private static String table(List<SessionHandler.SessionJson> sessions) {
     List<List<String>> lines = new ArrayList<>(List.of(HEADINGS));
-    for (SessionHandler.Shown session : sessions) {
+    for (SessionHandler.SessionJson session : sessions) {
       String node = requireNonNullElse(session.node(), "");
       lines.add(
           List.of(

@@ -64,10 +64,10 @@ final class MembershipLogger {
     healthDue = node.now() + 2 * DELAY_NANOS;
   }
 
-  void show(MembershipView before, MembershipView view) {
+  void log(MembershipView before, MembershipView view) {
     MemberState state = view.state();
     Members members = view.members();
-    showProblem(state);
+    logProblem(state);
     if (before.durable().isFormed() && !view.durable().disk().equals(before.durable().disk())) {
       // The repair usually takes too little time for the state to be logged.
       LOG.warn(
@@ -103,7 +103,7 @@ final class MembershipLogger {
       node.events().publish(new NodeEvent.Repaired(node.name(), pending));
       pending = null;
     }
-    showHealth();
+    logHealth();
   }
 
   void configured(MembershipSettings next) {
@@ -139,7 +139,7 @@ final class MembershipLogger {
     }
   }
 
-  private void showProblem(MemberState state) {
+  private void logProblem(MemberState state) {
     if (!state.obstacle().equals(problem)) {
       problem = state.obstacle();
       problemSince = node.now();
@@ -156,7 +156,7 @@ final class MembershipLogger {
   }
 
   /** Logs the acceptors that do not vote, because the cluster then tolerates fewer failures. */
-  private void showHealth() {
+  private void logHealth() {
     if (node.now() - healthDue < 0) {
       return;
     }
@@ -200,7 +200,7 @@ final class MembershipLogger {
   }
 
   /** Logs each reason only once, because a client that waits for a new node keeps retrying. */
-  void show(ChangeResult result) {
+  void log(ChangeResult result) {
     if (result.reason().isPresent() && !result.reason().equals(loggedRefusal)) {
       LOG.info("a change of members: {}, {}", result.status(), ChangeAdvice.of(result));
     }

@@ -13,7 +13,7 @@ record CommandLogger(String node) implements CommandListener {
 
   @Override
   public void skipped(long slot, Command command, Skip reason) {
-    if (shows(command)) {
+    if (shouldLog(command)) {
       String why =
           switch (reason) {
             case REPEATED -> "it has already applied this request";
@@ -26,7 +26,7 @@ record CommandLogger(String node) implements CommandListener {
 
   @Override
   public void executed(long slot, Command command, Result result) {
-    if (!shows(command)) {
+    if (!shouldLog(command)) {
       return;
     }
     Optional<String> failure = Descriptions.failure(result);
@@ -38,7 +38,7 @@ record CommandLogger(String node) implements CommandListener {
     }
   }
 
-  private static boolean shows(Command command) {
+  private static boolean shouldLog(Command command) {
     return LOG.isDebugEnabled() && !Descriptions.isInternal(command);
   }
 }

@@ -24,7 +24,7 @@ public final class RequestLog {
   }
 
   /** Whether the log is on, and the operation is not one that the Java client sends by itself. */
-  public static boolean shows(Operation operation) {
+  public static boolean shouldLog(Operation operation) {
     return isOn()
         && (operation instanceof Operation.Write write
             ? !Descriptions.isInternal(write.command())

@@ -68,14 +68,14 @@ public final class SessionHandler {
    * @param client the owner's IP address; null for a gateway's own session, or if unknown
    * @param node the node that opened it; null if unknown
    */
-  public record Shown(
+  public record SessionJson(
       String session,
       @Nullable String client,
       @Nullable String node,
       long ttlMillis,
       long idleMillis) {
-    static Shown of(Query.OpenSession session) {
-      return new Shown(
+    static SessionJson of(Query.OpenSession session) {
+      return new SessionJson(
           session.id().toString(),
           session.client().isEmpty() ? null : session.client(),
           session.node(),
@@ -87,9 +87,10 @@ public final class SessionHandler {
   /**
    * @param next the {@code after} parameter for the next page; null on the last page
    */
-  public record Page(List<Shown> sessions, boolean more, @Nullable String next, long revision) {
+  public record Page(
+      List<SessionJson> sessions, boolean more, @Nullable String next, long revision) {
     static Page of(Query.SessionsAnswer answer) {
-      List<Shown> sessions = answer.sessions().stream().map(Shown::of).toList();
+      List<SessionJson> sessions = answer.sessions().stream().map(SessionJson::of).toList();
       String last = answer.more() ? sessions.get(sessions.size() - 1).session() : null;
       return new Page(sessions, answer.more(), last, answer.revision());
     }

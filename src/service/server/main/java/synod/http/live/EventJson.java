@@ -57,7 +57,7 @@ final class EventJson {
       for (BatchCodec.Batch batch : EntryCodec.decode(entry).batches()) {
         for (SessionCommand command : batch.commands()) {
           if (count++ < COMMANDS_SHOWN) {
-            show(command.command(), batch.origin(), shown.addObject(), draft.keys);
+            describe(command.command(), batch.origin(), shown.addObject(), draft.keys);
           }
         }
       }
@@ -216,7 +216,7 @@ final class EventJson {
     return null;
   }
 
-  private static void show(Command sent, String gateway, ObjectNode json, Set<String> keys) {
+  private static void describe(Command sent, String gateway, ObjectNode json, Set<String> keys) {
     Command command = sent.bare();
     // For example, OPEN_SESSION becomes open-session.
     String op = command.kind().name().replace('_', '-').toLowerCase(Locale.ROOT);
