@@ -222,7 +222,7 @@ final class TimedCluster {
       campaigns.add(campaign.cause());
     } else if (event instanceof ProtocolEvent.SlotChosen chosen) {
       chosenUpTo = Math.max(chosenUpTo, chosen.slot());
-    } else if (event instanceof ProtocolEvent.MessagesRepeated) {
+    } else if (event instanceof ProtocolEvent.MessagesRetransmitted) {
       repeats++;
     }
   }

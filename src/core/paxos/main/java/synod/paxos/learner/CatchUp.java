@@ -285,7 +285,7 @@ final class CatchUp {
   /** When {@link #tick} or {@link #fetch} is next due; {@link Long#MAX_VALUE} if neither is. */
   long wakeUpAt() {
     if (state instanceof Downloading download) {
-      return download.transfer().repeatAt();
+      return download.transfer().retransmitAt();
     }
     if (state instanceof Pausing pause) {
       return pause.until();
@@ -310,8 +310,8 @@ final class CatchUp {
     }
     if (state instanceof Pausing pause && now >= pause.until()) {
       state = new Idle();
-    } else if (state instanceof Downloading && now >= transfer().repeatAt()) {
-      effects.addAll(transfer().repeat(now));
+    } else if (state instanceof Downloading && now >= transfer().retransmitAt()) {
+      effects.addAll(transfer().retransmit(now));
       if (transfer().isGivenUp(now)) {
         fail("no answer", now, effects);
       }

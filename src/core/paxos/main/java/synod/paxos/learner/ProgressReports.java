@@ -65,7 +65,7 @@ final class ProgressReports {
     toAcceptors(position, effects);
   }
 
-  void repeatIfDue(Position position, long now, List<Effect> effects) {
+  void retransmitIfDue(Position position, long now, List<Effect> effects) {
     if (now < dueAt) {
       return;
     }

@@ -46,7 +46,7 @@ final class SnapshotTransfer {
   /** The offset of the part whose round trip is being measured; -1 if there is none. */
   private long probe = -1;
 
-  private long repeatAt;
+  private long retransmitAt;
   private int unanswered;
 
   /** When the first of the {@link #unanswered} requests timed out. */
@@ -82,9 +82,9 @@ final class SnapshotTransfer {
     return snapshot;
   }
 
-  /** The time at which {@link #repeat} must next be called. */
-  long repeatAt() {
-    return installing ? Long.MAX_VALUE : repeatAt;
+  /** The time at which {@link #retransmit} must next be called. */
+  long retransmitAt() {
+    return installing ? Long.MAX_VALUE : retransmitAt;
   }
 
   /** Estimates how long it takes to fetch this many bytes, in nanoseconds of whole seconds. */
@@ -128,7 +128,7 @@ final class SnapshotTransfer {
       asked += length;
     }
     // A stalled peer would later answer every repeated request.
-    repeatAt =
+    retransmitAt =
         now + timeouts.of(peer) * (unanswered > MAX_UNANSWERED ? PaxosSettings.MAX_BACKOFF : 1);
     return effects;
   }
@@ -143,7 +143,7 @@ final class SnapshotTransfer {
       probe = -1;
     }
     unanswered = 0;
-    repeatAt = now + timeouts.of(peer);
+    retransmitAt = now + timeouts.of(peer);
     early.put(part.offset(), part.bytes());
     List<Effect> effects = new ArrayList<>();
     while (!early.isEmpty() && early.firstKey() == received) {
@@ -164,7 +164,7 @@ final class SnapshotTransfer {
   }
 
   /** Requests missing parts again, unless the transfer has been abandoned. */
-  List<Effect> repeat(long now) {
+  List<Effect> retransmit(long now) {
     if (asked > received && unanswered++ == 0) {
       silentSince = now;
     }

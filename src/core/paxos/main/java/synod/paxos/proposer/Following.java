@@ -124,7 +124,7 @@ final class Following implements ProposerState {
   }
 
   @Override
-  public void restartTimers(long deadline, long repeatAt) {
+  public void restartTimers(long deadline, long retransmitAt) {
     this.deadline = deadline;
   }
 

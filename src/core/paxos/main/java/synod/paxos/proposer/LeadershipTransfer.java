@@ -23,7 +23,7 @@ final class LeadershipTransfer {
   private final Set<String> asked;
 
   private final long deadline;
-  private long repeatAt;
+  private long retransmitAt;
 
   private LeadershipTransfer(
       ProposerContext context,
@@ -71,7 +71,7 @@ final class LeadershipTransfer {
   }
 
   long wakeUpAt() {
-    return Math.min(repeatAt, deadline);
+    return Math.min(retransmitAt, deadline);
   }
 
   /**
@@ -82,7 +82,7 @@ final class LeadershipTransfer {
     if (now >= deadline) {
       return askNext(now, effects);
     }
-    if (now >= repeatAt) {
+    if (now >= retransmitAt) {
       ask(now, effects);
     }
     return this;
@@ -97,7 +97,7 @@ final class LeadershipTransfer {
   }
 
   private void ask(long now, List<Effect> effects) {
-    repeatAt = now + context.timeouts.retransmitInterval();
+    retransmitAt = now + context.timeouts.retransmitInterval();
     Message.Handover request =
         new Message.Handover(context.leader(), context.configuration().epoch());
     effects.add(new Effect.ToProposer(successor, request));

@@ -29,13 +29,14 @@ sealed interface ProposerState permits Following, PreCampaign, Campaign, Leaders
   void discountPause(long pause, long now);
 
   /** Restarts the election timer and the retransmission timer, if this phase has them. */
-  void restartTimers(long deadline, long repeatAt);
+  void restartTimers(long deadline, long retransmitAt);
 
   /** Adds retransmitted messages to the effects, with an event that counts them. */
-  static void addRepeated(List<? extends Effect> repeats, List<Effect> effects) {
-    if (!repeats.isEmpty()) {
-      effects.addAll(repeats);
-      effects.add(new Effect.Publish(new ProtocolEvent.MessagesRepeated(repeats.size())));
+  static void addRetransmitted(List<? extends Effect> retransmissions, List<Effect> effects) {
+    if (!retransmissions.isEmpty()) {
+      effects.addAll(retransmissions);
+      effects.add(
+          new Effect.Publish(new ProtocolEvent.MessagesRetransmitted(retransmissions.size())));
     }
   }
 }

@@ -180,7 +180,7 @@ final class EventCollector implements AutoCloseable {
       if (isWanted) {
         addSlots(2, step, applied.from(), applied.upTo());
       }
-    } else if (!(event instanceof ProtocolEvent.MessagesRepeated)) {
+    } else if (!(event instanceof ProtocolEvent.MessagesRetransmitted)) {
       add(step);
     }
   }
