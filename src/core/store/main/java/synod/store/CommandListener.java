@@ -20,7 +20,7 @@ public interface CommandListener {
   /** Why the state machine skips a chosen command. */
   enum Skip {
     /** An earlier copy of the command has been applied. */
-    REPEATED,
+    DUPLICATE,
     /** The sender has acknowledged the command, so it no longer waits for a result. */
     ACKNOWLEDGED,
     /** The session has ended, or does not admit the sender or the sequence number. */

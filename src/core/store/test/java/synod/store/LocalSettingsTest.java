@@ -21,7 +21,7 @@ class LocalSettingsTest {
   void replicasWithDifferentSettingsHaveTheSameState(
       @ForAll("logs") List<Script.Part> parts,
       @ForAll boolean wantsResults,
-      @ForAll @LongRange(max = 100) long maxRepeatedBytes,
+      @ForAll @LongRange(max = 100) long maxDuplicateResultBytes,
       @ForAll @LongRange(max = 1_000) long writeBytes) {
     List<byte[]> entries = new Script(parts).entries;
     KvStateMachine large = new KvStateMachine(new MemoryStore());
@@ -30,7 +30,7 @@ class LocalSettingsTest {
     KvStateMachine small = new KvStateMachine(store);
 
     large.apply(1, entries);
-    small.apply(1, entries, origin -> wantsResults, maxRepeatedBytes);
+    small.apply(1, entries, origin -> wantsResults, maxDuplicateResultBytes);
 
     assertThat(small.digest()).isEqualTo(large.digest());
     assertThat(small.report()).isEqualTo(large.report());

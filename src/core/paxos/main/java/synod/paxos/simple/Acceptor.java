@@ -76,7 +76,7 @@ public final class Acceptor {
     // proposal with a lower ballot could replace this vote.
     List<DurableRecord> records = promise(ballot);
     Entry vote = new Entry(request.slot(), ballot, request.value());
-    if (!isRepeated(vote)) {
+    if (!isDuplicate(vote)) {
       votes.put(vote);
       records.add(new DurableRecord.Accepted(vote));
     }
@@ -99,7 +99,7 @@ public final class Acceptor {
   }
 
   /** Whether the acceptor has already cast this vote. Messages can be duplicated (§2.1). */
-  private boolean isRepeated(Entry vote) {
+  private boolean isDuplicate(Entry vote) {
     Entry held = votes.at(vote.slot()).orElse(null);
     if (held == null || held.ballot().isBelow(vote.ballot())) {
       return false;

@@ -16,7 +16,7 @@ record CommandLogger(String node) implements CommandListener {
     if (shouldLog(command)) {
       String why =
           switch (reason) {
-            case REPEATED -> "it has already applied this request";
+            case DUPLICATE -> "it has already applied this request";
             case ACKNOWLEDGED -> "it is a late copy of a finished request";
             case REFUSED -> "its session has ended or does not admit it";
           };

@@ -465,12 +465,12 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
      * applied. CANCEL is never used, because etcd's clients abandon a watch when they receive it.
      */
     @Override
-    void reset(boolean wasSent, boolean isRepeatable) {
+    void reset(boolean wasSent, boolean isRetryable) {
       if (stream.state() != Http2Stream.State.CLOSED) {
         Http2Error error =
             wasSent
                 ? Http2Error.NO_ERROR
-                : isRepeatable ? Http2Error.REFUSED_STREAM : Http2Error.INTERNAL_ERROR;
+                : isRetryable ? Http2Error.REFUSED_STREAM : Http2Error.INTERNAL_ERROR;
         resetStream(context, stream.id(), error.code(), context.newPromise());
         stream.close(); // Otherwise Netty keeps the stream until the client reads the reset.
         connection.flushSoon();

@@ -103,7 +103,7 @@ public final class Client {
     }
 
     /** Whether the call can be retried without taking effect twice. */
-    boolean isRepeatable() {
+    boolean isRetryable() {
       return stamp != null || recordedAs == UNRECORDED || command() == null;
     }
   }
@@ -273,7 +273,7 @@ public final class Client {
   private void retryOrGiveUp() {
     Call asked = call;
     long given = ++lastRequest; // ignore late refusals of the previous attempt
-    if (asked.isRepeatable() && (sim.isHealed() || asked.attempts < maxAttempts)) {
+    if (asked.isRetryable() && (sim.isHealed() || asked.attempts < maxAttempts)) {
       sim.queue()
           .after(
               random.nextLong(30 * Swarm.MILLI),
