@@ -90,10 +90,10 @@ public sealed interface Effect {
 
   /**
    * Appends bytes to the partially downloaded snapshot. The caller then invokes {@link
-   * synod.paxos.learner.FetchingLearner#snapshotKept} once the bytes are durable, or {@link
+   * synod.paxos.learner.FetchingLearner#snapshotPartWritten} once the bytes are durable, or {@link
    * synod.paxos.learner.FetchingLearner#snapshotFailed} on failure.
    */
-  record KeepSnapshotPart(Snapshot snapshot, long offset, byte[] bytes) implements Effect {}
+  record WriteSnapshotPart(Snapshot snapshot, long offset, byte[] bytes) implements Effect {}
 
   /**
    * Verifies a fully downloaded snapshot and replaces the state machine's state with it. This ends

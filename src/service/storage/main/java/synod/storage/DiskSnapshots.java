@@ -197,10 +197,10 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   }
 
   @Override
-  public long kept(Snapshot snapshot) {
+  public long writtenBytes(Snapshot snapshot) {
     synchronized (incoming) {
       try {
-        return incoming.kept(snapshot);
+        return incoming.writtenBytes(snapshot);
       } catch (SnapshotException e) {
         LOG.warn("{}; it is fetched from its beginning", e.getMessage());
         return 0;
@@ -209,27 +209,27 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   }
 
   @Override
-  public void keep(
+  public void write(
       Snapshot snapshot,
       long offset,
       byte[] bytes,
-      LongConsumer onKept,
+      LongConsumer onWritten,
       Consumer<String> onFailed) {
     obsoleteFrom.accumulateAndGet(snapshot.slot(), Math::min);
     worker.execute(
         () ->
             attempt(
                 () -> {
-                  long kept;
+                  long writtenBytes;
                   synchronized (incoming) {
-                    if (offset > incoming.kept(snapshot)) {
+                    if (offset > incoming.writtenBytes(snapshot)) {
                       // The earlier parts were discarded after the current part was requested.
                       throw new SnapshotException(snapshot + " has to be fetched again");
                     }
-                    kept = incoming.keep(snapshot, offset, bytes);
+                    writtenBytes = incoming.write(snapshot, offset, bytes);
                   }
                   LockSupport.parkNanos(rate.pause(bytes.length, System.nanoTime()));
-                  onKept.accept(kept);
+                  onWritten.accept(writtenBytes);
                 },
                 onFailed));
   }

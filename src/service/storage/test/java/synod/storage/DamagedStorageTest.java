@@ -194,7 +194,7 @@ class DamagedStorageTest {
     DiskStorage receiver = opened("b");
     try {
       CompletableFuture<String> verdict = new CompletableFuture<>();
-      receiver.snapshots().keep(snapshot, 0, all, kept -> {}, verdict::complete);
+      receiver.snapshots().write(snapshot, 0, all, kept -> {}, verdict::complete);
       receiver.snapshots().verify(snapshot, () -> verdict.complete("intact"), verdict::complete);
       assertThat(verdict.get(10, TimeUnit.SECONDS)).matches(reason);
       assertThat(receiver.whenDamaged()).isNotCompleted();

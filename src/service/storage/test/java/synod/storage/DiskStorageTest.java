@@ -46,7 +46,7 @@ class DiskStorageTest {
     CompletableFuture<Boolean> kept = new CompletableFuture<>();
     target
         .snapshots()
-        .keep(snapshot, 0, part, bytes -> kept.complete(true), reason -> kept.complete(false));
+        .write(snapshot, 0, part, bytes -> kept.complete(true), reason -> kept.complete(false));
     assertThat(kept.get(10, TimeUnit.SECONDS)).isTrue();
 
     // An interrupted thread cannot sync the incomplete file.
@@ -73,7 +73,7 @@ class DiskStorageTest {
 
       byte[] all = source.snapshots().read(snapshot, 0, (int) snapshot.bytes()).orElseThrow();
       CompletableFuture<Boolean> verified = new CompletableFuture<>();
-      target.snapshots().keep(snapshot, 0, all, kept -> {}, reason -> verified.complete(false));
+      target.snapshots().write(snapshot, 0, all, kept -> {}, reason -> verified.complete(false));
       target
           .snapshots()
           .verify(snapshot, () -> verified.complete(true), reason -> verified.complete(false));

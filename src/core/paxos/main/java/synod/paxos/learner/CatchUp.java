@@ -354,15 +354,17 @@ final class CatchUp {
       return;
     }
     supply = null;
-    long kept = snapshots.kept(snapshot);
+    long writtenBytes = snapshots.writtenBytes(snapshot);
     timeouts.answered(peer, now);
-    SnapshotTransfer transfer = new SnapshotTransfer(peer, snapshot, kept, settings, timeouts);
+    SnapshotTransfer transfer =
+        new SnapshotTransfer(peer, snapshot, writtenBytes, settings, timeouts);
     state = new Downloading(transfer);
     expectedUpTo = 0;
     uselessAnswers = 0;
     effects.add(
         new Effect.Publish(
-            new ProtocolEvent.SnapshotFetchStarted(snapshot.slot(), snapshot.bytes(), kept, peer)));
+            new ProtocolEvent.SnapshotFetchStarted(
+                snapshot.slot(), snapshot.bytes(), writtenBytes, peer)));
     effects.addAll(transfer.advance(now));
   }
 
@@ -379,8 +381,8 @@ final class CatchUp {
     }
   }
 
-  List<Effect> snapshotKept(Snapshot snapshot, long upTo, long now) {
-    return isFetching(snapshot) ? transfer().kept(upTo, now) : List.of();
+  List<Effect> snapshotPartWritten(Snapshot snapshot, long upTo, long now) {
+    return isFetching(snapshot) ? transfer().partWritten(upTo, now) : List.of();
   }
 
   List<Effect> snapshotFailed(Snapshot snapshot, String reason, long now) {

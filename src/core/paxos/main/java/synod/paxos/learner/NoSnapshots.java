@@ -16,7 +16,7 @@ public final class NoSnapshots implements Snapshots {
   }
 
   @Override
-  public long kept(Snapshot snapshot) {
+  public long writtenBytes(Snapshot snapshot) {
     return 0;
   }
 }

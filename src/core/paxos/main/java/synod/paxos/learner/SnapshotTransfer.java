@@ -35,7 +35,7 @@ final class SnapshotTransfer {
   private final FetchTimeouts timeouts;
 
   /** Invariant: {@code kept <= received <= asked <= snapshot.bytes()}. */
-  private long kept;
+  private long writtenBytes;
 
   private long received;
   private long asked;
@@ -55,18 +55,26 @@ final class SnapshotTransfer {
   private boolean installing;
 
   /**
-   * @param kept the number of bytes already stored durably by an earlier transfer
+   * @param writtenBytes the number of bytes already stored durably by an earlier transfer
    */
   SnapshotTransfer(
-      String peer, Snapshot snapshot, long kept, PaxosSettings settings, FetchTimeouts timeouts) {
-    Invariant.check(0 <= kept && kept <= snapshot.bytes(), "%d bytes kept of %s", kept, snapshot);
+      String peer,
+      Snapshot snapshot,
+      long writtenBytes,
+      PaxosSettings settings,
+      FetchTimeouts timeouts) {
+    Invariant.check(
+        0 <= writtenBytes && writtenBytes <= snapshot.bytes(),
+        "%d bytes kept of %s",
+        writtenBytes,
+        snapshot);
     this.peer = peer;
     this.snapshot = snapshot;
     this.settings = settings;
     this.timeouts = timeouts;
-    this.kept = kept;
-    this.received = kept;
-    this.asked = kept;
+    this.writtenBytes = writtenBytes;
+    this.received = writtenBytes;
+    this.asked = writtenBytes;
   }
 
   /** The size of a part, chosen so that the whole message fits in {@code settings.partBytes()}. */
@@ -98,7 +106,7 @@ final class SnapshotTransfer {
    * take.
    */
   boolean isGivenUp(long now) {
-    return unanswered > MAX_UNANSWERED && now - silentSince >= nanosFor(kept);
+    return unanswered > MAX_UNANSWERED && now - silentSince >= nanosFor(writtenBytes);
   }
 
   /**
@@ -107,7 +115,7 @@ final class SnapshotTransfer {
    */
   List<Effect> advance(long now) {
     List<Effect> effects = new ArrayList<>();
-    if (kept == snapshot.bytes()) {
+    if (writtenBytes == snapshot.bytes()) {
       if (!installing) {
         installing = true;
         effects.add(new Effect.VerifySnapshot(snapshot));
@@ -115,7 +123,7 @@ final class SnapshotTransfer {
       return effects;
     }
     int part = partBytes(settings);
-    long end = Math.min(snapshot.bytes(), kept + (long) WINDOW * part);
+    long end = Math.min(snapshot.bytes(), writtenBytes + (long) WINDOW * part);
     while (asked < end) {
       int length = (int) Math.min(part, end - asked);
       if (!early.containsKey(asked)) {
@@ -148,7 +156,7 @@ final class SnapshotTransfer {
     List<Effect> effects = new ArrayList<>();
     while (!early.isEmpty() && early.firstKey() == received) {
       Map.Entry<Long, byte[]> next = early.pollFirstEntry();
-      effects.add(new Effect.KeepSnapshotPart(snapshot, next.getKey(), next.getValue()));
+      effects.add(new Effect.WriteSnapshotPart(snapshot, next.getKey(), next.getValue()));
       received += next.getValue().length;
     }
     // Parts may overlap if their lengths differ from the requested lengths.
@@ -157,8 +165,8 @@ final class SnapshotTransfer {
   }
 
   /** Records that the snapshot is durable up to the given offset. */
-  List<Effect> kept(long upTo, long now) {
-    kept = Math.max(kept, Math.min(upTo, received));
+  List<Effect> partWritten(long upTo, long now) {
+    writtenBytes = Math.max(writtenBytes, Math.min(upTo, received));
     unanswered = 0;
     return advance(now);
   }

@@ -22,5 +22,5 @@ public interface Snapshots {
   /**
    * Returns the number of bytes of a partially downloaded snapshot that are durable; 0 if none are.
    */
-  long kept(Snapshot snapshot);
+  long writtenBytes(Snapshot snapshot);
 }

@@ -10,7 +10,7 @@ public sealed interface LearnerMessage extends RoleProtocol
     permits RoleMessage,
         LearnerMessage.ReclaimSpace,
         LearnerMessage.SnapshotTaken,
-        LearnerMessage.SnapshotKept,
+        LearnerMessage.SnapshotPartWritten,
         LearnerMessage.SnapshotVerified,
         LearnerMessage.SnapshotUnusable,
         LearnerMessage.Scrub,
@@ -28,7 +28,7 @@ public sealed interface LearnerMessage extends RoleProtocol
   record SnapshotTaken(Snapshot snapshot) implements LearnerMessage {}
 
   /** Reports that the snapshot being fetched is durable up to the offset {@code upTo}. */
-  record SnapshotKept(Snapshot snapshot, long upTo) implements LearnerMessage {}
+  record SnapshotPartWritten(Snapshot snapshot, long upTo) implements LearnerMessage {}
 
   /** The fetched snapshot was verified and may be installed. */
   record SnapshotVerified(Snapshot snapshot) implements LearnerMessage {}

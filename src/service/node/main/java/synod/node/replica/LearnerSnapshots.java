@@ -130,13 +130,13 @@ final class LearnerSnapshots {
   }
 
   /** Stores bytes of the snapshot that is being fetched. */
-  void keep(Effect.KeepSnapshotPart part) {
+  void write(Effect.WriteSnapshotPart part) {
     Snapshot snapshot = part.snapshot();
-    store.keep(
+    store.write(
         snapshot,
         part.offset(),
         part.bytes(),
-        upTo -> learner.send(new LearnerMessage.SnapshotKept(snapshot, upTo)),
+        upTo -> learner.send(new LearnerMessage.SnapshotPartWritten(snapshot, upTo)),
         unusable(snapshot));
   }
 

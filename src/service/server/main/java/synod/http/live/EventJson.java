@@ -160,7 +160,7 @@ final class EventJson {
       return "snapshot-taken";
     } else if (event instanceof ProtocolEvent.SnapshotFetchStarted started) {
       json.put("snapshotSlot", started.slot()).put("bytes", started.bytes());
-      json.put("kept", started.kept()).put("peer", started.peer());
+      json.put("kept", started.writtenBytes()).put("peer", started.peer());
       return "snapshot-fetched";
     } else if (event instanceof ProtocolEvent.SnapshotFetchAborted aborted) {
       json.put("snapshotSlot", aborted.slot()).put("peer", aborted.peer());

@@ -51,7 +51,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   private @Nullable Snapshot snapshot;
 
   /** The number of contiguous bytes stored from the start of the snapshot's stream. */
-  private long kept;
+  private long writtenBytes;
 
   /** Buffers the start of the stream until the {@link SnapshotContents} header is complete. */
   private byte[] beginning = {};
@@ -84,11 +84,11 @@ public final class IncomingSnapshot implements AutoCloseable {
    *
    * @throws SnapshotException if the stored part can't be read
    */
-  public long kept(Snapshot wanted) {
+  public long writtenBytes(Snapshot wanted) {
     if (!wanted.equals(snapshot)) {
       attempt("take in " + wanted, () -> begin(wanted));
     }
-    return kept;
+    return writtenBytes;
   }
 
   private void begin(Snapshot wanted) throws IOException {
@@ -111,7 +111,7 @@ public final class IncomingSnapshot implements AutoCloseable {
       contents = accepted(SnapshotContents.decode(text));
       contentsBytes = text.length;
       Files.createDirectories(path().resolve(Checkpoints.STATE));
-      kept = contentsBytes + bytesOfFiles(contents);
+      writtenBytes = contentsBytes + bytesOfFiles(contents);
     }
   }
 
@@ -132,22 +132,29 @@ public final class IncomingSnapshot implements AutoCloseable {
   /**
    * Stores a part of the stream. Bytes that are already stored are not changed.
    *
-   * @param offset at most {@link #kept}
+   * @param offset at most {@link #writtenBytes}
    * @return the total number of bytes stored
    * @throws SnapshotException if the stream does not match the snapshot, comes from another cluster
    *     or has another format, or if the disk is full; the stored part is deleted
    */
-  public long keep(Snapshot of, long offset, byte[] bytes) {
-    kept(of);
-    if (offset < 0 || offset > kept || offset + bytes.length > of.bytes()) {
+  public long write(Snapshot of, long offset, byte[] bytes) {
+    writtenBytes(of);
+    if (offset < 0 || offset > writtenBytes || offset + bytes.length > of.bytes()) {
       throw new IllegalArgumentException(
-          bytes.length + " bytes at " + offset + " of " + of + ", of which " + kept + " are here");
+          bytes.length
+              + " bytes at "
+              + offset
+              + " of "
+              + of
+              + ", of which "
+              + writtenBytes
+              + " are here");
     }
-    int known = (int) Math.min(bytes.length, kept - offset);
+    int known = (int) Math.min(bytes.length, writtenBytes - offset);
     if (known < bytes.length) {
       attempt("take in " + of, () -> append(Arrays.copyOfRange(bytes, known, bytes.length)));
     }
-    return kept;
+    return writtenBytes;
   }
 
   private void append(byte[] bytes) throws IOException {
@@ -164,7 +171,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     System.arraycopy(bytes, 0, beginning, before, bytes.length);
     Optional<Integer> length = SnapshotContents.length(beginning, beginning.length);
     if (length.isEmpty()) {
-      kept = beginning.length;
+      writtenBytes = beginning.length;
       return new byte[0];
     }
     byte[] text = Arrays.copyOf(beginning, length.get());
@@ -174,7 +181,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     beginning = new byte[0];
     Files.createDirectories(path().resolve(Checkpoints.STATE));
     DurableFiles.replace(path().resolve(Checkpoints.CONTENTS), text);
-    kept = text.length;
+    writtenBytes = text.length;
     return rest;
   }
 
@@ -196,12 +203,12 @@ public final class IncomingSnapshot implements AutoCloseable {
   private void appendToFiles(ByteBuffer bytes) throws IOException {
     long begin = contentsBytes;
     for (SnapshotContents.Part part : requireNonNull(contents).files()) {
-      long at = kept - begin;
+      long at = writtenBytes - begin;
       if (bytes.hasRemaining() && at < part.bytes()) {
         int length = (int) Math.min(bytes.remaining(), part.bytes() - at);
         write(part, bytes.slice(bytes.position(), length), at);
         bytes.position(bytes.position() + length);
-        kept += length;
+        writtenBytes += length;
       }
       begin += part.bytes();
     }
@@ -242,8 +249,9 @@ public final class IncomingSnapshot implements AutoCloseable {
    * @throws IllegalStateException if the snapshot is incomplete
    */
   public void verify(Snapshot whole) {
-    if (kept(whole) < whole.bytes()) {
-      throw new IllegalStateException(whole + " isn't whole: " + kept + " of " + whole.bytes());
+    if (writtenBytes(whole) < whole.bytes()) {
+      throw new IllegalStateException(
+          whole + " isn't whole: " + writtenBytes + " of " + whole.bytes());
     }
     if (!verified) {
       attempt("use " + whole, this::verify);
@@ -328,7 +336,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   private void forget() throws IOException {
     closeFile();
     snapshot = null;
-    kept = 0;
+    writtenBytes = 0;
     beginning = new byte[0];
     contents = null;
     contentsBytes = 0;

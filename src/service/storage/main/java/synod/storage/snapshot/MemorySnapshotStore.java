@@ -43,24 +43,24 @@ public abstract class MemorySnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public long kept(Snapshot snapshot) {
-    return disk.kept(snapshot);
+  public long writtenBytes(Snapshot snapshot) {
+    return disk.writtenBytes(snapshot);
   }
 
   @Override
-  public void keep(
+  public void write(
       Snapshot snapshot,
       long offset,
       byte[] bytes,
-      LongConsumer onKept,
+      LongConsumer onWritten,
       Consumer<String> onFailed) {
     later(
         () -> {
-          long kept = disk.keep(snapshot, offset, bytes);
-          if (kept < offset) {
+          long writtenBytes = disk.write(snapshot, offset, bytes);
+          if (writtenBytes < offset) {
             onFailed.accept("to be fetched again");
           } else {
-            onKept.accept(kept);
+            onWritten.accept(writtenBytes);
           }
         });
   }

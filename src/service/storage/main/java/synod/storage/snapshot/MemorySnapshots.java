@@ -21,7 +21,7 @@ public final class MemorySnapshots implements Snapshots {
   private final TreeMap<Long, Own> own = new TreeMap<>();
   private @Nullable Snapshot incoming;
   private byte[] incomingBytes = {};
-  private int incomingKept;
+  private int incomingWrittenBytes;
 
   private record Own(Snapshot snapshot, byte[] bytes) {}
 
@@ -59,8 +59,8 @@ public final class MemorySnapshots implements Snapshots {
   }
 
   @Override
-  public long kept(Snapshot snapshot) {
-    return snapshot.equals(incoming) ? incomingKept : 0;
+  public long writtenBytes(Snapshot snapshot) {
+    return snapshot.equals(incoming) ? incomingWrittenBytes : 0;
   }
 
   /**
@@ -68,17 +68,17 @@ public final class MemorySnapshots implements Snapshots {
    * follow the stored bytes is ignored. If parts of another snapshot arrived in between, the result
    * is below {@code offset}, which the caller must report as an error.
    */
-  public long keep(Snapshot snapshot, long offset, byte[] bytes) {
+  public long write(Snapshot snapshot, long offset, byte[] bytes) {
     if (!snapshot.equals(incoming)) {
       incoming = snapshot;
       incomingBytes = new byte[(int) snapshot.bytes()];
-      incomingKept = 0;
+      incomingWrittenBytes = 0;
     }
-    if (offset == incomingKept) {
+    if (offset == incomingWrittenBytes) {
       System.arraycopy(bytes, 0, incomingBytes, (int) offset, bytes.length);
-      incomingKept += bytes.length;
+      incomingWrittenBytes += bytes.length;
     }
-    return incomingKept;
+    return incomingWrittenBytes;
   }
 
   /**
@@ -86,7 +86,7 @@ public final class MemorySnapshots implements Snapshots {
    * is deleted.
    */
   public boolean verify(Snapshot snapshot) {
-    boolean whole = kept(snapshot) == snapshot.bytes();
+    boolean whole = writtenBytes(snapshot) == snapshot.bytes();
     if (whole && name(incomingBytes).equals(snapshot.name())) {
       return true;
     }
@@ -96,7 +96,7 @@ public final class MemorySnapshots implements Snapshots {
 
   /** Removes a complete snapshot and returns its state. */
   public MemoryStore takeIncoming(Snapshot snapshot) {
-    if (kept(snapshot) < snapshot.bytes()) {
+    if (writtenBytes(snapshot) < snapshot.bytes()) {
       throw new IllegalStateException("not all is there of " + snapshot);
     }
     incoming = null;

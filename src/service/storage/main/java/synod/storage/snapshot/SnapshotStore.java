@@ -45,11 +45,15 @@ public interface SnapshotStore extends Snapshots {
   /**
    * Writes bytes of the snapshot that is being fetched.
    *
-   * @param onKept receives the total number of bytes stored
+   * @param onWritten receives the total number of bytes stored
    * @param onFailed receives the reason; the partial snapshot has been deleted
    */
-  void keep(
-      Snapshot snapshot, long offset, byte[] bytes, LongConsumer onKept, Consumer<String> onFailed);
+  void write(
+      Snapshot snapshot,
+      long offset,
+      byte[] bytes,
+      LongConsumer onWritten,
+      Consumer<String> onFailed);
 
   /**
    * Frees the disk space of a download that the state has overtaken, in the background. A download

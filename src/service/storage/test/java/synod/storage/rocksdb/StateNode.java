@@ -134,11 +134,11 @@ public final class StateNode implements AutoCloseable {
    * Fetches another node's snapshot in parts of {@code partBytes}, up to the offset {@code until}.
    */
   public void fetch(Checkpoints source, Snapshot snapshot, int partBytes, long until) {
-    long at = incoming.kept(snapshot);
+    long at = incoming.writtenBytes(snapshot);
     while (at < Math.min(until, snapshot.bytes())) {
       int length = (int) Math.min(partBytes, until - at);
       Optional<byte[]> part = source.read(snapshot, at, length);
-      at = incoming.keep(snapshot, at, part.orElseThrow());
+      at = incoming.write(snapshot, at, part.orElseThrow());
     }
   }
 

@@ -66,10 +66,10 @@ class IncomingSnapshotTest {
     long[] stops = {1, 100, 5_000, 250_000, 400_000, snapshot.bytes() - 1, snapshot.bytes()};
     for (long stop : stops) {
       target.fetch(source.checkpoints, snapshot, 700, stop);
-      assertThat(target.incoming.kept(snapshot)).isEqualTo(stop);
+      assertThat(target.incoming.writtenBytes(snapshot)).isEqualTo(stop);
       target.reopen();
       // The list of files survives a restart only once it has been received completely.
-      assertThat(target.incoming.kept(snapshot)).isEqualTo(stop < 5_000 ? 0 : stop);
+      assertThat(target.incoming.writtenBytes(snapshot)).isEqualTo(stop < 5_000 ? 0 : stop);
     }
     target.incoming.verify(snapshot);
     target.reopen();
@@ -81,10 +81,10 @@ class IncomingSnapshotTest {
   void partsThatComeTwiceAreTakenOnce() {
     byte[] first = source.checkpoints.read(snapshot, 0, 1000).orElseThrow();
     byte[] overlapping = source.checkpoints.read(snapshot, 900, 200_000).orElseThrow();
-    assertThat(target.incoming.keep(snapshot, 0, first)).isEqualTo(1000);
-    assertThat(target.incoming.keep(snapshot, 0, first)).isEqualTo(1000);
-    assertThat(target.incoming.keep(snapshot, 900, overlapping)).isEqualTo(200_900);
-    assertThatThrownBy(() -> target.incoming.keep(snapshot, 200_901, first))
+    assertThat(target.incoming.write(snapshot, 0, first)).isEqualTo(1000);
+    assertThat(target.incoming.write(snapshot, 0, first)).isEqualTo(1000);
+    assertThat(target.incoming.write(snapshot, 900, overlapping)).isEqualTo(200_900);
+    assertThatThrownBy(() -> target.incoming.write(snapshot, 200_901, first))
         .isInstanceOf(IllegalArgumentException.class);
     fetch();
     target.install(snapshot);
@@ -96,7 +96,7 @@ class IncomingSnapshotTest {
     target.fetch(source.checkpoints, snapshot, 700, 100_000);
     source.apply("c", "3");
     Snapshot newer = source.checkpoint();
-    assertThat(target.incoming.kept(newer)).isZero();
+    assertThat(target.incoming.writtenBytes(newer)).isZero();
     target.fetch(source.checkpoints, newer, 70_000, newer.bytes());
     assertThat(names(target.path.resolve("incoming"))).containsExactly(newer.name());
     target.install(newer);
@@ -142,7 +142,7 @@ class IncomingSnapshotTest {
       damaged[at] ^= 0x10;
       assertThatThrownBy(
               () -> {
-                target.incoming.keep(snapshot, 0, damaged);
+                target.incoming.write(snapshot, 0, damaged);
                 target.incoming.verify(snapshot);
               })
           .as("byte " + at)
@@ -150,12 +150,12 @@ class IncomingSnapshotTest {
           .hasMessageContaining(snapshot.toString())
           .hasMessageMatching(
               "(?s).*(its file [A-Z0-9][A-Za-z0-9.-]+ is damaged|contents|format|no snapshot).*");
-      assertThat(target.incoming.kept(snapshot)).isZero();
+      assertThat(target.incoming.writtenBytes(snapshot)).isZero();
       wrong++;
     }
     assertThat(wrong).isGreaterThan(50);
     assertThat(target.content()).isEqualTo(before);
-    target.incoming.keep(snapshot, 0, stream);
+    target.incoming.write(snapshot, 0, stream);
     target.install(snapshot);
     assertThat(target.content()).isEqualTo(source.content());
   }
@@ -164,7 +164,7 @@ class IncomingSnapshotTest {
   void ofAnotherClusterIsRefusedBeforeItIsFetched() {
     try (StateNode foreign = new StateNode(temporary.resolve("foreign"), "id-2")) {
       byte[] beginning = source.checkpoints.read(snapshot, 0, 5_000).orElseThrow();
-      assertThatThrownBy(() -> foreign.incoming.keep(snapshot, 0, beginning))
+      assertThatThrownBy(() -> foreign.incoming.write(snapshot, 0, beginning))
           .isInstanceOf(SnapshotException.class)
           .hasMessageContainingAll("another cluster", "found id id-1", "expected id-2");
       assertThat(names(foreign.path)).doesNotContain("incoming");
@@ -177,11 +177,11 @@ class IncomingSnapshotTest {
     String text = new String(stream, StandardCharsets.ISO_8859_1);
     String newer = text.replace("synod-snapshot=1", "synod-snapshot=2");
     assertThatThrownBy(
-            () -> target.incoming.keep(snapshot, 0, newer.getBytes(StandardCharsets.ISO_8859_1)))
+            () -> target.incoming.write(snapshot, 0, newer.getBytes(StandardCharsets.ISO_8859_1)))
         .isInstanceOf(SnapshotException.class)
         .hasMessageContainingAll("format 2", "another version", "expected 1");
     byte[] foreign = "PK\3\4 this is an archive".getBytes(StandardCharsets.ISO_8859_1);
-    assertThatThrownBy(() -> target.incoming.keep(snapshot, 0, foreign))
+    assertThatThrownBy(() -> target.incoming.write(snapshot, 0, foreign))
         .isInstanceOf(SnapshotException.class)
         .hasMessageContaining("this is no snapshot");
   }

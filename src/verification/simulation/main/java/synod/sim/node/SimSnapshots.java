@@ -115,17 +115,17 @@ public final class SimSnapshots extends MemorySnapshotStore {
 
   /** Stores a snapshot part, and occasionally corrupts it. */
   @Override
-  public void keep(
+  public void write(
       Snapshot snapshot,
       long offset,
       byte[] bytes,
-      LongConsumer onKept,
+      LongConsumer onWritten,
       Consumer<String> onFailed) {
     byte[] written = bytes.clone();
     if (strikes(sim.swarm().snapshots().damagePerMille())) {
       written[0] ^= 1;
     }
-    super.keep(snapshot, offset, written, onKept, onFailed);
+    super.write(snapshot, offset, written, onWritten, onFailed);
   }
 
   @Override
