@@ -25,10 +25,10 @@ public final class SnapshotFuzzTargets {
    */
   private static void header(byte[] input) {
     byte[] header = input;
-    if (SnapshotContents.length(input, input.length).isEmpty()) {
+    if (SnapshotHeader.length(input, input.length).isEmpty()) {
       String lines = new String(input, UTF_8);
       header = (lines + "sha256=" + Sha256.of(lines.getBytes(UTF_8)) + "\n").getBytes(UTF_8);
     }
-    SnapshotContents.decode(header).snapshot();
+    SnapshotHeader.decode(header).snapshot();
   }
 }

@@ -53,11 +53,11 @@ public final class IncomingSnapshot implements AutoCloseable {
   /** The number of contiguous bytes stored from the start of the snapshot's stream. */
   private long writtenBytes;
 
-  /** Buffers the start of the stream until the {@link SnapshotContents} header is complete. */
-  private byte[] beginning = {};
+  /** Buffers the start of the stream until the {@link SnapshotHeader} header is complete. */
+  private byte[] headerBytes = {};
 
   /** The snapshot's header; null until it has been received completely. */
-  private @Nullable SnapshotContents contents;
+  private @Nullable SnapshotHeader header;
 
   private int contentsBytes;
   private boolean verified;
@@ -108,21 +108,21 @@ public final class IncomingSnapshot implements AutoCloseable {
     Path file = path().resolve(Checkpoints.CONTENTS);
     if (Files.exists(file)) {
       byte[] text = Files.readAllBytes(file);
-      contents = accepted(SnapshotContents.decode(text));
+      header = accepted(SnapshotHeader.decode(text));
       contentsBytes = text.length;
       Files.createDirectories(path().resolve(Checkpoints.STATE));
-      writtenBytes = contentsBytes + bytesOfFiles(contents);
+      writtenBytes = contentsBytes + bytesOfFiles(header);
     }
   }
 
   /** Returns the number of bytes stored, up to and including the first incomplete file. */
-  private long bytesOfFiles(SnapshotContents contents) throws IOException {
+  private long bytesOfFiles(SnapshotHeader header) throws IOException {
     long bytes = 0;
-    for (SnapshotContents.Part part : contents.files()) {
-      Path file = file(part);
-      long here = Files.exists(file) ? Math.min(Files.size(file), part.bytes()) : 0;
+    for (SnapshotHeader.FileEntry entry : header.files()) {
+      Path file = file(entry);
+      long here = Files.exists(file) ? Math.min(Files.size(file), entry.bytes()) : 0;
       bytes += here;
-      if (here < part.bytes()) {
+      if (here < entry.bytes()) {
         return bytes;
       }
     }
@@ -158,7 +158,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   private void append(byte[] bytes) throws IOException {
-    byte[] rest = contents == null ? appendToContents(bytes) : bytes;
+    byte[] rest = header == null ? appendToContents(bytes) : bytes;
     if (rest.length > 0) {
       appendToFiles(ByteBuffer.wrap(rest));
     }
@@ -166,26 +166,26 @@ public final class IncomingSnapshot implements AutoCloseable {
 
   /** Appends bytes to the header, and returns any bytes that follow the header's end. */
   private byte[] appendToContents(byte[] bytes) throws IOException {
-    int before = beginning.length;
-    beginning = Arrays.copyOf(beginning, before + bytes.length);
-    System.arraycopy(bytes, 0, beginning, before, bytes.length);
-    Optional<Integer> length = SnapshotContents.length(beginning, beginning.length);
+    int before = headerBytes.length;
+    headerBytes = Arrays.copyOf(headerBytes, before + bytes.length);
+    System.arraycopy(bytes, 0, headerBytes, before, bytes.length);
+    Optional<Integer> length = SnapshotHeader.length(headerBytes, headerBytes.length);
     if (length.isEmpty()) {
-      writtenBytes = beginning.length;
+      writtenBytes = headerBytes.length;
       return new byte[0];
     }
-    byte[] text = Arrays.copyOf(beginning, length.get());
-    byte[] rest = Arrays.copyOfRange(beginning, text.length, beginning.length);
-    contents = accepted(SnapshotContents.decode(text));
+    byte[] text = Arrays.copyOf(headerBytes, length.get());
+    byte[] rest = Arrays.copyOfRange(headerBytes, text.length, headerBytes.length);
+    header = accepted(SnapshotHeader.decode(text));
     contentsBytes = text.length;
-    beginning = new byte[0];
+    headerBytes = new byte[0];
     Files.createDirectories(path().resolve(Checkpoints.STATE));
     DurableFiles.replace(path().resolve(Checkpoints.CONTENTS), text);
     writtenBytes = text.length;
     return rest;
   }
 
-  private SnapshotContents accepted(SnapshotContents found) {
+  private SnapshotHeader accepted(SnapshotHeader found) {
     if (!found.snapshot().equals(snapshot)) {
       throw new SnapshotException("its contents are those of another, " + found.snapshot().name());
     }
@@ -202,23 +202,23 @@ public final class IncomingSnapshot implements AutoCloseable {
 
   private void appendToFiles(ByteBuffer bytes) throws IOException {
     long begin = contentsBytes;
-    for (SnapshotContents.Part part : requireNonNull(contents).files()) {
+    for (SnapshotHeader.FileEntry entry : requireNonNull(header).files()) {
       long at = writtenBytes - begin;
-      if (bytes.hasRemaining() && at < part.bytes()) {
-        int length = (int) Math.min(bytes.remaining(), part.bytes() - at);
-        write(part, bytes.slice(bytes.position(), length), at);
+      if (bytes.hasRemaining() && at < entry.bytes()) {
+        int length = (int) Math.min(bytes.remaining(), entry.bytes() - at);
+        write(entry, bytes.slice(bytes.position(), length), at);
         bytes.position(bytes.position() + length);
         writtenBytes += length;
       }
-      begin += part.bytes();
+      begin += entry.bytes();
     }
   }
 
-  private void write(SnapshotContents.Part part, ByteBuffer bytes, long at) throws IOException {
-    if (open == null || !openName.equals(part.name())) {
+  private void write(SnapshotHeader.FileEntry entry, ByteBuffer bytes, long at) throws IOException {
+    if (open == null || !openName.equals(entry.name())) {
       closeFile();
-      open = FileChannel.open(file(part), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      openName = part.name();
+      open = FileChannel.open(file(entry), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      openName = entry.name();
     }
     sinceSync += bytes.remaining();
     while (bytes.hasRemaining()) {
@@ -260,11 +260,11 @@ public final class IncomingSnapshot implements AutoCloseable {
 
   private void verify() throws IOException {
     closeFile();
-    if (contents == null) {
+    if (header == null) {
       throw new SnapshotException("the snapshot's contents have no end");
     }
     Path state = path().resolve(Checkpoints.STATE);
-    SnapshotCheck.verify(contents, state);
+    SnapshotCheck.verify(header, state);
     DurableFiles.syncDirectory(state);
     verified = true;
   }
@@ -314,7 +314,7 @@ public final class IncomingSnapshot implements AutoCloseable {
         return Optional.empty();
       }
       byte[] header = Files.readAllBytes(left.get().resolve(Checkpoints.CONTENTS));
-      return Optional.of(SnapshotContents.decode(header).snapshot());
+      return Optional.of(SnapshotHeader.decode(header).snapshot());
     } catch (NoSuchFileException | SnapshotException e) {
       return Optional.empty(); // Nothing can be resumed without an intact header.
     } catch (IOException e) {
@@ -337,8 +337,8 @@ public final class IncomingSnapshot implements AutoCloseable {
     closeFile();
     snapshot = null;
     writtenBytes = 0;
-    beginning = new byte[0];
-    contents = null;
+    headerBytes = new byte[0];
+    header = null;
     contentsBytes = 0;
     verified = false;
   }
@@ -367,8 +367,8 @@ public final class IncomingSnapshot implements AutoCloseable {
     return directory.resolve(requireNonNull(snapshot).name());
   }
 
-  private Path file(SnapshotContents.Part part) {
-    return path().resolve(Checkpoints.STATE).resolve(part.name());
+  private Path file(SnapshotHeader.FileEntry entry) {
+    return path().resolve(Checkpoints.STATE).resolve(entry.name());
   }
 
   /** Closes the open file, keeping the received data for the next start. */

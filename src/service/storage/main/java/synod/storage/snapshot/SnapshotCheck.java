@@ -29,13 +29,13 @@ final class SnapshotCheck {
    * @throws SnapshotException if they are damaged or can't be read; {@link StorageFailure#isDamage}
    *     distinguishes these cases
    */
-  static void verify(SnapshotContents contents, Path state) {
+  static void verify(SnapshotHeader header, Path state) {
     try {
-      for (SnapshotContents.Part part : contents.files()) {
-        verifyFile(part, state.resolve(part.name()));
+      for (SnapshotHeader.FileEntry entry : header.files()) {
+        verifyFile(entry, state.resolve(entry.name()));
       }
       try (StateStorage opened = StateStorage.openReadOnly(state, null)) {
-        verifyState(opened, contents.slot());
+        verifyState(opened, header.slot());
       }
     } catch (IOException e) {
       throw new SnapshotException("its files can't be read: " + Causes.message(e), e);
@@ -47,20 +47,20 @@ final class SnapshotCheck {
     }
   }
 
-  private static void verifyFile(SnapshotContents.Part part, Path file) throws IOException {
+  private static void verifyFile(SnapshotHeader.FileEntry entry, Path file) throws IOException {
     String checksum = FileChecksum.of(file);
-    if (Files.size(file) != part.bytes() || !checksum.equals(part.checksum())) {
+    if (Files.size(file) != entry.bytes() || !checksum.equals(entry.checksum())) {
       throw StorageFailure.damage(
           "its file "
-              + part.name()
+              + entry.name()
               + " is damaged: found "
               + Files.size(file)
               + " bytes with checksum "
               + checksum
               + ", expected "
-              + part.bytes()
+              + entry.bytes()
               + " with "
-              + part.checksum());
+              + entry.checksum());
     }
   }
 

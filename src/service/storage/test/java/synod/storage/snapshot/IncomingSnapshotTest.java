@@ -163,8 +163,8 @@ class IncomingSnapshotTest {
   @Test
   void ofAnotherClusterIsRefusedBeforeItIsFetched() {
     try (StateNode foreign = new StateNode(temporary.resolve("foreign"), "id-2")) {
-      byte[] beginning = source.checkpoints.read(snapshot, 0, 5_000).orElseThrow();
-      assertThatThrownBy(() -> foreign.incoming.write(snapshot, 0, beginning))
+      byte[] headerBytes = source.checkpoints.read(snapshot, 0, 5_000).orElseThrow();
+      assertThatThrownBy(() -> foreign.incoming.write(snapshot, 0, headerBytes))
           .isInstanceOf(SnapshotException.class)
           .hasMessageContainingAll("another cluster", "found id id-1", "expected id-2");
       assertThat(names(foreign.path)).doesNotContain("incoming");

@@ -37,14 +37,14 @@ import synod.storage.file.Sha256;
  * @param revision the store's revision
  * @param files the files of a closed state database; all are nonempty and have unique, plain names
  */
-record SnapshotContents(
+record SnapshotHeader(
     String cluster,
     String clusterId,
     int stateFormat,
     int logVersion,
     long slot,
     long revision,
-    List<Part> files) {
+    List<FileEntry> files) {
   /** The format version of the stream and of its header. */
   static final int FORMAT = 1;
 
@@ -60,7 +60,7 @@ record SnapshotContents(
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
   /** One file: its name, its length in bytes and its {@link FileChecksum}. */
-  record Part(String name, long bytes, String checksum) {}
+  record FileEntry(String name, long bytes, String checksum) {}
 
   /**
    * Encodes the header text with which the stream begins.
@@ -76,7 +76,7 @@ record SnapshotContents(
             .append("log-version=" + logVersion + "\n")
             .append("slot=" + slot + "\n")
             .append("revision=" + revision + "\n");
-    for (Part file : files) {
+    for (FileEntry file : files) {
       text.append("file=" + file.name + " " + file.bytes + " " + file.checksum + "\n");
     }
     text.append(DIGEST + Sha256.of(bytes(text.toString())) + "\n");
@@ -94,7 +94,7 @@ record SnapshotContents(
   Snapshot snapshot() {
     byte[] text = encode();
     long bytes = text.length;
-    for (Part file : files) {
+    for (FileEntry file : files) {
       bytes += file.bytes;
     }
     return new Snapshot(slot, digestLine(text), bytes);
@@ -111,8 +111,9 @@ record SnapshotContents(
    * @throws SnapshotException if the bytes are not the start of a snapshot, or the snapshot has an
    *     unsupported format
    */
-  static Optional<Integer> length(byte[] beginning, int bytes) {
-    String text = new String(beginning, 0, Math.min(bytes, MAX_BYTES), StandardCharsets.ISO_8859_1);
+  static Optional<Integer> length(byte[] headerBytes, int bytes) {
+    String text =
+        new String(headerBytes, 0, Math.min(bytes, MAX_BYTES), StandardCharsets.ISO_8859_1);
     String known = text.substring(0, Math.min(text.length(), HEADER.length()));
     if (!HEADER.startsWith(known)) {
       throw new SnapshotException("this is no snapshot: it doesn't begin with " + HEADER);
@@ -144,7 +145,7 @@ record SnapshotContents(
    *
    * @throws SnapshotException if the header is corrupt, or the files have an unsupported format
    */
-  static SnapshotContents decode(byte[] text) {
+  static SnapshotHeader decode(byte[] text) {
     if (length(text, text.length).orElse(-1) != text.length) {
       throw damaged("they are cut off");
     }
@@ -171,7 +172,7 @@ record SnapshotContents(
               + "; this program knows versions up to "
               + FormatVersion.LATEST);
     }
-    return new SnapshotContents(
+    return new SnapshotHeader(
         cluster,
         clusterId,
         Identity.FORMAT,
@@ -216,8 +217,8 @@ record SnapshotContents(
       return Long.parseLong(text);
     }
 
-    List<Part> files() {
-      List<Part> files = new ArrayList<>();
+    List<FileEntry> files() {
+      List<FileEntry> files = new ArrayList<>();
       Set<String> names = new HashSet<>();
       long total = 0;
       while (next < lines.length) {
@@ -236,7 +237,7 @@ record SnapshotContents(
         if (total > Long.MAX_VALUE / 2) {
           throw damaged("the files up to line " + next + " are larger than any disk");
         }
-        files.add(new Part(fields[0], bytes, fields[2]));
+        files.add(new FileEntry(fields[0], bytes, fields[2]));
       }
       return files;
     }

@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import synod.storage.file.Identity;
 
-class SnapshotContentsTest {
-  private static final List<SnapshotContents.Part> PARTS =
+class SnapshotHeaderTest {
+  private static final List<SnapshotHeader.FileEntry> PARTS =
       IntStream.range(0, 32_000)
-          .mapToObj(i -> new SnapshotContents.Part("%06d.sst".formatted(i), 8 << 20, "00000000"))
+          .mapToObj(i -> new SnapshotHeader.FileEntry("%06d.sst".formatted(i), 8 << 20, "00000000"))
           .toList();
 
   /**
@@ -20,26 +20,26 @@ class SnapshotContentsTest {
    */
   @Test
   void allEncodedContentsCanBeDecodedAndOthersAreRefused() {
-    SnapshotContents large = contents(30_000);
-    assertThat(SnapshotContents.decode(large.encode())).isEqualTo(large);
-    assertThatThrownBy(contents(32_000)::snapshot)
+    SnapshotHeader large = header(30_000);
+    assertThat(SnapshotHeader.decode(large.encode())).isEqualTo(large);
+    assertThatThrownBy(header(32_000)::snapshot)
         .isInstanceOf(SnapshotException.class)
         .hasMessageContaining("too large for a snapshot")
         .hasMessageContaining("32000 files");
 
     for (int files = 31_760; files < 31_780; files++) {
-      SnapshotContents contents = contents(files);
+      SnapshotHeader header = header(files);
       byte[] written;
       try {
-        written = contents.encode();
+        written = header.encode();
       } catch (SnapshotException refused) {
         continue;
       }
-      assertThat(SnapshotContents.decode(written)).isEqualTo(contents);
+      assertThat(SnapshotHeader.decode(written)).isEqualTo(header);
     }
   }
 
-  private static SnapshotContents contents(int files) {
-    return new SnapshotContents("synod", "id", Identity.FORMAT, 1, 10, 9, PARTS.subList(0, files));
+  private static SnapshotHeader header(int files) {
+    return new SnapshotHeader("synod", "id", Identity.FORMAT, 1, 10, 9, PARTS.subList(0, files));
   }
 }
