@@ -49,7 +49,7 @@ final class StateRules {
     Member self = known.latest().node(known.name()).orElse(null);
     if (self == null) {
       Obstacle removed =
-          isReleased(known) ? Obstacle.Plain.REMOVED : Obstacle.Plain.REMOVED_BUT_NEEDED;
+          isDecommissioned(known) ? Obstacle.Plain.REMOVED : Obstacle.Plain.REMOVED_BUT_NEEDED;
       return new MemberState(Kind.REMOVED, mayVote, Optional.of(removed));
     } else if (known.local().damage().isPresent()) {
       return new MemberState(Kind.DAMAGED, mayVote, Optional.of(damage(known)));
@@ -70,7 +70,7 @@ final class StateRules {
    * The new members need the removed acceptors until they have a leader. A peer with a later epoch
    * may be about to show that the node has been added again.
    */
-  private static boolean isReleased(StepInputs known) {
+  private static boolean isDecommissioned(StepInputs known) {
     long epoch = known.latest().epoch();
     List<Peer> peers = known.ownPeers();
     return peers.stream().anyMatch(peer -> peer.progress().leader().epoch() >= epoch)

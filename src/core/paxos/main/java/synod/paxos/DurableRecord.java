@@ -42,7 +42,7 @@ public sealed interface DurableRecord {
    *     they are not {@link Trimmed}. Deleting them is safe if the acceptor may not vote in its
    *     node's current epoch, because later epochs decide only later slots.
    */
-  record Released(long below, boolean votesToo) implements DurableRecord {}
+  record ChosenTrimmed(long below, boolean votesToo) implements DurableRecord {}
 
   /** The highest round that this node's proposer has used. */
   record Round(long round) implements DurableRecord {}

@@ -8,14 +8,14 @@ import java.util.List;
  */
 public sealed interface Effect {
   /** An effect that can be deferred until a write is durable. See {@link Persist}. */
-  sealed interface Released extends Effect {}
+  sealed interface Deferrable extends Effect {}
 
   /**
    * Sends a message to a role on a local or remote node. The message may be lost, delayed,
    * duplicated or reordered. There is one kind for each role, which takes only that role's
    * protocol.
    */
-  sealed interface Send extends Released {
+  sealed interface Send extends Deferrable {
     String node();
 
     Role role();
@@ -60,7 +60,7 @@ public sealed interface Effect {
    * @param id increases by one with each write of a role; the caller reports it back to the role on
    *     completion
    */
-  record Persist(long id, List<DurableRecord> records, List<Released> release) implements Effect {
+  record Persist(long id, List<DurableRecord> records, List<Deferrable> release) implements Effect {
     public Persist {
       records = List.copyOf(records);
       release = List.copyOf(release);
@@ -107,5 +107,5 @@ public sealed interface Effect {
    * events. An event precedes the messages that it causes to other nodes, so that their logs show
    * no effect before its cause.
    */
-  record Publish(ProtocolEvent event) implements Released {}
+  record Publish(ProtocolEvent event) implements Deferrable {}
 }

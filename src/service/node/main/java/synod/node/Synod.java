@@ -57,7 +57,7 @@ public final class Synod implements AutoCloseable {
   }
 
   private void follow(Node started) {
-    started.whenReleased().thenAccept(released::complete);
+    started.whenDecommissioned().thenAccept(released::complete);
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     Executor ownThread =
         task -> {
@@ -206,7 +206,7 @@ public final class Synod implements AutoCloseable {
   }
 
   /** Completes when the replica has been removed from its cluster, and is no longer needed. */
-  public CompletionStage<Void> whenReleased() {
+  public CompletionStage<Void> whenDecommissioned() {
     return released;
   }
 

@@ -40,7 +40,7 @@ final class Descriptions {
     if (state.mayVote() && state.kind() != MemberState.Kind.VOTING) {
       text.append(", still votes");
     }
-    if (state.isReleased()) {
+    if (state.isDecommissioned()) {
       text.append(", may stop");
     }
     return text.toString();

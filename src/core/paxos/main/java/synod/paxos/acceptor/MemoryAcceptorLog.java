@@ -33,8 +33,8 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
         entries.put(accepted.entry().slot(), accepted.entry());
       } else if (record instanceof DurableRecord.Trimmed trimmed) {
         trimmedBelow = trimmed.below();
-      } else if (record instanceof DurableRecord.Released released && released.votesToo()) {
-        entries.headMap(released.below()).clear();
+      } else if (record instanceof DurableRecord.ChosenTrimmed trimmed && trimmed.votesToo()) {
+        entries.headMap(trimmed.below()).clear();
       } else if (record instanceof DurableRecord.Learned value) {
         learned.put(value.slot(), value.value());
       } else if (record instanceof DurableRecord.Round used) {

@@ -27,9 +27,8 @@ public record ChosenRange(long from, long upTo) {
       return with(chosen.from(), chosen.upTo());
     } else if (record instanceof DurableRecord.Learned learned) {
       return with(learned.slot(), learned.slot());
-    } else if (record instanceof DurableRecord.Released released) {
-      return new ChosenRange(
-          Math.max(from, released.below()), Math.max(upTo, released.below() - 1));
+    } else if (record instanceof DurableRecord.ChosenTrimmed trimmed) {
+      return new ChosenRange(Math.max(from, trimmed.below()), Math.max(upTo, trimmed.below() - 1));
     }
     return this;
   }

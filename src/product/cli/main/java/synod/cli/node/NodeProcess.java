@@ -103,7 +103,7 @@ final class NodeProcess {
       node.close(); // The request arrived during the start.
       return;
     }
-    node.whenReleased().thenRun(this::stopAfterRemoval);
+    node.whenDecommissioned().thenRun(this::stopAfterRemoval);
     if (node.awaitReady()) {
       // Printing blocks if the output hangs, and this thread must still notice the end of the node.
       runAsDaemon("when-ready", whenReady);

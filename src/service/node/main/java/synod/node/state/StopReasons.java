@@ -6,7 +6,7 @@ import synod.membership.MembershipEffect;
 
 /** The reasons for which a node must be stopped. Callbacks must not block. Thread-safe. */
 public final class StopReasons {
-  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final CompletableFuture<Void> decommissioned = new CompletableFuture<>();
   private final CompletableFuture<MembershipEffect.Discard> discarded = new CompletableFuture<>();
   private final CompletableFuture<String> failed = new CompletableFuture<>();
 
@@ -14,13 +14,13 @@ public final class StopReasons {
    * Completes when this node has been removed and the remaining members have a leader, so that they
    * no longer need this node.
    */
-  public CompletionStage<Void> whenReleased() {
-    return released;
+  public CompletionStage<Void> whenDecommissioned() {
+    return decommissioned;
   }
 
-  /** Completes {@link #whenReleased}. */
+  /** Completes {@link #whenDecommissioned}. */
   public void release() {
-    released.complete(null);
+    decommissioned.complete(null);
   }
 
   /** Completes when the node must move its data aside and start again. */

@@ -19,7 +19,7 @@ final class RecordCodec {
 
   private static final int CHOSEN = 6;
   private static final int LEARNED = 7;
-  private static final int RELEASED = 8;
+  private static final int CHOSEN_TRIMMED = 8;
 
   private RecordCodec() {}
 
@@ -45,8 +45,8 @@ final class RecordCodec {
         continue;
       } else if (record instanceof DurableRecord.Chosen chosen) {
         to.oneByte(CHOSEN).varint(chosen.from()).varint(chosen.upTo());
-      } else if (record instanceof DurableRecord.Released released) {
-        to.oneByte(RELEASED).varint(released.below()).oneByte(released.votesToo() ? 1 : 0);
+      } else if (record instanceof DurableRecord.ChosenTrimmed trimmed) {
+        to.oneByte(CHOSEN_TRIMMED).varint(trimmed.below()).oneByte(trimmed.votesToo() ? 1 : 0);
       } else if (record instanceof DurableRecord.Trimmed trimmed) {
         to.oneByte(TRIMMED).varint(trimmed.below());
       } else if (record instanceof DurableRecord.Round round) {
@@ -90,7 +90,7 @@ final class RecordCodec {
           new DurableRecord.Accepted(new Entry(from.varint(), ballot(from), from.bytes()));
       case CHOSEN -> new DurableRecord.Chosen(from.varint(), from.varint());
       case LEARNED -> new DurableRecord.Learned(from.varint(), from.bytes());
-      case RELEASED -> new DurableRecord.Released(from.varint(), from.oneByte() != 0);
+      case CHOSEN_TRIMMED -> new DurableRecord.ChosenTrimmed(from.varint(), from.oneByte() != 0);
       case TRIMMED -> new DurableRecord.Trimmed(from.varint());
       case ROUND -> new DurableRecord.Round(from.varint());
       default -> throw from.malformed("a record of unknown kind " + kind);

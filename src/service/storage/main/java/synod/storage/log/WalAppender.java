@@ -212,10 +212,10 @@ public final class WalAppender implements ChosenLog {
    */
   public synchronized void release(long below, boolean votesToo) {
     if (below > range.from()) {
-      DurableRecord released = new DurableRecord.Released(below, votesToo);
-      range = range.after(released);
+      DurableRecord trimmed = new DurableRecord.ChosenTrimmed(below, votesToo);
+      range = range.after(trimmed);
       dropBelow(below);
-      write(List.of(released), () -> {});
+      write(List.of(trimmed), () -> {});
     }
   }
 

@@ -80,7 +80,7 @@ record WalMetadata(
     records.add(new DurableRecord.Round(round));
     records.add(new DurableRecord.Trimmed(trimmedBelow));
     if (!chosen.equals(ChosenRange.NONE)) {
-      records.add(new DurableRecord.Released(chosen.from(), false));
+      records.add(new DurableRecord.ChosenTrimmed(chosen.from(), false));
       records.add(new DurableRecord.Chosen(chosen.from(), chosen.upTo()));
     }
     return records;

@@ -171,7 +171,8 @@ class RecycledFilesTest {
   }
 
   private void trim() {
-    log.write(List.of(new DurableRecord.Trimmed(slot), new DurableRecord.Released(slot, false)));
+    log.write(
+        List.of(new DurableRecord.Trimmed(slot), new DurableRecord.ChosenTrimmed(slot, false)));
   }
 
   private Entry entry(long at) {

@@ -73,7 +73,7 @@ public abstract class LocalRole {
 
   abstract void persisted(long id);
 
-  abstract void release(Effect.Released effect, Outcome to);
+  abstract void release(Effect.Deferrable effect, Outcome to);
 
   abstract List<Object> state();
 
@@ -119,7 +119,7 @@ public abstract class LocalRole {
 
   final void execute(List<Effect> decided) {
     for (Effect effect : mutant.effects(decided)) {
-      if (effect instanceof Effect.Released now) {
+      if (effect instanceof Effect.Deferrable now) {
         release(now, outcome);
       } else if (effect instanceof Effect.Persist write && !isCopy(write)) {
         writing.add(write);

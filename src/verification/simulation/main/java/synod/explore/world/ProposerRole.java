@@ -116,7 +116,7 @@ final class ProposerRole extends LocalRole {
   }
 
   @Override
-  void release(Effect.Released effect, Outcome to) {
+  void release(Effect.Deferrable effect, Outcome to) {
     if (effect instanceof Effect.Publish publish) {
       watch(publish.event());
     } else if (effect instanceof Effect.Send send) {

@@ -22,16 +22,16 @@ public final class VotersKeepTheirVotes implements Watcher {
   @Override
   public void written(Computer node, List<DurableRecord> records) {
     for (DurableRecord record : records) {
-      if (record instanceof DurableRecord.Released released && released.votesToo()) {
+      if (record instanceof DurableRecord.ChosenTrimmed trimmed && trimmed.votesToo()) {
         Members members = epochs.members(node.epoch());
-        if (released.below() > members.firstSlot()
+        if (trimmed.below() > members.firstSlot()
             && members.isVoterDisk(node.name(), node.disk().id())) {
           throw new SimulationFailure(
               "voters keep their votes",
               "%s has a vote in epoch %d, and deletes its entries below %d",
               node,
               members.epoch(),
-              released.below());
+              trimmed.below());
         }
       }
     }

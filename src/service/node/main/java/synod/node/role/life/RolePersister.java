@@ -42,8 +42,8 @@ public final class RolePersister {
    *
    * @return the messages and events that need not wait for a write
    */
-  public List<Effect.Released> write(List<Effect> effects) {
-    List<Effect.Released> atOnce = new ArrayList<>(effects.size());
+  public List<Effect.Deferrable> write(List<Effect> effects) {
+    List<Effect.Deferrable> atOnce = new ArrayList<>(effects.size());
     for (Effect effect : effects) {
       if (effect instanceof Effect.Persist recordsAndReplies) {
         write(recordsAndReplies);
@@ -51,7 +51,7 @@ public final class RolePersister {
         // The events of earlier writes are waiting, and observers must see them in their order.
         writing.add(new Effect.Persist(writing.getLast().id(), List.of(), List.of(event)));
       } else {
-        atOnce.add((Effect.Released) effect);
+        atOnce.add((Effect.Deferrable) effect);
       }
     }
     return atOnce;
@@ -83,8 +83,8 @@ public final class RolePersister {
   }
 
   /** Returns the replies and events that were waiting for a write, in their original order. */
-  public List<Effect.Released> release(Written written) {
-    List<Effect.Released> released = new ArrayList<>();
+  public List<Effect.Deferrable> release(Written written) {
+    List<Effect.Deferrable> released = new ArrayList<>();
     while (!writing.isEmpty() && writing.peek().id() <= written.id()) {
       released.addAll(writing.remove().release());
     }
