@@ -45,16 +45,16 @@ final class Bootstrap {
     if (state.kind() != MemberState.Kind.FORMING || Formation.initialQuorumsText(known).isEmpty()) {
       return result(Status.REFUSED, new BootstrapResult.Joining(state));
     }
-    List<Member> present = present(known);
-    Optional<Reason> obstacle = obstacle(known, present);
+    List<Member> reachable = reachable(known);
+    Optional<Reason> obstacle = obstacle(known, reachable);
     if (obstacle.isPresent()) {
       return result(Status.REFUSED, obstacle.get());
     }
-    String founder = Members.founder(present).name();
+    String founder = Members.founder(reachable).name();
     if (!founder.equals(known.name())) {
       return result(Status.NOT_FOUNDER, new BootstrapResult.OtherFounder(founder));
     }
-    present.forEach(node -> disks.put(node.name(), Formation.diskOf(known, node)));
+    reachable.forEach(node -> disks.put(node.name(), Formation.diskOf(known, node)));
     return Optional.empty();
   }
 
@@ -72,19 +72,19 @@ final class Bootstrap {
 
   /** Returns what the command would need at a node that waits; empty if the command cannot help. */
   static Optional<Obstacle.BootstrapQuorum> quorum(StepInputs known) {
-    List<Member> present = present(known);
+    List<Member> reachable = reachable(known);
     if (known.settings().self().clientPort() == 0
         || !known.nodeRecord().origin().isEmpty()
         || needed(known) == Formation.acceptors(known).size()) {
       return Optional.empty();
     }
-    boolean isPresent = present.size() >= needed(known);
-    return isPresent && obstacle(known, present).isPresent()
+    boolean isReachable = reachable.size() >= needed(known);
+    return isReachable && obstacle(known, reachable).isPresent()
         ? Optional.empty()
-        : Optional.of(new Obstacle.BootstrapQuorum(needed(known), isPresent));
+        : Optional.of(new Obstacle.BootstrapQuorum(needed(known), isReachable));
   }
 
-  private static List<Member> present(StepInputs known) {
+  private static List<Member> reachable(StepInputs known) {
     return Formation.acceptors(known).stream()
         .filter(
             node ->
@@ -100,9 +100,9 @@ final class Bootstrap {
   }
 
   /** Returns why the present acceptors cannot form a cluster; empty if they can. */
-  private static Optional<Reason> obstacle(StepInputs known, List<Member> present) {
-    List<String> names = present.stream().map(Member::name).toList();
-    for (Member node : present) {
+  private static Optional<Reason> obstacle(StepInputs known, List<Member> reachable) {
+    List<String> names = reachable.stream().map(Member::name).toList();
+    for (Member node : reachable) {
       String origin = known.nodeRecord().origin();
       Members agreed = known.nodeRecord().members();
       if (!node.name().equals(known.name())) {
@@ -122,11 +122,11 @@ final class Bootstrap {
         return Optional.of(new BootstrapResult.MayHaveFormed(node.name(), agreed.founder().name()));
       }
     }
-    if (present.size() < needed(known)) {
+    if (reachable.size() < needed(known)) {
       return Optional.of(new BootstrapResult.TooFew(names, needed(known)));
     }
 
-    return present.stream().anyMatch(node -> node.has(Role.PROPOSER))
+    return reachable.stream().anyMatch(node -> node.has(Role.PROPOSER))
         ? Optional.empty()
         : Optional.of(new BootstrapResult.NoProposer(names));
   }

@@ -29,7 +29,7 @@ public record BootstrapResult(Status status, Reason reason) {
   }
 
   /** The cluster has formed, and tolerates this many failures until the absent acceptors vote. */
-  public record Formed(List<String> present, List<String> absent, int tolerated)
+  public record Formed(List<String> reachable, List<String> absent, int tolerated)
       implements Reason {}
 
   /** The named voter must receive the command. */
@@ -48,8 +48,8 @@ public record BootstrapResult(Status status, Reason reason) {
   public record MayHaveFormed(String name, String founder) implements Reason {}
 
   /** Fewer acceptors answer than a new cluster needs. */
-  public record TooFew(List<String> present, int needed) implements Reason {}
+  public record TooFew(List<String> reachable, int needed) implements Reason {}
 
   /** None of the acceptors that answer could lead. */
-  public record NoProposer(List<String> present) implements Reason {}
+  public record NoProposer(List<String> reachable) implements Reason {}
 }

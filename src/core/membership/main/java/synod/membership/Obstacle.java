@@ -41,7 +41,7 @@ public sealed interface Obstacle {
       implements Forming {}
 
   /** The number of acceptors that a {@link Bootstrap} needs, and whether so many answer. */
-  record BootstrapQuorum(int size, boolean isPresent) {}
+  record BootstrapQuorum(int size, boolean isReachable) {}
 
   /** A node with another name answers at the address of a listed acceptor. */
   record FounderHasOtherName(Member listed, String found) implements Forming {}

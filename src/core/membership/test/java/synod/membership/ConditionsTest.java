@@ -154,8 +154,8 @@ class ConditionsTest {
 
   /** Returns why a change is refused; empty if it is submitted. */
   private Optional<ChangeResult.Reason> objection(
-      Members present, ChangeRequest request, PeerReport... reports) {
-    start(present, present.nodes(), 4);
+      Members current, ChangeRequest request, PeerReport... reports) {
+    start(current, current.nodes(), 4);
     Stream.of(reports).forEach(this::receive);
     List<MembershipEffect> effects = new ArrayList<>(core.change(1, request, local, now));
     effects.addAll(core.tick(local, now));

@@ -144,11 +144,11 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   @Override
   public Result put(Command.Put put) {
-    KeyVersion present = keys.get(put.key());
-    if (!holds(put.condition(), present)) {
-      return conditionFailed(present);
+    KeyVersion current = keys.get(put.key());
+    if (!holds(put.condition(), current)) {
+      return conditionFailed(current);
     }
-    Optional<Result> refusal = leaseRefusal(present == null ? 0 : present.lease(), put.lease());
+    Optional<Result> refusal = leaseRefusal(current == null ? 0 : current.lease(), put.lease());
     if (refusal.isPresent()) {
       return refusal.get();
     }
@@ -159,28 +159,28 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   @Override
   public Result delete(Command.Delete delete) {
-    KeyVersion present = keys.get(delete.key());
-    if (!holds(delete.condition(), present)) {
-      return conditionFailed(present);
+    KeyVersion current = keys.get(delete.key());
+    if (!holds(delete.condition(), current)) {
+      return conditionFailed(current);
     }
-    if (present == null) {
+    if (current == null) {
       return new Result.NotFound();
     }
-    keys.delete(present);
+    keys.delete(current);
     keys.endRevision();
     return new Result.Applied(keys.revision(), 0, null);
   }
 
-  private static boolean holds(Command.Condition condition, @Nullable KeyVersion present) {
+  private static boolean holds(Command.Condition condition, @Nullable KeyVersion current) {
     if (condition instanceof Command.Condition.ModRevision expected) {
-      return expected.revision() == (present == null ? 0 : present.modRevision());
+      return expected.revision() == (current == null ? 0 : current.modRevision());
     }
     return condition instanceof Command.Condition.None
-        || (condition instanceof Command.Condition.Absent) == (present == null);
+        || (condition instanceof Command.Condition.Absent) == (current == null);
   }
 
-  private static Result conditionFailed(@Nullable KeyVersion present) {
-    return new Result.ConditionFailed(present == null ? 0 : present.modRevision());
+  private static Result conditionFailed(@Nullable KeyVersion current) {
+    return new Result.ConditionFailed(current == null ? 0 : current.modRevision());
   }
 
   @Override

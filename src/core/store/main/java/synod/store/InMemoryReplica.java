@@ -123,7 +123,7 @@ public final class InMemoryReplica {
   }
 
   public List<KeyValue> keys() {
-    Query.Range all = new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT);
+    Query.Range all = new Query.Range(Selection.all(KeyRange.ALL), Query.Range.LATEST);
     return ((Query.RangeAnswer) read(all)).entries();
   }
 

@@ -26,7 +26,7 @@ import synod.store.mvcc.RangeScan;
  */
 class ReadViewsTest {
   private static final Query.Range ALL =
-      new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT);
+      new Query.Range(Selection.all(KeyRange.ALL), Query.Range.LATEST);
 
   private static final Command DELETE_ALL =
       transaction(List.of(new Transaction.Delete(KeyRange.ALL, true)));

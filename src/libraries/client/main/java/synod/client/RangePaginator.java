@@ -56,7 +56,7 @@ final class RangePaginator {
   private CompletionStage<RangePaginator> take(Query.Answer answer) {
     if (answer instanceof Query.Unreadable unreadable) {
       throw unreadable(
-          query.revision() == Query.Range.PRESENT ? readAt : query.revision(), unreadable);
+          query.revision() == Query.Range.LATEST ? readAt : query.revision(), unreadable);
     }
     Query.RangeAnswer part = (Query.RangeAnswer) answer;
     entries.addAll(part.entries());

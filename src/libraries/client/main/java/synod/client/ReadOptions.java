@@ -15,7 +15,7 @@ import synod.model.request.Operation;
  */
 public final class ReadOptions {
   /** Sees every write that was acknowledged to any client before the read began. */
-  public static final ReadOptions LINEARIZABLE = new ReadOptions(false, 0, Range.PRESENT, null);
+  public static final ReadOptions LINEARIZABLE = new ReadOptions(false, 0, Range.LATEST, null);
 
   /**
    * Reads the state of one replica without contacting other nodes, so the result may be outdated.
@@ -45,7 +45,7 @@ public final class ReadOptions {
       throw new IllegalArgumentException(
           "minRevision is " + minRevision + "; it must be at least 0");
     }
-    return new ReadOptions(true, minRevision, Range.PRESENT, null);
+    return new ReadOptions(true, minRevision, Range.LATEST, null);
   }
 
   /**
@@ -62,7 +62,7 @@ public final class ReadOptions {
   }
 
   boolean isOfPast() {
-    return revision != Range.PRESENT;
+    return revision != Range.LATEST;
   }
 
   Operation operation(Query query) {

@@ -113,13 +113,13 @@ public final class SynodExtension
   }
 
   private SynodCluster running() {
-    SynodCluster present = cluster;
-    if (present == null) {
+    SynodCluster current = cluster;
+    if (current == null) {
       throw new IllegalStateException(
           "the cluster runs during tests only: annotate the SynodExtension's field with"
               + " @RegisterExtension");
     }
-    return present;
+    return current;
   }
 
   @Override

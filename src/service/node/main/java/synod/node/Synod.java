@@ -183,15 +183,15 @@ public final class Synod implements AutoCloseable {
     Node awaited;
     boolean hasChanged;
     do {
-      Node present = node;
-      awaited = present;
+      Node current = node;
+      awaited = current;
       hasChanged =
-          present
+          current
               .api()
               .monitor()
               .waiters()
               .await(
-                  () -> hasEnded() || node != present || isReady(),
+                  () -> hasEnded() || node != current || isReady(),
                   timeout.minusNanos(System.nanoTime() - start));
     } while (hasChanged && node != awaited);
     return hasChanged && !hasEnded();

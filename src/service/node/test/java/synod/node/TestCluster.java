@@ -251,10 +251,10 @@ public final class TestCluster implements AutoCloseable {
    * Starts a new node whose configuration lists the given members, plus the new node as an
    * acceptor.
    */
-  Node join(Member newcomer, Members present) {
+  Node join(Member newcomer, Members current) {
     List<Map<String, Object>> nodes = new ArrayList<>();
     Stream.concat(
-            present.nodes().stream().filter(node -> !node.name().equals(newcomer.name())),
+            current.nodes().stream().filter(node -> !node.name().equals(newcomer.name())),
             Stream.of(newcomer))
         .forEach(
             node ->
@@ -269,10 +269,10 @@ public final class TestCluster implements AutoCloseable {
         Map.of(
             "synod.cluster.nodes", nodes,
             "synod.cluster.acceptors",
-                Stream.concat(present.quorums().acceptors().stream(), Stream.of(newcomer.name()))
+                Stream.concat(current.quorums().acceptors().stream(), Stream.of(newcomer.name()))
                     .distinct()
                     .toList(),
-            "synod.cluster.seed-nodes", List.of(present.nodes().get(0).name()));
+            "synod.cluster.seed-nodes", List.of(current.nodes().get(0).name()));
     configs.put(newcomer.name(), ConfigFactory.parseMap(cluster).withFallback(config));
     return start(newcomer.name());
   }

@@ -55,21 +55,21 @@ public final class Origins {
   }
 
   private Known known() {
-    Members present = members.get();
-    if (known.members != present) {
-      known = of(present);
+    Members current = members.get();
+    if (known.members != current) {
+      known = of(current);
     }
     return known;
   }
 
-  private Known of(Members present) {
+  private Known of(Members current) {
     Set<String> all = new LinkedHashSet<>();
     Set<String> names = new HashSet<>();
     String scheme = config.security().clientTls().isPresent() ? "https" : "http";
     config.security().hostNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
     names.add(config.self().host().toLowerCase(Locale.ROOT));
     names.add(config.listening().host().toLowerCase(Locale.ROOT));
-    for (Member node : present.nodes()) {
+    for (Member node : current.nodes()) {
       names.add(node.host().toLowerCase(Locale.ROOT));
       for (int port : List.of(node.clientPort(), node.etcdPort().number())) {
         all.add(origin(scheme, node.host(), port));
@@ -79,7 +79,7 @@ public final class Origins {
         }
       }
     }
-    return new Known(present, all, names);
+    return new Known(current, all, names);
   }
 
   private static String origin(String scheme, String host, int port) {

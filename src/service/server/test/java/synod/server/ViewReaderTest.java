@@ -323,7 +323,7 @@ class ViewReaderTest {
                 none,
                 none,
                 Selection.Content.ALL),
-            Query.Range.PRESENT);
+            Query.Range.LATEST);
     AtomicInteger steps = new AtomicInteger();
     Function<ReadView, Slices<String>> open =
         view -> {

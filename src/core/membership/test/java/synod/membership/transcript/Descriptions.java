@@ -95,8 +95,8 @@ final class Descriptions {
   }
 
   /** Describes how an epoch differs from the previous epoch. */
-  static String change(Members present, Members next) {
-    List<String> before = facts(present);
+  static String change(Members current, Members next) {
+    List<String> before = facts(current);
     List<String> changed = facts(next).stream().filter(fact -> !before.contains(fact)).toList();
     return changed.isEmpty() ? "no difference" : String.join("; ", changed);
   }

@@ -347,11 +347,11 @@ final class Node {
   }
 
   private void submit(MembershipEffect.Submit submit) {
-    Members present = view().members();
+    Members current = view().members();
     byte[] entry = EntryCodec.encode(0, List.of(submit.message().commands()));
-    Command.ChangeMembers change = EntryCodec.change(entry, present.epoch());
-    Members next = Members.of(new Epoch(present.epoch() + 1, 0, change.members()));
-    say("submits epoch " + next.epoch() + ": " + Descriptions.change(present, next));
+    Command.ChangeMembers change = EntryCodec.change(entry, current.epoch());
+    Members next = Members.of(new Epoch(current.epoch() + 1, 0, change.members()));
+    say("submits epoch " + next.epoch() + ": " + Descriptions.change(current, next));
     cluster.paxos.submit(this, submit.leader(), change);
   }
 }

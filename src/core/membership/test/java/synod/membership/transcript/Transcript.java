@@ -142,12 +142,12 @@ final class Transcript {
   }
 
   private static void change(Node node, CommandLine command) {
-    Members present = node.view().members();
+    Members current = node.view().members();
     List<Integer> quorums = command.option("quorums").map(CommandLine::sizes).orElse(List.of(0, 0));
     node.change(
         new ChangeRequest(
-            command.option("from").map(Long::valueOf).orElseGet(() -> present.epoch()),
-            command.option("to").map(NodeSettings::members).orElseGet(() -> present.nodes()),
+            command.option("from").map(Long::valueOf).orElseGet(() -> current.epoch()),
+            command.option("to").map(NodeSettings::members).orElseGet(() -> current.nodes()),
             quorums.get(0),
             quorums.get(1),
             command

@@ -166,7 +166,7 @@ public final class KvLimits {
     }
     if (query instanceof Query.Range range) {
       return checkSelection(range.selection())
-          .or(() -> outside("the revision", range.revision(), Query.Range.PRESENT, Long.MAX_VALUE))
+          .or(() -> outside("the revision", range.revision(), Query.Range.LATEST, Long.MAX_VALUE))
           .or(() -> outside("the number of changes", range.changes(), 0, Query.Range.ALL_CHANGES));
     }
     if (query instanceof Query.ListSessions list) {

@@ -23,12 +23,12 @@ public sealed interface Query {
    * Reads a range of keys at a revision, with etcd's options. Each answer is limited in size and in
    * the number of keys scanned; continue from {@link RangeAnswer#next}.
    *
-   * @param revision the revision to read, or {@link #PRESENT}
+   * @param revision the revision to read, or {@link #LATEST}
    * @param changes {@link #ALL_CHANGES}, or how many of that revision's changes are visible, to
    *     reproduce what a step in a transaction saw
    */
   record Range(Selection selection, long revision, int changes) implements Query {
-    public static final long PRESENT = -1;
+    public static final long LATEST = -1;
     public static final int ALL_CHANGES = Integer.MAX_VALUE;
 
     public Range {

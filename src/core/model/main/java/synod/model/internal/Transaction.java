@@ -93,11 +93,11 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
    *
    * @param value the new value; must be empty if {@code keepsValue} is true
    * @param keepsValue whether the key keeps its current value
-   * @param lease 0 for none, or {@link #PRESENT_LEASE} to keep the current lease
+   * @param lease 0 for none, or {@link #KEEP_LEASE} to keep the current lease
    */
   public record Put(byte[] key, byte[] value, boolean keepsValue, long lease, boolean wantPrevious)
       implements Step {
-    public static final long PRESENT_LEASE = -1;
+    public static final long KEEP_LEASE = -1;
 
     public Put {
       Objects.requireNonNull(key, "key");
@@ -113,7 +113,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     }
 
     public boolean keepsLease() {
-      return lease == PRESENT_LEASE;
+      return lease == KEEP_LEASE;
     }
 
     @Override

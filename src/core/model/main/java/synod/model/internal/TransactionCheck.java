@@ -62,7 +62,7 @@ final class TransactionCheck {
           .or(
               () ->
                   KvLimits.outside(
-                      "the lease", put.lease(), Transaction.Put.PRESENT_LEASE, Long.MAX_VALUE));
+                      "the lease", put.lease(), Transaction.Put.KEEP_LEASE, Long.MAX_VALUE));
     }
     if (step instanceof Transaction.Delete delete) {
       return KvLimits.checkKey(delete.range().key());

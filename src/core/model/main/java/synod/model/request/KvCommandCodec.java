@@ -225,7 +225,7 @@ public final class KvCommandCodec {
       to.oneByte(STEP_PUT).bytes(put.key());
       to.optional(put.keepsValue() ? null : put.value(), ByteWriter::bytes);
       // Subtract an offset, so that both "no lease" and "keep the lease" are encoded in one byte.
-      to.varint(put.lease() - Transaction.Put.PRESENT_LEASE).bool(put.wantPrevious());
+      to.varint(put.lease() - Transaction.Put.KEEP_LEASE).bool(put.wantPrevious());
     } else if (step instanceof Transaction.Delete delete) {
       FieldCodec.writeRange(to.oneByte(STEP_DELETE), delete.range());
       to.bool(delete.wantPrevious());
@@ -245,7 +245,7 @@ public final class KvCommandCodec {
       case STEP_PUT -> {
         byte[] key = from.bytes();
         byte[] value = from.optional(ByteReader::payload);
-        long lease = from.varint() + Transaction.Put.PRESENT_LEASE;
+        long lease = from.varint() + Transaction.Put.KEEP_LEASE;
         yield new Transaction.Put(
             key, value == null ? NO_VALUE : value, value == null, lease, from.bool());
       }

@@ -143,7 +143,7 @@ public final class KeySpace {
   }
 
   private HistoryPosition moment(Query.Range query) {
-    long at = query.revision() == Query.Range.PRESENT ? revision : query.revision();
+    long at = query.revision() == Query.Range.LATEST ? revision : query.revision();
     return new HistoryPosition(at, query.changes());
   }
 

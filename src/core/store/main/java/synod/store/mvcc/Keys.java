@@ -153,8 +153,8 @@ public final class Keys {
   }
 
   /** Deletes a key, given its current version, as part of the next revision. */
-  public void delete(KeyVersion present) {
-    index = index.put(recordDeletion(present));
+  public void delete(KeyVersion current) {
+    index = index.put(recordDeletion(current));
   }
 
   /**
@@ -168,13 +168,13 @@ public final class Keys {
   }
 
   /** Stores a key's deletion, and returns the tombstone, which the caller puts into the index. */
-  private KeyVersion recordDeletion(KeyVersion present) {
+  private KeyVersion recordDeletion(KeyVersion current) {
     long next = revision + 1;
-    leases.move(present.key(), present.lease(), 0);
-    byte[] earlier = RevisionSkipList.next(present, next, history.compactedThrough());
+    leases.move(current.key(), current.lease(), 0);
+    byte[] earlier = RevisionSkipList.next(current, next, history.compactedThrough());
     KeyVersion tombstone =
-        KeyVersion.tombstone(present.key(), present.createRevision(), next, changes, earlier);
-    record(present, tombstone);
+        KeyVersion.tombstone(current.key(), current.createRevision(), next, changes, earlier);
+    record(current, tombstone);
     return tombstone;
   }
 

@@ -53,7 +53,7 @@ public final class RangePage {
     this.keys = keys;
     this.query = query;
     Selection selection = query.selection();
-    revision = query.revision() == Query.Range.PRESENT ? keys.revision() : query.revision();
+    revision = query.revision() == Query.Range.LATEST ? keys.revision() : query.revision();
     hasValues =
         selection.content() == Selection.Content.ALL || selection.sortTarget() == SortTarget.VALUE;
     if (revision <= keys.revision() && isReadable(revision - earlier())) {

@@ -33,19 +33,19 @@ final class RevisionSkipList {
   /**
    * Encodes the skip list of a key's next version.
    *
-   * @param present the key's latest version; null if there is none
+   * @param current the key's latest version; null if there is none
    * @param revision the revision of the next version
    * @param compactedThrough the compacted revision; changes up to this revision are not linked
    */
-  static byte[] next(@Nullable KeyVersion present, long revision, long compactedThrough) {
-    if (present == null) {
+  static byte[] next(@Nullable KeyVersion current, long revision, long compactedThrough) {
+    if (current == null) {
       return FIRST;
     }
-    ByteReader from = new ByteReader(present.earlier());
+    ByteReader from = new ByteReader(current.earlier());
     long number = from.varint();
-    ByteWriter to = new ByteWriter(present.earlier().length + 16).varint(number + 1);
-    long linked = present.modRevision();
-    int position = present.position();
+    ByteWriter to = new ByteWriter(current.earlier().length + 16).varint(number + 1);
+    long linked = current.modRevision();
+    int position = current.position();
     long written = revision;
     for (int power = 1; linked > compactedThrough; power++) {
       if (power > Long.numberOfTrailingZeros(number)) {

@@ -46,11 +46,11 @@ public final class RunningTransaction {
     if (!put.keepsValue() && put.lease() == 0) {
       return Optional.empty();
     }
-    KeyVersion present = keys.get(put.key());
-    if (present == null && (put.keepsValue() || put.keepsLease())) {
+    KeyVersion current = keys.get(put.key());
+    if (current == null && (put.keepsValue() || put.keepsLease())) {
       return Optional.of(new Result.NotFound());
     }
-    return leaseCheck.refusal(present == null ? 0 : present.lease(), lease(put));
+    return leaseCheck.refusal(current == null ? 0 : current.lease(), lease(put));
   }
 
   private long lease(Transaction.Put put) {

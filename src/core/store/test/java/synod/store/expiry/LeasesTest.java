@@ -150,7 +150,7 @@ class LeasesTest {
     put(7, "moved", "freed", "kept", "freed in a transaction", "deleted");
     put(8, "moved");
     client.put("freed", "2");
-    put(Put.PRESENT_LEASE, "kept");
+    put(Put.KEEP_LEASE, "kept");
     put(0, "freed in a transaction");
     client.delete("deleted");
     client.put("deleted", "again");
@@ -186,7 +186,7 @@ class LeasesTest {
     client.put("a", "1");
     grant(7, TTL);
     assertThat(transact(put("b", 7), put("a", 9))).isEqualTo(NOT_FOUND);
-    assertThat(transact(put("b", 7), put("c", Put.PRESENT_LEASE))).isEqualTo(new Result.NotFound());
+    assertThat(transact(put("b", 7), put("c", Put.KEEP_LEASE))).isEqualTo(new Result.NotFound());
     assertThat(client.apply(new Command.RevokeLease(9))).isEqualTo(NOT_FOUND);
     assertThat(replica.keys()).hasSize(1);
     assertThat(keysOf(7)).isEmpty();

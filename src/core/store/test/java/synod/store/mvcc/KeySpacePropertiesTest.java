@@ -83,7 +83,7 @@ class KeySpacePropertiesTest {
       Selection all =
           new Selection(
               KeyRange.ALL, 0, ORDERS[i / 2], i % 2 == 0, none, none, Selection.Content.ALL);
-      check(first, new Query.Range(all, Query.Range.PRESENT));
+      check(first, new Query.Range(all, Query.Range.LATEST));
     }
     List<KeySpace> views = new ArrayList<>(List.of(first));
     for (int i = 0; i < revisions; i++) {
@@ -244,7 +244,7 @@ class KeySpacePropertiesTest {
   }
 
   private List<KeyValue> inRange(Query.Range query, long present) {
-    long revision = query.revision() == Query.Range.PRESENT ? present : query.revision();
+    long revision = query.revision() == Query.Range.LATEST ? present : query.revision();
     List<KeyValue> all = new ArrayList<>();
     for (List<Version> versions : model.values()) {
       KeyValue found = null;

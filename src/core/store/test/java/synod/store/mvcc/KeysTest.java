@@ -316,7 +316,7 @@ class KeysTest {
 
   private static Query page(byte[] prefix, byte[] after, int limit) {
     return Query.Range.page(
-        KeyRange.withPrefix(prefix), after, limit, Content.ALL, Query.Range.PRESENT);
+        KeyRange.withPrefix(prefix), after, limit, Content.ALL, Query.Range.LATEST);
   }
 
   private String list(String prefix, String after, int limit) {

@@ -123,7 +123,7 @@ class PacedReadsTest {
   }
 
   private RangeScan scan(Selection selection) {
-    return view.keys().range(new Query.Range(selection, Query.Range.PRESENT));
+    return view.keys().range(new Query.Range(selection, Query.Range.LATEST));
   }
 
   private static Selection select(int limit, SortTarget target, Bounds modified) {

@@ -74,7 +74,7 @@ class RangesTest {
     for (String key : List.of("a", "b", "c")) {
       client.put(key, half);
     }
-    Query.RangeAnswer first = read(ALL, Query.Range.PRESENT);
+    Query.RangeAnswer first = read(ALL, Query.Range.LATEST);
     client.delete("a");
     client.put("b", "");
     client.put("c", "");
@@ -99,7 +99,7 @@ class RangesTest {
         new Selection(
             ALL, 1, SortTarget.CREATE_REVISION, false, Bounds.NONE, Bounds.NONE, Content.ALL);
     Query.RangeAnswer answer =
-        (Query.RangeAnswer) replica.machine.read(new Query.Range(oldest, Query.Range.PRESENT));
+        (Query.RangeAnswer) replica.machine.read(new Query.Range(oldest, Query.Range.LATEST));
     assertThat(answer.entries()).extracting(KeyValue::key).containsExactly(bytes("d"));
     assertThat(answer.more()).isTrue();
     assertThat(answer.count()).isEqualTo(4);
@@ -112,7 +112,7 @@ class RangesTest {
     Selection number =
         new Selection(ALL, 0, SortTarget.KEY, false, Bounds.NONE, Bounds.NONE, Content.COUNT);
     Query.RangeAnswer part =
-        (Query.RangeAnswer) replica.machine.read(new Query.Range(number, Query.Range.PRESENT));
+        (Query.RangeAnswer) replica.machine.read(new Query.Range(number, Query.Range.LATEST));
     assertThat(part.count()).isEqualTo(50_000);
     assertThat(part.next()).isNull();
   }

@@ -12,11 +12,11 @@ import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
+import synod.cli.remote.CurrentMembers;
+import synod.cli.remote.CurrentMembers.Target;
 import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
-import synod.cli.remote.PresentMembers;
-import synod.cli.remote.PresentMembers.Target;
 import synod.concurrent.Poll;
 import synod.http.admin.ChaosOrder.Schedule;
 import synod.http.admin.LocalChaos;
@@ -54,7 +54,7 @@ public final class ChaosCommand {
     }
 
     final HttpAddress member(String name) {
-      List<Target> nodes = PresentMembers.targets(access(), timeout());
+      List<Target> nodes = CurrentMembers.targets(access(), timeout());
       for (Target node : nodes) {
         if (node.address().name().equals(name) && node.problem().isPresent()) {
           throw new CommandFailedException(name + ": " + node.problem().get());
@@ -184,7 +184,7 @@ public final class ChaosCommand {
 
     /** A replaced leader may not know of its successor yet, so the highest round decides. */
     private Optional<HttpAddress> findLeader() {
-      return PresentMembers.statuses(access(), timeout()).stream()
+      return CurrentMembers.statuses(access(), timeout()).stream()
           .filter(answer -> answer.body().filter(StatusJson::leading).isPresent())
           .max(
               Comparator.comparingLong(

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
+import synod.cli.remote.CurrentMembers;
+import synod.cli.remote.CurrentMembers.Target;
 import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
-import synod.cli.remote.PresentMembers;
-import synod.cli.remote.PresentMembers.Target;
 import synod.cli.remote.StoreCommand;
 
 /** Base class of the commands that send the same request to several nodes. */
@@ -22,7 +22,7 @@ abstract class EveryNodeCommand extends StoreCommand {
    */
   final <T extends Record> List<NodeAnswer<T>> askAll(
       String method, String target, @Nullable JsonNode body, Class<T> type) {
-    List<Target> nodes = PresentMembers.targets(access(), timeout());
+    List<Target> nodes = CurrentMembers.targets(access(), timeout());
     List<HttpAddress> usable =
         nodes.stream().filter(node -> node.problem().isEmpty()).map(Target::address).toList();
     List<NodeAnswer<T>> answers =

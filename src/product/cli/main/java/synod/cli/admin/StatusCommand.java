@@ -17,8 +17,8 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;
 import synod.cli.io.Table;
+import synod.cli.remote.CurrentMembers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
-import synod.cli.remote.PresentMembers;
 import synod.cli.remote.StoreCommand;
 import synod.http.live.StatusJson;
 import synod.http.live.StatusJson.NodeJson;
@@ -43,7 +43,7 @@ public final class StatusCommand extends StoreCommand {
 
   @Override
   public int run() {
-    List<NodeAnswer<StatusJson>> answers = PresentMembers.statuses(access(), timeout());
+    List<NodeAnswer<StatusJson>> answers = CurrentMembers.statuses(access(), timeout());
     print(json(answers), table(answers));
     if (!wantsJson()) {
       explanations(answers).stream().map(ProgramName.CURRENT::adapt).forEach(streams()::line);

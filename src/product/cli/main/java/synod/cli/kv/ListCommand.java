@@ -107,7 +107,7 @@ public final class ListCommand extends StoreCommand {
       throw new UsageException("--revision: at least 0, not " + revision);
     }
     Content content = count ? Content.COUNT : keysOnly ? Content.KEYS : Content.ALL;
-    long at = revision == null ? Query.Range.PRESENT : revision;
+    long at = revision == null ? Query.Range.LATEST : revision;
     return Query.Range.page(range(), Text.unescaped("--after", after), limit, content, at);
   }
 

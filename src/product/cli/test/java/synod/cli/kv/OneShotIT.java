@@ -512,11 +512,7 @@ class OneShotIT {
         .usingRecursiveComparison()
         .isEqualTo(
             Query.Range.page(
-                KeyRange.withPrefix(utf8("p q")),
-                utf8("x/y"),
-                2,
-                Content.ALL,
-                Query.Range.PRESENT));
+                KeyRange.withPrefix(utf8("p q")), utf8("x/y"), 2, Content.ALL, Query.Range.LATEST));
   }
 
   @Test
@@ -532,7 +528,7 @@ class OneShotIT {
         .map(operation -> ((Operation.Read) operation).query())
         .containsExactly(
             Query.Range.page(KeyRange.withPrefix(utf8("p")), utf8(""), 100, Content.COUNT, 8),
-            Query.Range.page(range, utf8(""), 100, Content.KEYS, Query.Range.PRESENT));
+            Query.Range.page(range, utf8(""), 100, Content.KEYS, Query.Range.LATEST));
   }
 
   @Test

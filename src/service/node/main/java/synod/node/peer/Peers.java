@@ -82,11 +82,11 @@ public final class Peers {
       roles.get(role).send(new RoleMessage.FromHere(message));
       return;
     }
-    NetworkFaults present = faults;
-    if (present == null) {
+    NetworkFaults current = faults;
+    if (current == null) {
       transmit(to, role, message);
     } else {
-      present.carry(to, () -> transmit(to, role, message));
+      current.carry(to, () -> transmit(to, role, message));
     }
   }
 

@@ -163,9 +163,9 @@ final class Admission {
   /** The length of the longest key that a command may create; 0 if it creates none. */
   private long longestNewKey(Command command) {
     try (ReadView view = inputs.views().pin()) {
-      KeySpace present = view == null ? null : view.keys();
+      KeySpace current = view == null ? null : view.keys();
       return measurePuts(
-          command, key -> present == null || present.get(key) == null ? key.length : 0, Math::max);
+          command, key -> current == null || current.get(key) == null ? key.length : 0, Math::max);
     }
   }
 

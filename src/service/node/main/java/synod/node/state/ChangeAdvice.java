@@ -77,9 +77,9 @@ public final class ChangeAdvice {
           "a new cluster needs %s acceptors, but %s reaches only %s. Start more of them",
           few.needed(),
           node,
-          few.present());
+          few.reachable());
     } else if (reason instanceof BootstrapResult.NoProposer none) {
-      return "none of " + none.present() + " has a proposer. Start a voter that has one";
+      return "none of " + none.reachable() + " has a proposer. Start a voter that has one";
     }
     return switch ((BootstrapResult.Plain) reason) {
       case HAS_A_CLUSTER ->
@@ -122,7 +122,7 @@ public final class ChangeAdvice {
     return String.format(
         Locale.ROOT,
         "The cluster has formed from %s. It tolerates %s%s.",
-        String.join(", ", cluster.present()),
+        String.join(", ", cluster.reachable()),
         failures,
         until);
   }

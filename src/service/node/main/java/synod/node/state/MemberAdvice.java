@@ -95,7 +95,7 @@ public final class MemberAdvice {
   }
 
   private static String bootstrap(Obstacle.BootstrapQuorum quorum) {
-    return (quorum.isPresent()
+    return (quorum.isReachable()
             ? ". Or, "
             : ". Once " + quorum.size() + " acceptors are up, and only ")
         + "if this cluster has never run, \"synod bootstrap\" forms it without the rest. If it has run before, that would start a second, empty cluster";

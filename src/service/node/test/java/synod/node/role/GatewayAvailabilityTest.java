@@ -102,7 +102,7 @@ class GatewayAvailabilityTest {
   /** Reads a range, which stays in flight until a reader thread has run it. */
   private CompletableFuture<Outcome> read() {
     Query all =
-        Query.Range.page(KeyRange.ALL, new byte[0], 0, Selection.Content.ALL, Query.Range.PRESENT);
+        Query.Range.page(KeyRange.ALL, new byte[0], 0, Selection.Content.ALL, Query.Range.LATEST);
     Operation read = new Operation.StaleRead(all, 0);
     CompletableFuture<Outcome> outcome =
         requests.submitAsNode(read, null, Duration.ofSeconds(5)).toCompletableFuture();

@@ -79,7 +79,7 @@ public final class AuthService {
   }
 
   /** Reads the users and roles, including every change that was acknowledged before the call. */
-  private CompletionStage<AccessControl> present(RpcResponder<?> call) {
+  private CompletionStage<AccessControl> current(RpcResponder<?> call) {
     return resources
         .requests()
         .submit(
@@ -92,12 +92,12 @@ public final class AuthService {
   }
 
   /**
-   * Like {@link #present}, but for calls that require full access.
+   * Like {@link #current}, but for calls that require full access.
    *
    * @return a stage that fails with an {@link EtcdError} if the caller lacks full access
    */
   private CompletionStage<AccessControl> administered(RpcResponder<?> call) {
-    return present(call)
+    return current(call)
         .thenApply(
             access -> {
               requireAll(access, call.principal());
@@ -113,7 +113,7 @@ public final class AuthService {
   private <A> CompletionStage<ReservedResponse<A>> describe(
       RpcResponder<?> call, BiFunction<AccessControl, Principal, Slices<A>> plan) {
     LastSliceSink<A> response = new LastSliceSink<>(call.client(), call::isOver);
-    return present(call)
+    return current(call)
         .thenApply(current -> call.principal())
         .thenCompose(
             caller ->
@@ -210,7 +210,7 @@ public final class AuthService {
   }
 
   CompletionStage<AuthStatusResponse> status(AuthStatusRequest request, RpcResponder<?> call) {
-    return present(call)
+    return current(call)
         .thenApply(
             access ->
                 AuthStatusResponse.newBuilder()
@@ -224,7 +224,7 @@ public final class AuthService {
 
   CompletionStage<AuthenticateResponse> authenticate(
       AuthenticateRequest request, RpcResponder<?> call) {
-    return present(call)
+    return current(call)
         .thenCompose(
             access ->
                 resources

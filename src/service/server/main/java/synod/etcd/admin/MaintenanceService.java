@@ -186,7 +186,7 @@ public final class MaintenanceService {
 
   /** Computes a hash of all keys at a revision. The hash is the same on every node. */
   public CompletionStage<HashKVResponse> hashAt(HashKVRequest request, RpcResponder<?> call) {
-    long revision = request.getRevision() <= 0 ? Query.Range.PRESENT : request.getRevision();
+    long revision = request.getRevision() <= 0 ? Query.Range.LATEST : request.getRevision();
     Query.Range all = new Query.Range(Selection.all(KeyRange.ALL), revision);
     return views
         .collect(

@@ -33,7 +33,7 @@ public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
     if (query.revision() > keys.revision()) {
       throw EtcdError.FUTURE;
     }
-    if (query.revision() != Query.Range.PRESENT
+    if (query.revision() != Query.Range.LATEST
         && query.revision() != keys.revision()
         && query.revision() < CompactRevision.of(keys.compactedThrough())) {
       throw EtcdError.COMPACTED;

@@ -123,7 +123,7 @@ public final class KvService {
   private static Query.Range query(RangeRequest request) {
     return new Query.Range(
         Conversion.selection(request),
-        request.getRevision() > 0 ? request.getRevision() : Query.Range.PRESENT);
+        request.getRevision() > 0 ? request.getRevision() : Query.Range.LATEST);
   }
 
   private static Operation.Read read(Query query, boolean isStale) {

@@ -160,7 +160,7 @@ final class TransactionRequest {
         put.getKey().toByteArray(),
         put.getValue().toByteArray(),
         put.getIgnoreValue(),
-        put.getIgnoreLease() ? Transaction.Put.PRESENT_LEASE : put.getLease(),
+        put.getIgnoreLease() ? Transaction.Put.KEEP_LEASE : put.getLease(),
         put.getPrevKv());
   }
 

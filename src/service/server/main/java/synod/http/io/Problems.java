@@ -34,7 +34,7 @@ public final class Problems {
    * @throws Problem if the read failed
    */
   public static <A extends Query.Answer> A answer(Outcome outcome, Class<A> type) {
-    return answer(outcome, type, Query.Range.PRESENT);
+    return answer(outcome, type, Query.Range.LATEST);
   }
 
   /** Like {@link #answer(Outcome, Class)}, for a read at the given revision. */

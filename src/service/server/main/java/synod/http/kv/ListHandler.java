@@ -74,7 +74,7 @@ public final class ListHandler {
   }
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
-    long revision = target.number("revision", 0, Long.MAX_VALUE, Query.Range.PRESENT);
+    long revision = target.number("revision", 0, Long.MAX_VALUE, Query.Range.LATEST);
     KeyRange range = range(target);
     if (target.flag("count")) {
       return count(

@@ -69,7 +69,7 @@ public final class UsageHandler {
             new byte[0],
             0,
             Selection.Content.COUNT,
-            Query.Range.PRESENT);
+            Query.Range.LATEST);
     return reads.fromView(
         request,
         options.read(target, everyKey),

@@ -127,11 +127,11 @@ public final class PublishedMembers {
   private static void submitIfMissing(SharedResources resources, Attributes attributes) {
     NodeApi nodeApi = resources.nodeApi();
     String self = nodeApi.config().self().name();
-    PublishedMembers present = read(nodeApi);
-    if (!present.of(self).equals(Optional.of(attributes))) {
+    PublishedMembers current = read(nodeApi);
+    if (!current.of(self).equals(Optional.of(attributes))) {
       List<String> removed =
           nodeApi.monitor().members().former().stream().map(Member::name).toList();
-      Command publish = present.with(self, attributes, removed);
+      Command publish = current.with(self, attributes, removed);
       resources
           .requests()
           .submit(Principal.NODE, new Operation.Write(publish), null, TIMEOUT)

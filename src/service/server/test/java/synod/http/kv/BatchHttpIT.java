@@ -129,7 +129,7 @@ class BatchHttpIT {
     server.gateway.silent = true;
     Operation page =
         new Operation.LinearizableRead(
-            new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT));
+            new Query.Range(Selection.all(KeyRange.ALL), Query.Range.LATEST));
     byte[] batch =
         ClientCodec.encodeRequests(Collections.nCopies(5, new Request(1, page, null, 20_000)));
 
@@ -142,7 +142,7 @@ class BatchHttpIT {
   void aConfirmedReadIsAuthorizedAgainWhenItsTurnComes() {
     server.put("/v1/kv/a", "v".repeat(10_000));
     Query key = new Query.Get(new byte[] {'a'});
-    Query page = new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT);
+    Query page = new Query.Range(Selection.all(KeyRange.ALL), Query.Range.LATEST);
     AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
     AccessControl onlyRoot =
         new AccessControl(
@@ -179,7 +179,7 @@ class BatchHttpIT {
   void aBatchOfPagesReleasesAllItsMemory() throws Exception {
     Operation page =
         new Operation.LinearizableRead(
-            new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT));
+            new Query.Range(Selection.all(KeyRange.ALL), Query.Range.LATEST));
     List<Request> pages =
         List.of(new Request(1, page, null, 5_000), new Request(2, page, null, 5_000));
 

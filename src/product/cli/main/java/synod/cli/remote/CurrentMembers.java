@@ -16,13 +16,13 @@ import synod.http.live.StatusJson.NodeJson;
  * current members. An address that only the cluster has named is used only if the same cluster
  * answers there, because an address such as {@code localhost} may lead elsewhere from this machine.
  */
-public final class PresentMembers {
+public final class CurrentMembers {
   /**
    * Timeout of the membership query. It is short, so that one hung node does not delay the command.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private PresentMembers() {}
+  private CurrentMembers() {}
 
   /**
    * A node that a command addresses.
@@ -68,18 +68,18 @@ public final class PresentMembers {
       return answers;
     }
     boolean tls = answers.get(0).node().tls();
-    List<NodeAnswer<StatusJson>> present = new ArrayList<>();
+    List<NodeAnswer<StatusJson>> reachable = new ArrayList<>();
     for (NodeJson member : latest.get().config().nodes()) {
       HttpAddress at =
           new HttpAddress(member.name(), member.host(), member.clientPort(), tls, true);
-      present.add(
+      reachable.add(
           answers.stream()
               .filter(answer -> answer.node().name().equals(at.name()))
               .filter(answer -> answer.isOk() || answer.node().url().equals(at.url()))
               .findFirst()
               .orElseGet(() -> confirm(access, at, latest.get().cluster(), timeout)));
     }
-    return present;
+    return reachable;
   }
 
   private static NodeAnswer<StatusJson> confirm(
