@@ -379,7 +379,7 @@ class ArchitectureTest {
           entry("LearnerPublishers", "LearnerActor|LearnerReplica|LearnerFacts"),
           entry("RoleStatus", "LocalRoles|RoleRestartState"),
           entry("MembershipView", "MembershipPublishers"),
-          entry("AdmissionLimits", "MembershipPublishers|PeerConditions"),
+          entry("AdmissionLimits", "MembershipPublishers|AdmissionLimitTracker"),
           entry("UsersElsewhere", "MembershipPublishers|ReportedUsers"),
           entry("Finding", "MembershipPublishers|MembershipLogger"),
           entry("MembershipPublishers", "MembershipActor"),

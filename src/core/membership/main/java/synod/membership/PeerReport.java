@@ -26,7 +26,7 @@ import synod.bytes.CodecException;
  *     #endorsement}
  * @param poll the number of the sender's latest poll, which every peer echoes
  * @param echoes what the sender has concluded from the reports of other nodes
- * @param condition details for the cluster's health and for admission control, opaque to the core
+ * @param health details for the cluster's health and for admission control, opaque to the core
  * @param observations what the sender has seen of the members' disks and connections
  * @param initialMembers the members of epoch 0 if the sender's learner is still in that epoch
  *     although {@code members} are of a later one; otherwise null. Releases before 2.2 never send
@@ -46,7 +46,7 @@ public record PeerReport(
     List<String> endorsed,
     long poll,
     List<Echo> echoes,
-    byte[] condition,
+    byte[] health,
     PeerObservations observations,
     @Nullable Members initialMembers) {
 
@@ -101,7 +101,7 @@ public record PeerReport(
         endorsed,
         number,
         latest,
-        condition,
+        health,
         observations,
         initialMembers);
   }
@@ -141,7 +141,7 @@ public record PeerReport(
                 .varint(echo.poll)
                 .bool(echo.isCompared)
                 .optional(echo.fork, ByteWriter::varint));
-    observations.write(to.bytes(condition));
+    observations.write(to.bytes(health));
     if (initialMembers != null) {
       to.optional(initialMembers, (out, each) -> each.write(out));
     }

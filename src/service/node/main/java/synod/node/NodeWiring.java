@@ -187,7 +187,7 @@ public final class NodeWiring {
     onChange(learner.logStatus(), AppliedLogStatus::damage, report::fire);
     onChange(storageDamage, damage -> damage, report::fire);
     onChange(exceedsQuota, exceeds -> exceeds, report::fire);
-    onChange(akka, status -> status.map(AkkaStatus::condition), report::fire);
+    onChange(akka, status -> status.map(AkkaStatus::health), report::fire);
   }
 
   private static <T> void onChange(Publisher<T> publisher, Function<T, ?> part, Runnable action) {

@@ -250,7 +250,7 @@ class AkkaTransportIT {
       cluster.configure("n1", "akka.remote.artery.trusted-selection-paths = []");
       awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
 
-      assertThat(status(cluster, "n2").akka().orElseThrow().condition().hasJoined()).isFalse();
+      assertThat(status(cluster, "n2").akka().orElseThrow().health().hasJoined()).isFalse();
       assertServes(cluster, List.of("n1", "n2"));
     }
   }

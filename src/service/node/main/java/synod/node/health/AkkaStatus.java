@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 
 /**
  * A node's place in the Akka cluster. It is only displayed; safety never depends on it.
@@ -12,16 +12,16 @@ import synod.node.state.NodeCondition;
  * @param address the address of the node's actor system
  * @param joinedThrough the nodes that this node has asked to admit it; itself if it is the founder
  * @param routes the routes to the members that answer and use Akka, by name
- * @param condition what the node reports to its peers
+ * @param health what the node reports to its peers
  */
 public record AkkaStatus(
     String address,
     List<String> joinedThrough,
     SortedMap<String, Route> routes,
-    NodeCondition.Akka condition) {
+    NodeHealth.Akka health) {
   /** The status until the actor system has started. */
   public static final AkkaStatus STARTING =
-      new AkkaStatus("", List.of(), Collections.emptySortedMap(), NodeCondition.Akka.STARTING);
+      new AkkaStatus("", List.of(), Collections.emptySortedMap(), NodeHealth.Akka.STARTING);
 
   /** What to do about a lasting fallback to the peer channel. */
   public static final String REMEDY =

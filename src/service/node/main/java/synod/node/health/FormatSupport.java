@@ -8,7 +8,7 @@ import synod.membership.Member;
 import synod.membership.Members;
 import synod.membership.PeerReport;
 import synod.model.internal.FormatVersion;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 
 /**
  * Whether an upgrade can be finalized, as a pure function of the members' reports. Every member
@@ -23,13 +23,13 @@ public record FormatSupport(int current, int target, List<String> obstacles) {
    * @param reports the reports of the members that answer, by name
    */
   public static FormatSupport of(Members members, Map<String, PeerReport> reports) {
-    Map<String, NodeCondition.Software> running = new TreeMap<>();
+    Map<String, NodeHealth.Software> running = new TreeMap<>();
     int current = FormatVersion.INITIAL;
     int target = FormatVersion.INITIAL;
     for (Member member : members.nodes()) {
       PeerReport report = reports.get(member.name());
       if (report != null && report.isOf(members.cluster()) && !report.state().isIsolated()) {
-        NodeCondition.Software software = NodeCondition.of(report).software();
+        NodeHealth.Software software = NodeHealth.of(report).software();
         running.put(member.name(), software);
         current = Math.max(current, software.clusterFormat());
         target = Math.max(target, Math.max(current, software.format()));
@@ -38,7 +38,7 @@ public record FormatSupport(int current, int target, List<String> obstacles) {
     List<String> obstacles = new ArrayList<>();
     for (Member member : members.nodes()) {
       String who = "the " + member.kind().label() + " " + member.name();
-      NodeCondition.Software software = running.get(member.name());
+      NodeHealth.Software software = running.get(member.name());
       if (software == null) {
         boolean answers = reports.containsKey(member.name());
         obstacles.add(who + (answers ? " does not take part in the cluster" : " does not answer"));

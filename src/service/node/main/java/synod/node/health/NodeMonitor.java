@@ -19,7 +19,7 @@ import synod.node.state.DiskStatus;
 import synod.node.state.FactWaiters;
 import synod.node.state.GatewayLoad;
 import synod.node.state.LogTime;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.node.state.NodeSummary;
 import synod.node.state.ProposerLoad;
 import synod.node.state.ReplicaSize;
@@ -165,8 +165,7 @@ public interface NodeMonitor {
     Map<String, Integer> versions = new TreeMap<>();
     membership()
         .reports()
-        .forEach(
-            (name, report) -> versions.put(name, NodeCondition.of(report).software().format()));
+        .forEach((name, report) -> versions.put(name, NodeHealth.of(report).software().format()));
     return versions;
   }
 

@@ -12,7 +12,7 @@ import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.node.config.NodeConfig;
 import synod.node.security.Expiry;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.storage.task.MaintenanceTask;
 import synod.storage.task.TaskFailures;
 
@@ -24,7 +24,7 @@ import synod.storage.task.TaskFailures;
  */
 public final class CredentialRenewal {
   /** A certificate that expires within this time is due for renewal. */
-  public static final Duration SOON = NodeCondition.CERTIFICATE_WARNING;
+  public static final Duration SOON = NodeHealth.CERTIFICATE_WARNING;
 
   private static final Log LOG = Log.of(CredentialRenewal.class);
   private static final Duration EVERY = Duration.ofSeconds(10);

@@ -10,7 +10,7 @@ import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
 import synod.node.state.AccessKnowledge;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.node.state.Publisher;
 import synod.node.state.UsersElsewhere;
 
@@ -24,7 +24,7 @@ final class ReportedUsers {
   private static final Log LOG = Log.of(ReportedUsers.class);
 
   /** A change of the users, and the time in nanoseconds by which the replica must have it. */
-  private record Change(NodeCondition.Users users, long dueAt) {}
+  private record Change(NodeHealth.Users users, long dueAt) {}
 
   private final Publisher<UsersElsewhere> published;
   private final AccessKnowledge access;
@@ -60,7 +60,7 @@ final class ReportedUsers {
     apply(
         reports.stream()
             .filter(report -> !report.name().equals(view.name()))
-            .map(report -> NodeCondition.of(report).users())
+            .map(report -> NodeHealth.of(report).users())
             .filter(Objects::nonNull)
             .toList(),
         canRead,
@@ -71,11 +71,11 @@ final class ReportedUsers {
    * @param canRead whether this node can confirm its replica with a linearizable read. Any other
    *     node relies on the reports to know that users are disabled
    */
-  void apply(List<NodeCondition.Users> reported, boolean canRead, long now) {
-    NodeCondition.Users required = published.get().required();
+  void apply(List<NodeHealth.Users> reported, boolean canRead, long now) {
+    NodeHealth.Users required = published.get().required();
     boolean areDisabled = published.get().areDisabled();
     int withdrawals = published.get().withdrawals();
-    for (NodeCondition.Users users : reported) {
+    for (NodeHealth.Users users : reported) {
       if (users.revision() > highestRevision) {
         highestRevision = users.revision();
         pending.add(new Change(users, now + AccessKnowledge.USERS_LAG_MAX.toNanos()));

@@ -8,7 +8,7 @@ import synod.membership.Address;
 import synod.membership.PeerReport;
 import synod.node.message.MembersMessage;
 import synod.node.peer.channel.ReportChannels;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 
 /**
  * Passes the events of the report connections to the membership actor. The peer port opens long
@@ -27,8 +27,7 @@ final class Reports implements ReportChannels.Listener {
   @Override
   public void reported(Address from, byte[] bytes) {
     PeerReport report = PeerReport.decode(bytes);
-    NodeCondition.of(
-        report); // A malformed condition ends the connection here, and reaches no reader.
+    NodeHealth.of(report); // A malformed condition ends the connection here, and reaches no reader.
     deliver(from, new MembersMessage.Reported(from, report));
   }
 

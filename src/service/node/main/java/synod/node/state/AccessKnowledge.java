@@ -69,7 +69,7 @@ public final class AccessKnowledge {
    * nothing.
    */
   public boolean isOutdated() {
-    NodeCondition.Users reported = elsewhere.get().required();
+    NodeHealth.Users reported = elsewhere.get().required();
     AccessControl own = control();
     return own.revision() < reported.revision() && (own.isEnabled() || reported.areEnabled());
   }

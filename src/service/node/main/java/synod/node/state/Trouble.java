@@ -36,7 +36,7 @@ public record Trouble(String text, boolean isOutage, @Nullable RoleNotUp roleNot
     return equals(NONE);
   }
 
-  /** Writes everything but the text, which has an earlier place in a {@link NodeCondition}. */
+  /** Writes everything but the text, which has an earlier place in a {@link NodeHealth}. */
   ByteWriter writeCause(ByteWriter to) {
     return to.bool(isOutage)
         .optional(

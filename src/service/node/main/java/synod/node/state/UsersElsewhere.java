@@ -9,8 +9,8 @@ package synod.node.state;
  * @param areDisabled whether the cluster has no users, so that the replica cannot lack any
  * @param withdrawals how often a report of users has ended the trust in the replica
  */
-public record UsersElsewhere(NodeCondition.Users required, boolean areDisabled, int withdrawals) {
+public record UsersElsewhere(NodeHealth.Users required, boolean areDisabled, int withdrawals) {
   /** The value before any report. */
   public static final UsersElsewhere UNKNOWN =
-      new UsersElsewhere(new NodeCondition.Users(0, false), false, 0);
+      new UsersElsewhere(new NodeHealth.Users(0, false), false, 0);
 }

@@ -24,10 +24,10 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.HeapBudget;
 import synod.node.health.ClusterHealth.Verdict;
-import synod.node.state.NodeCondition;
-import synod.node.state.NodeCondition.Backup;
-import synod.node.state.NodeCondition.Software;
-import synod.node.state.NodeCondition.Space;
+import synod.node.state.NodeHealth;
+import synod.node.state.NodeHealth.Backup;
+import synod.node.state.NodeHealth.Software;
+import synod.node.state.NodeHealth.Space;
 import synod.node.state.RoleStatus;
 import synod.node.state.Trouble;
 import synod.paxos.Ballot;
@@ -49,20 +49,20 @@ class ClusterHealthTest {
     String failure = "";
     Trouble trouble = Trouble.NONE;
     Space space = new Space(false, false, 1L << 40, 0, 0);
-    NodeCondition.Memory memory = new NodeCondition.Memory(0, 0, 0);
+    NodeHealth.Memory memory = new NodeHealth.Memory(0, 0, 0);
     String release = "1.0.0";
     int format = 1;
     int clusterFormat = 1;
     List<String> differing = List.of();
     Long certificateSeconds;
     Backup backup;
-    NodeCondition.Akka akka;
-    List<NodeCondition.Refusing> refusing = List.of();
-    List<NodeCondition.Failing> failing = List.of();
+    NodeHealth.Akka akka;
+    List<NodeHealth.Refusing> refusing = List.of();
+    List<NodeHealth.Failing> failing = List.of();
 
     PeerReport report(Member self) {
-      NodeCondition condition =
-          new NodeCondition(
+      NodeHealth health =
+          new NodeHealth(
               failure,
               trouble,
               space,
@@ -93,7 +93,7 @@ class ClusterHealthTest {
           List.of(),
           0,
           List.of(),
-          condition.encode(),
+          health.encode(),
           PeerObservations.NONE,
           null);
     }
@@ -190,7 +190,7 @@ class ClusterHealthTest {
 
   @Test
   void maintenanceThatKeepsFailingIsAFinding() {
-    node("n2").failing = List.of(new NodeCondition.Failing("trim its log", "no access", "Fix it."));
+    node("n2").failing = List.of(new NodeHealth.Failing("trim its log", "no access", "Fix it."));
 
     assertThat(health().verdict()).isEqualTo(Verdict.DEGRADED);
     assertThat(health().findings())
@@ -201,7 +201,7 @@ class ClusterHealthTest {
 
   @Test
   void lastingRefusalsOfClientsAreAFinding() {
-    node("n2").refusing = List.of(new NodeCondition.Refusing("open", "Buy memory."));
+    node("n2").refusing = List.of(new NodeHealth.Refusing("open", "Buy memory."));
 
     assertThat(health().verdict()).isEqualTo(Verdict.DEGRADED);
     assertThat(findings()).containsExactly("limit n2");
@@ -239,8 +239,8 @@ class ClusterHealthTest {
 
   @Test
   void anAcceptorThatHangsDoesNotCountAsAVoter() {
-    node("n2").trouble = NodeConditions.hung(Role.ACCEPTOR);
-    node("n3").trouble = NodeConditions.hung(Role.LEARNER);
+    node("n2").trouble = NodeHealthCollector.hung(Role.ACCEPTOR);
+    node("n3").trouble = NodeHealthCollector.hung(Role.LEARNER);
 
     assertThat(findings()).containsExactly("not_ready n2", "not_ready n3");
     assertThat(health().voting()).isEqualTo(4);
@@ -304,8 +304,8 @@ class ClusterHealthTest {
   @Test
   void aFullKeyIndexIsAFinding() {
     long heap = 1L << 30;
-    node("n2").memory = new NodeCondition.Memory(heap, HeapBudget.indexLimit(heap) - 1, 0);
-    node("n3").memory = new NodeCondition.Memory(heap, HeapBudget.indexLimit(heap), 0);
+    node("n2").memory = new NodeHealth.Memory(heap, HeapBudget.indexLimit(heap) - 1, 0);
+    node("n3").memory = new NodeHealth.Memory(heap, HeapBudget.indexLimit(heap), 0);
 
     assertThat(findings()).containsExactly("index n3");
   }
@@ -359,8 +359,8 @@ class ClusterHealthTest {
     node("n2").backup = new Backup(HOUR, 3 * HOUR, "");
     node("n3").backup = new Backup(HOUR, null, "No space left on device");
     node("n3").akka =
-        new NodeCondition.Akka(1, true, false, "sends to n1 through the peer channel", null);
-    node("n4").akka = new NodeCondition.Akka(1, true, true, "", null);
+        new NodeHealth.Akka(1, true, false, "sends to n1 through the peer channel", null);
+    node("n4").akka = new NodeHealth.Akka(1, true, true, "", null);
 
     assertThat(findings())
         .containsExactly(

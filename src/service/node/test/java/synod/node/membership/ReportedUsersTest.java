@@ -11,7 +11,7 @@ import synod.model.internal.AccessControl;
 import synod.node.TestFacts;
 import synod.node.role.RoleActorTest;
 import synod.node.state.AccessKnowledge;
-import synod.node.state.NodeCondition.Users;
+import synod.node.state.NodeHealth.Users;
 
 class ReportedUsersTest {
   private static final long LAG = AccessKnowledge.USERS_LAG_MAX.toNanos();

@@ -3,8 +3,8 @@ package synod.node.peer.akka;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
-import synod.node.state.NodeCondition.Akka;
-import synod.node.state.NodeCondition.Nomination;
+import synod.node.state.NodeHealth.Akka;
+import synod.node.state.NodeHealth.Nomination;
 
 /**
  * Decides from the members' reports which node founds the Akka cluster. Akka cannot merge two

@@ -12,7 +12,7 @@ import synod.membership.PeerReport;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.runtime.NodeContext;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 
 /**
  * Another member that uses Akka, and whose process the membership protocol has verified.
@@ -40,11 +40,11 @@ record AkkaPeer(String name, Address address, String channelHost, boolean hasJoi
     MembershipView view = node.membership().get();
     List<AkkaPeer> peers = new ArrayList<>();
     for (PeerReport report : view.verifiedReports()) {
-      NodeCondition.Akka akka = NodeCondition.of(report).akka();
+      NodeHealth.Akka akka = NodeHealth.of(report).akka();
       MembershipView.Route route = view.peers().get(report.name());
       PeerTraffic channel = channels.traffic().get(report.name());
       if (akka != null
-          && !akka.equals(NodeCondition.Akka.STARTING)
+          && !akka.equals(NodeHealth.Akka.STARTING)
           && route != null
           && channel != null
           && channel.isConnected()

@@ -16,7 +16,7 @@ import synod.node.config.AkkaSettings;
 import synod.node.health.AkkaStatus;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.node.state.Publisher;
 import synod.paxos.Role;
 
@@ -55,9 +55,7 @@ final class RouteMonitor {
   }
 
   void publish(
-      AkkaClusterActor.Stage stage,
-      List<String> joinedThrough,
-      NodeCondition.Nomination nomination) {
+      AkkaClusterActor.Stage stage, List<String> joinedThrough, NodeHealth.Nomination nomination) {
     SortedMap<String, AkkaStatus.Route> shown = new TreeMap<>();
     SortedMap<String, String> lasting = new TreeMap<>();
     Map<Long, Long> since = new HashMap<>();
@@ -90,11 +88,10 @@ final class RouteMonitor {
     boolean hasJoined =
         stage == AkkaClusterActor.Stage.JOINED
             || (stage == AkkaClusterActor.Stage.JOINING && joinedThrough.contains(node.name()));
-    var condition =
-        new NodeCondition.Akka(
+    var health =
+        new NodeHealth.Akka(
             self.getPort().orElseThrow(), isPortFixed, hasJoined, fallback, nomination);
-    published.publish(
-        Optional.of(new AkkaStatus(self.toString(), joinedThrough, shown, condition)));
+    published.publish(Optional.of(new AkkaStatus(self.toString(), joinedThrough, shown, health)));
   }
 
   private static String describe(SortedMap<String, String> reasons) {

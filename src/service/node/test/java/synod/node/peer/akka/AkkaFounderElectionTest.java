@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import synod.node.state.NodeCondition.Akka;
-import synod.node.state.NodeCondition.Nomination;
+import synod.node.state.NodeHealth.Akka;
+import synod.node.state.NodeHealth.Nomination;
 
 class AkkaFounderElectionTest {
   private static final List<String> SEEDS = List.of("n1", "n2");

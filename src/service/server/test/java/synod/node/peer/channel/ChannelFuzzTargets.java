@@ -9,7 +9,7 @@ import synod.bytes.ByteReader;
 import synod.membership.NodeRecord;
 import synod.membership.PeerReport;
 import synod.node.peer.ActorMessageCodec;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testsupport.FuzzTarget;
 
@@ -20,8 +20,7 @@ public final class ChannelFuzzTargets {
   public static final List<FuzzTarget> ALL =
       List.of(
           StoreFuzzTargets.binary("channel-messages", ChannelFuzzTargets::message),
-          StoreFuzzTargets.binary(
-              "peer-reports", input -> NodeCondition.of(PeerReport.decode(input))),
+          StoreFuzzTargets.binary("peer-reports", input -> NodeHealth.of(PeerReport.decode(input))),
           StoreFuzzTargets.binary(
               "actor-messages",
               input ->

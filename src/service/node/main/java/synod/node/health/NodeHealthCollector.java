@@ -6,21 +6,21 @@ import java.time.Duration;
 import java.time.Instant;
 import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaStats;
 import synod.node.state.Trouble;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
-/** Derives the {@link NodeCondition} that a node reports from its status. */
-public final class NodeConditions {
+/** Derives the {@link NodeHealth} that a node reports from its status. */
+public final class NodeHealthCollector {
   private static final String RELEASE =
-      requireNonNullElse(NodeConditions.class.getPackage().getImplementationVersion(), "");
+      requireNonNullElse(NodeHealthCollector.class.getPackage().getImplementationVersion(), "");
 
-  private NodeConditions() {}
+  private NodeHealthCollector() {}
 
-  public static NodeCondition of(NodeConfig config, NodeMonitor monitor, long wallMillis) {
+  public static NodeHealth of(NodeConfig config, NodeMonitor monitor, long wallMillis) {
     Instant now = Instant.ofEpochMilli(wallMillis);
     NodeSummary view = monitor.summary();
     ReplicaStats replica = monitor.replica();
@@ -30,41 +30,41 @@ public final class NodeConditions {
         config.has(Role.GATEWAY)
             && monitor.access().isKnown()
             && view.membership().kind().isSettled();
-    return new NodeCondition(
+    return new NodeHealth(
         NotReadyReasons.failure(view).orElse(""),
         monitor
             .whyStuck()
             .map(Trouble::of)
-            .or(() -> monitor.hungRoles().stream().findFirst().map(NodeConditions::hung))
+            .or(() -> monitor.hungRoles().stream().findFirst().map(NodeHealthCollector::hung))
             .orElseGet(() -> NotReadyReasons.trouble(view)),
-        new NodeCondition.Space(
+        new NodeHealth.Space(
             disk.low() || disk.nearlyFull(),
             monitor.exceedsQuota(),
             disk.freeBytes(),
             replica.dataBytes(),
             config.limits().quotaBytes()),
-        new NodeCondition.Memory(
+        new NodeHealth.Memory(
             config.admission().heap(),
             monitor.replicaSize().indexBytes(),
             config.admission().requests().maxBytes()),
-        new NodeCondition.Software(RELEASE, replica.programVersion(), replica.clusterVersion()),
+        new NodeHealth.Software(RELEASE, replica.programVersion(), replica.clusterVersion()),
         replica.differing().stream().sorted().toList(),
-        knowsUsers ? new NodeCondition.Users(access.revision(), access.isEnabled()) : null,
+        knowsUsers ? new NodeHealth.Users(access.revision(), access.isEnabled()) : null,
         config
             .security()
             .certificateExpiry()
             .map(end -> Duration.between(now, end).toSeconds())
             .orElse(null),
         config.housekeeping().backups().map(backups -> backup(backups, monitor, now)).orElse(null),
-        monitor.akka().map(AkkaStatus::condition).orElse(null),
+        monitor.akka().map(AkkaStatus::health).orElse(null),
         monitor.limits().lasting().stream()
-            .map(limit -> new NodeCondition.Refusing(limit.label(), limit.remedy()))
+            .map(limit -> new NodeHealth.Refusing(limit.label(), limit.remedy()))
             .toList(),
         monitor.hangingFiles(),
         monitor.failingTasks().entrySet().stream()
             .map(
                 each ->
-                    new NodeCondition.Failing(
+                    new NodeHealth.Failing(
                         each.getKey().work(), each.getValue(), each.getKey().remedy()))
             .toList());
   }
@@ -80,9 +80,9 @@ public final class NodeConditions {
         new Trouble.RoleNotUp(role.label(), "blocked", false));
   }
 
-  private static NodeCondition.Backup backup(
+  private static NodeHealth.Backup backup(
       NodeConfig.Backups backups, NodeMonitor monitor, Instant now) {
-    return new NodeCondition.Backup(
+    return new NodeHealth.Backup(
         backups.interval().toSeconds(),
         monitor.backups().last().map(last -> Duration.between(last, now).toSeconds()).orElse(null),
         monitor.backups().problem().orElse(""));

@@ -8,14 +8,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.node.state.Trouble;
 import synod.paxos.Quorums;
 
-class PeerConditionsTest {
+class AdmissionLimitTrackerTest {
   private static final Quorums QUORUMS = Quorums.majority(List.of("n1", "n2", "n3"));
 
-  private final Map<String, NodeCondition> conditions = new TreeMap<>();
+  private final Map<String, NodeHealth> healthByNode = new TreeMap<>();
 
   @BeforeEach
   void allHaveRoom() {
@@ -27,7 +27,7 @@ class PeerConditionsTest {
     report("n2", false, true);
     assertThat(refusing()).containsExactly("n2");
 
-    conditions.remove("n2");
+    healthByNode.remove("n2");
     assertThat(refusing()).isEmpty();
   }
 
@@ -40,19 +40,19 @@ class PeerConditionsTest {
     report("n1", false, false);
     assertThat(refusing()).isEmpty();
 
-    conditions.remove("n2");
+    healthByNode.remove("n2");
     assertThat(refusing()).containsExactly("n3");
   }
 
   @Test
   void theRefusalNamesEachLimitAndItsRemedy() {
-    assertThat(PeerConditions.whyNoPuts(refusing(), conditions)).isEmpty();
+    assertThat(AdmissionLimitTracker.whyNoPuts(refusing(), healthByNode)).isEmpty();
 
     report("n1", true, false);
     report("n2", false, true);
     report("n3", true, false);
 
-    assertThat(PeerConditions.whyNoPuts(refusing(), conditions).orElseThrow())
+    assertThat(AdmissionLimitTracker.whyNoPuts(refusing(), healthByNode).orElseThrow())
         .containsSubsequence(
             "the disk quota of n2 is used up",
             "raise synod.storage.quota",
@@ -64,36 +64,36 @@ class PeerConditionsTest {
   void theSmallestQuotaOfAReplicaLimitsStoredResultsUntilFullDisksRefusePuts() {
     assertThat(resultLimit()).isEqualTo(Long.MAX_VALUE);
 
-    report("n1", new NodeCondition.Space(true, false, 0, 0, 9 << 20));
-    report("n2", new NodeCondition.Space(false, false, 0, 0, 8 << 20));
-    report("n3", new NodeCondition.Space(false, false, 0, 0, 7 << 20));
+    report("n1", new NodeHealth.Space(true, false, 0, 0, 9 << 20));
+    report("n2", new NodeHealth.Space(false, false, 0, 0, 8 << 20));
+    report("n3", new NodeHealth.Space(false, false, 0, 0, 7 << 20));
     assertThat(resultLimit()).isEqualTo(7 << 20);
 
     report("n3", true, false);
-    assertThat(resultLimit()).isEqualTo(PeerConditions.RESULTS_ON_FULL_DISKS);
+    assertThat(resultLimit()).isEqualTo(AdmissionLimitTracker.RESULTS_ON_FULL_DISKS);
   }
 
   private long resultLimit() {
-    return PeerConditions.resultLimit(refusing(), conditions);
+    return AdmissionLimitTracker.resultLimit(refusing(), healthByNode);
   }
 
   private SortedSet<String> refusing() {
-    return PeerConditions.refusingPuts(QUORUMS, conditions);
+    return AdmissionLimitTracker.refusingPuts(QUORUMS, healthByNode);
   }
 
   private void report(String name, boolean nearlyFull, boolean overQuota) {
-    report(name, new NodeCondition.Space(nearlyFull, overQuota, 0, 0, 0));
+    report(name, new NodeHealth.Space(nearlyFull, overQuota, 0, 0, 0));
   }
 
-  private void report(String name, NodeCondition.Space space) {
-    conditions.put(
+  private void report(String name, NodeHealth.Space space) {
+    healthByNode.put(
         name,
-        new NodeCondition(
+        new NodeHealth(
             "",
             Trouble.NONE,
             space,
-            new NodeCondition.Memory(0, 0, 0),
-            new NodeCondition.Software("", 1, 1),
+            new NodeHealth.Memory(0, 0, 0),
+            new NodeHealth.Software("", 1, 1),
             List.of(),
             null,
             null,

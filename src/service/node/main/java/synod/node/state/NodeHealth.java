@@ -22,7 +22,7 @@ import synod.membership.PeerReport;
  * @param hangingFiles the files outside the data directory that do not answer
  * @param failing the maintenance tasks that keep failing
  */
-public record NodeCondition(
+public record NodeHealth(
     String failure,
     Trouble trouble,
     Space space,
@@ -155,8 +155,8 @@ public record NodeCondition(
    *
    * @throws synod.bytes.CodecException if it is malformed
    */
-  public static NodeCondition of(PeerReport report) {
-    ByteReader from = new ByteReader(report.condition());
+  public static NodeHealth of(PeerReport report) {
+    ByteReader from = new ByteReader(report.health());
     String failure = from.string();
     String trouble = from.string();
     Space space = new Space(from.bool(), from.bool(), from.varint(), from.varint(), from.varint());
@@ -178,7 +178,7 @@ public record NodeCondition(
         from.remaining() == 0
             ? List.of()
             : from.list(in -> new Failing(in.string(), in.string(), in.string()));
-    return new NodeCondition(
+    return new NodeHealth(
         failure,
         withCause,
         space,

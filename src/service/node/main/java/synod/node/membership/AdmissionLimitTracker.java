@@ -19,7 +19,7 @@ import synod.node.health.NodeEvent;
 import synod.node.runtime.NodeContext;
 import synod.node.state.AdmissionLimits;
 import synod.node.state.MemberHeaps;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.node.state.Publisher;
 import synod.node.state.ReplicaSize;
 import synod.paxos.Quorums;
@@ -29,8 +29,8 @@ import synod.paxos.Quorums;
  * whether puts must be refused for lack of space, and the limit on stored results. Used only by the
  * {@link MembershipActor}.
  */
-final class PeerConditions {
-  private static final Log LOG = Log.of(PeerConditions.class);
+final class AdmissionLimitTracker {
+  private static final Log LOG = Log.of(AdmissionLimitTracker.class);
 
   /** The limit on stored results while disks are full. It leaves room for concurrent deletes. */
   static final long RESULTS_ON_FULL_DISKS = 1 << 20;
@@ -41,7 +41,7 @@ final class PeerConditions {
   private boolean hasWarnedOfHeap;
   private boolean wasIndexFull;
 
-  PeerConditions(
+  AdmissionLimitTracker(
       NodeContext node, Publisher<AdmissionLimits> limits, Supplier<ReplicaSize> replica) {
     this.node = node;
     this.limits = limits;
@@ -53,19 +53,19 @@ final class PeerConditions {
     if (members == null) {
       return;
     }
-    Map<String, NodeCondition> conditions = new TreeMap<>();
+    Map<String, NodeHealth> healthByNode = new TreeMap<>();
     view.verifiedReports()
-        .forEach(report -> conditions.put(report.name(), NodeCondition.of(report)));
-    SortedSet<String> refusing = refusingPuts(members.quorums(), conditions);
-    Optional<String> reason = whyNoPuts(refusing, conditions);
+        .forEach(report -> healthByNode.put(report.name(), NodeHealth.of(report)));
+    SortedSet<String> refusing = refusingPuts(members.quorums(), healthByNode);
+    Optional<String> reason = whyNoPuts(refusing, healthByNode);
     AdmissionLimits before = limits.get();
     MemberHeaps heaps = before.heaps();
-    for (Map.Entry<String, NodeCondition> member : conditions.entrySet()) {
-      NodeCondition.Memory memory = member.getValue().memory();
+    for (Map.Entry<String, NodeHealth> member : healthByNode.entrySet()) {
+      NodeHealth.Memory memory = member.getValue().memory();
       heaps = heaps.reported(member.getKey(), memory.heap(), members.nodes());
       warnOfSmallHeap(member.getKey(), memory);
     }
-    long results = resultLimit(refusing, conditions);
+    long results = resultLimit(refusing, healthByNode);
     limits.publish(new AdmissionLimits(reason, refusing, results, heaps));
     if (!reason.equals(before.whyNoPuts()) || !refusing.equals(before.overQuota())) {
       node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing, reason.orElse("")));
@@ -78,16 +78,16 @@ final class PeerConditions {
    * included. A node with a nearly full disk is included if the acceptors with free space do not
    * form a quorum. The remaining space is reserved for deletes and membership changes.
    *
-   * @param conditions the conditions of the members that answer, by name
+   * @param healthByNode the conditions of the members that answer, by name
    */
-  static SortedSet<String> refusingPuts(Quorums quorums, Map<String, NodeCondition> conditions) {
+  static SortedSet<String> refusingPuts(Quorums quorums, Map<String, NodeHealth> healthByNode) {
     SortedSet<String> refusing = new TreeSet<>();
     Set<String> nearlyFull = new HashSet<>();
     Set<String> withRoom = new HashSet<>();
-    conditions.forEach(
-        (name, condition) -> {
-          (condition.space().nearlyFull() ? nearlyFull : withRoom).add(name);
-          if (condition.space().overQuota()) {
+    healthByNode.forEach(
+        (name, health) -> {
+          (health.space().nearlyFull() ? nearlyFull : withRoom).add(name);
+          if (health.space().overQuota()) {
             refusing.add(name);
           }
         });
@@ -101,10 +101,10 @@ final class PeerConditions {
    * Returns how many bytes of results the sessions may store freely: the smallest quota of a
    * replica, or {@link #RESULTS_ON_FULL_DISKS} while full disks cause puts to be refused.
    */
-  static long resultLimit(SortedSet<String> refusing, Map<String, NodeCondition> conditions) {
+  static long resultLimit(SortedSet<String> refusing, Map<String, NodeHealth> healthByNode) {
     long limit = Long.MAX_VALUE;
-    for (Map.Entry<String, NodeCondition> member : conditions.entrySet()) {
-      NodeCondition.Space space = member.getValue().space();
+    for (Map.Entry<String, NodeHealth> member : healthByNode.entrySet()) {
+      NodeHealth.Space space = member.getValue().space();
       if (space.nearlyFull() && refusing.contains(member.getKey())) {
         limit = Math.min(limit, RESULTS_ON_FULL_DISKS);
       } else if (space.quotaBytes() > 0) {
@@ -116,13 +116,13 @@ final class PeerConditions {
 
   /** Names the limit that each of the {@link #refusingPuts} nodes has reached, and the remedy. */
   static Optional<String> whyNoPuts(
-      SortedSet<String> refusing, Map<String, NodeCondition> conditions) {
+      SortedSet<String> refusing, Map<String, NodeHealth> healthByNode) {
     List<String> overQuota = new ArrayList<>();
     List<String> full = new ArrayList<>();
-    conditions.forEach(
-        (name, condition) -> {
+    healthByNode.forEach(
+        (name, health) -> {
           if (refusing.contains(name)) {
-            (condition.space().overQuota() ? overQuota : full).add(name);
+            (health.space().overQuota() ? overQuota : full).add(name);
           }
         });
     List<String> reasons = new ArrayList<>();
@@ -155,7 +155,7 @@ final class PeerConditions {
     }
   }
 
-  private void warnOfSmallHeap(String name, NodeCondition.Memory memory) {
+  private void warnOfSmallHeap(String name, NodeHealth.Memory memory) {
     long heap = node.config().admission().heap();
     LongPredicate isSufficient =
         size ->

@@ -13,33 +13,31 @@ import synod.membership.PeerObservations;
 import synod.membership.PeerReport;
 import synod.membership.RoleProgress;
 import synod.node.role.RoleActorTest;
-import synod.node.state.NodeCondition;
+import synod.node.state.NodeHealth;
 import synod.node.state.Trouble;
 
-class NodeConditionTest {
-  private static final NodeCondition.Space SPACE =
-      new NodeCondition.Space(true, false, Long.MAX_VALUE, 2, 3);
-  private static final NodeCondition.Memory MEMORY =
-      new NodeCondition.Memory(4, 5, Integer.MAX_VALUE);
-  private static final NodeCondition.Software SOFTWARE = new NodeCondition.Software("1.2.3", 6, 5);
+class NodeHealthTest {
+  private static final NodeHealth.Space SPACE =
+      new NodeHealth.Space(true, false, Long.MAX_VALUE, 2, 3);
+  private static final NodeHealth.Memory MEMORY = new NodeHealth.Memory(4, 5, Integer.MAX_VALUE);
+  private static final NodeHealth.Software SOFTWARE = new NodeHealth.Software("1.2.3", 6, 5);
 
   /** An expired certificate and a backup from before a clock step have negative durations. */
-  private static final NodeCondition FULL =
-      new NodeCondition(
+  private static final NodeHealth FULL =
+      new NodeHealth(
           "failure",
           new Trouble("trouble", true, new Trouble.RoleNotUp("acceptor", "down", true)),
           SPACE,
           MEMORY,
           SOFTWARE,
           List.of("n2", "n3"),
-          new NodeCondition.Users(7, true),
+          new NodeHealth.Users(7, true),
           -8L,
-          new NodeCondition.Backup(9, -10L, "problem"),
-          new NodeCondition.Akka(
-              11, false, true, "fallback", new NodeCondition.Nomination(2, "n1")),
-          List.of(new NodeCondition.Refusing("limit", "remedy")),
+          new NodeHealth.Backup(9, -10L, "problem"),
+          new NodeHealth.Akka(11, false, true, "fallback", new NodeHealth.Nomination(2, "n1")),
+          List.of(new NodeHealth.Refusing("limit", "remedy")),
           List.of("cluster.conf"),
-          List.of(new NodeCondition.Failing("a", "b", "c")));
+          List.of(new NodeHealth.Failing("a", "b", "c")));
 
   /** The bytes of {@link #FULL} that release 2.1.0 lacks: a count and three strings. */
   private static final int SINCE_210 = 7;
@@ -47,8 +45,8 @@ class NodeConditionTest {
   /** Release 2.0.0 also lacks the cause: three flags and two strings. */
   private static final int SINCE_200 = SINCE_210 + 17;
 
-  private static final NodeCondition BARE =
-      new NodeCondition(
+  private static final NodeHealth BARE =
+      new NodeHealth(
           "",
           Trouble.NONE,
           SPACE,
@@ -79,7 +77,7 @@ class NodeConditionTest {
   void aConditionOfRelease200HasATextButNoCause() {
     byte[] whole = FULL.encode();
 
-    NodeCondition old = decode(Arrays.copyOf(whole, whole.length - SINCE_200));
+    NodeHealth old = decode(Arrays.copyOf(whole, whole.length - SINCE_200));
 
     assertThat(old.trouble()).isEqualTo(Trouble.of("trouble"));
     assertThat(old).usingRecursiveComparison().ignoringFields("trouble", "failing").isEqualTo(FULL);
@@ -89,7 +87,7 @@ class NodeConditionTest {
   void aConditionOfRelease210HasNoFailingTasks() {
     byte[] whole = FULL.encode();
 
-    NodeCondition old = decode(Arrays.copyOf(whole, whole.length - SINCE_210));
+    NodeHealth old = decode(Arrays.copyOf(whole, whole.length - SINCE_210));
 
     assertThat(old.failing()).isEmpty();
     assertThat(old).usingRecursiveComparison().ignoringFields("failing").isEqualTo(FULL);
@@ -107,8 +105,8 @@ class NodeConditionTest {
     }
   }
 
-  private static NodeCondition decode(byte[] condition) {
-    return NodeCondition.of(
+  private static NodeHealth decode(byte[] condition) {
+    return NodeHealth.of(
         new PeerReport(
             RoleActorTest.config().self(),
             1,
