@@ -37,7 +37,7 @@ final class Bootstrap {
   /** Checks the statement of a node without a cluster. Returns a result if it has ended. */
   Optional<BootstrapResult> step(StepInputs known, boolean hasListened, long now) {
     if (now - deadline >= 0) {
-      return result(Status.ABANDONED, BootstrapResult.Plain.NO_AGREEMENT_IN_TIME);
+      return result(Status.ABANDONED, BootstrapResult.Simple.NO_AGREEMENT_IN_TIME);
     } else if (!disks.isEmpty() || !hasListened) {
       return Optional.empty();
     }
@@ -46,9 +46,9 @@ final class Bootstrap {
       return result(Status.REFUSED, new BootstrapResult.Joining(state));
     }
     List<Member> reachable = reachable(known);
-    Optional<Reason> obstacle = obstacle(known, reachable);
-    if (obstacle.isPresent()) {
-      return result(Status.REFUSED, obstacle.get());
+    Optional<Reason> reason = whyBlocked(known, reachable);
+    if (reason.isPresent()) {
+      return result(Status.REFUSED, reason.get());
     }
     String founder = Members.founder(reachable).name();
     if (!founder.equals(known.name())) {
@@ -71,7 +71,7 @@ final class Bootstrap {
   }
 
   /** Returns what the command would need at a node that waits; empty if the command cannot help. */
-  static Optional<Obstacle.BootstrapQuorum> quorum(StepInputs known) {
+  static Optional<StateReason.BootstrapQuorum> quorum(StepInputs known) {
     List<Member> reachable = reachable(known);
     if (known.settings().self().clientPort() == 0
         || !known.nodeRecord().origin().isEmpty()
@@ -79,9 +79,9 @@ final class Bootstrap {
       return Optional.empty();
     }
     boolean isReachable = reachable.size() >= needed(known);
-    return isReachable && obstacle(known, reachable).isPresent()
+    return isReachable && whyBlocked(known, reachable).isPresent()
         ? Optional.empty()
-        : Optional.of(new Obstacle.BootstrapQuorum(needed(known), isReachable));
+        : Optional.of(new StateReason.BootstrapQuorum(needed(known), isReachable));
   }
 
   private static List<Member> reachable(StepInputs known) {
@@ -100,15 +100,15 @@ final class Bootstrap {
   }
 
   /** Returns why the present acceptors cannot form a cluster; empty if they can. */
-  private static Optional<Reason> obstacle(StepInputs known, List<Member> reachable) {
+  private static Optional<Reason> whyBlocked(StepInputs known, List<Member> reachable) {
     List<String> names = reachable.stream().map(Member::name).toList();
     for (Member node : reachable) {
       String origin = known.nodeRecord().origin();
       Members agreed = known.nodeRecord().members();
       if (!node.name().equals(known.name())) {
-        Optional<Obstacle> objection = Formation.objection(known, node);
-        if (objection.isPresent()) {
-          return objection.map(BootstrapResult.Disagreement::new);
+        Optional<StateReason> refusal = Formation.whyRefused(known, node);
+        if (refusal.isPresent()) {
+          return refusal.map(BootstrapResult.Disagreement::new);
         }
         PeerReport report = known.freshAt(node.address()).orElseThrow().report;
         origin = report.origin();

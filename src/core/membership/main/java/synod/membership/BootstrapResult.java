@@ -20,7 +20,7 @@ public record BootstrapResult(Status status, Reason reason) {
   public sealed interface Reason {}
 
   /** The reasons that need no details. */
-  public enum Plain implements Reason {
+  public enum Simple implements Reason {
     HAS_A_CLUSTER,
     IS_IN_PROGRESS,
     HAS_JOINED_MEANWHILE,
@@ -39,7 +39,7 @@ public record BootstrapResult(Status status, Reason reason) {
   public record Joining(MemberState state) implements Reason {}
 
   /** This node cannot form a cluster with an acceptor that answers. */
-  public record Disagreement(Obstacle obstacle) implements Reason {}
+  public record Disagreement(StateReason reason) implements Reason {}
 
   /** The named node was restored from a backup, so the cluster has run before. */
   public record Restored(String name) implements Reason {}

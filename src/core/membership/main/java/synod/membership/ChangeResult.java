@@ -29,7 +29,7 @@ public record ChangeResult(Status status, @Nullable Members members, Optional<Re
   public sealed interface Reason {}
 
   /** The reasons that need no details. */
-  public enum Plain implements Reason {
+  public enum Simple implements Reason {
     LIST_HAS_CHANGED,
     NO_PROPOSER_ANSWERS,
     NOT_POLLED_IN_TIME,
@@ -49,28 +49,28 @@ public record ChangeResult(Status status, @Nullable Members members, Optional<Re
   public record UnknownEpoch(String name, long epoch) implements Reason {}
 
   /** A member that should get a vote could not use it now. */
-  public record CannotPromote(Unfit member) implements Reason {}
+  public record CannotPromote(Ineligible member) implements Reason {}
 
   /** Fewer than a quorum of the new acceptors could vote now. */
-  public record NoHealthyQuorum(int quorum, List<String> fit, List<Unfit> unfit)
+  public record NoHealthyQuorum(int quorum, List<String> fit, List<Ineligible> ineligible)
       implements Reason {}
 
   /** Why a member could not vote in the next epoch now. */
-  public sealed interface Unfit {
+  public sealed interface Ineligible {
     String name();
 
-    record Silent(String name) implements Unfit {}
+    record Silent(String name) implements Ineligible {}
 
-    record NotJoined(String name) implements Unfit {}
+    record NotJoined(String name) implements Ineligible {}
 
     /** The acceptor or the learner does not run, or the disk is full. */
-    record RoleIsDown(String name) implements Unfit {}
+    record RoleIsDown(String name) implements Ineligible {}
 
-    record Lags(String name, long slots) implements Unfit {}
+    record Lags(String name, long slots) implements Ineligible {}
 
     /** The member runs with this disk, which the next epoch would not name. */
-    record OtherDisk(String name, String disk) implements Unfit {}
+    record OtherDisk(String name, String disk) implements Ineligible {}
 
-    record NotAtNewAddress(String name) implements Unfit {}
+    record NotAtNewAddress(String name) implements Ineligible {}
   }
 }

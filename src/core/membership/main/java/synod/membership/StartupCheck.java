@@ -109,11 +109,11 @@ final class StartupCheck {
   }
 
   /** Returns what the check is waiting for. */
-  static Obstacle obstacle(StepInputs known) {
+  static StateReason whyBlocked(StepInputs known) {
     List<String> unknown = unknownListed(known);
     return unknown.isEmpty()
-        ? Obstacle.Plain.PEERS_HAVE_NOT_ANSWERED
-        : new Obstacle.UnknownListed(unknown);
+        ? StateReason.Simple.PEERS_HAVE_NOT_ANSWERED
+        : new StateReason.UnknownListed(unknown);
   }
 
   /**

@@ -24,7 +24,7 @@ final class StateRules {
   /** Returns the state of a process that has not taken a step, and so does not know its epoch. */
   static MemberState initial(StepInputs known) {
     return withoutPeers(known, known.nodeRecord())
-        .orElse(new MemberState(Kind.CHECKING, Obstacle.Plain.PEERS_HAVE_NOT_ANSWERED));
+        .orElse(new MemberState(Kind.CHECKING, StateReason.Simple.PEERS_HAVE_NOT_ANSWERED));
   }
 
   /** Returns the state of a node that has no cluster or is isolated from it; otherwise empty. */
@@ -35,21 +35,23 @@ final class StateRules {
       return Optional.of(Formation.state(known));
     } else if (claim != null) {
       List<String> names = claim.members().nodes().stream().map(Member::name).toList();
-      Obstacle claimed =
-          new Obstacle.Claimed(claim.members().cluster(), names, nodeRecord.clusterId());
+      StateReason claimed =
+          new StateReason.Claimed(claim.members().cluster(), names, nodeRecord.clusterId());
       return Optional.of(new MemberState(Kind.FENCED, claimed));
     }
     return nodeRecord.fork() == null
         ? Optional.empty()
-        : Optional.of(new MemberState(Kind.DIVERGED, Obstacle.Plain.LOG_HAS_FORKED));
+        : Optional.of(new MemberState(Kind.DIVERGED, StateReason.Simple.LOG_HAS_FORKED));
   }
 
   private static MemberState ofMember(StepInputs known, boolean trustsDisk) {
     boolean mayVote = trustsDisk && known.hasVoterDisk();
     Member self = known.latest().node(known.name()).orElse(null);
     if (self == null) {
-      Obstacle removed =
-          isDecommissioned(known) ? Obstacle.Plain.REMOVED : Obstacle.Plain.REMOVED_BUT_NEEDED;
+      StateReason removed =
+          isDecommissioned(known)
+              ? StateReason.Simple.REMOVED
+              : StateReason.Simple.REMOVED_BUT_NEEDED;
       return new MemberState(Kind.REMOVED, mayVote, Optional.of(removed));
     } else if (known.local().damage().isPresent()) {
       return new MemberState(Kind.DAMAGED, mayVote, Optional.of(damage(known)));
@@ -58,9 +60,9 @@ final class StateRules {
           ? new MemberState(Kind.CATCHING_UP, whyNoVote(known))
           : new MemberState(Kind.REPLICATING, false, Optional.empty());
     } else if (!mayVote) {
-      return new MemberState(Kind.CHECKING, StartupCheck.obstacle(known));
+      return new MemberState(Kind.CHECKING, StartupCheck.whyBlocked(known));
     } else if (!self.address().equals(known.address())) {
-      Obstacle misplaced = new Obstacle.Misplaced(known.settings().self(), self.address());
+      StateReason misplaced = new StateReason.Misplaced(known.settings().self(), self.address());
       return new MemberState(Kind.VOTING, true, Optional.of(misplaced));
     }
     return MemberState.VOTING;
@@ -77,26 +79,26 @@ final class StateRules {
         && peers.stream().allMatch(peer -> peer.report.cluster().orElseThrow().epoch() <= epoch);
   }
 
-  private static Obstacle damage(StepInputs known) {
+  private static StateReason damage(StepInputs known) {
     String damage = known.local().damage().orElseThrow();
     if (known.latest().nodes().size() == 1) {
-      return new Obstacle.DamageWithoutCopy(damage);
+      return new StateReason.DamageWithoutCopy(damage);
     }
     return known.settings().repairs()
-        ? new Obstacle.DamageAwaitsRepair(damage, known.local().cannotDiscard())
-        : new Obstacle.DamageNeedsOperator(damage, known.name());
+        ? new StateReason.DamageAwaitsRepair(damage, known.local().cannotDiscard())
+        : new StateReason.DamageNeedsOperator(damage, known.name());
   }
 
-  private static Obstacle whyNoVote(StepInputs known) {
+  private static StateReason whyNoVote(StepInputs known) {
     Members latest = known.latest();
     if (!latest.isVoter(known.name())
         || latest.isVoterDisk(known.name(), known.nodeRecord().disk())) {
-      return Obstacle.Plain.NEW_ACCEPTOR_LAGS;
+      return StateReason.Simple.NEW_ACCEPTOR_LAGS;
     }
     boolean repairs =
         known.settings().repairs()
             && known.ownPeers().stream()
                 .allMatch(peer -> peer.report.repairs() || !peer.progress().leads());
-    return new Obstacle.DiskIsNotNamed(known.name(), latest.isAbsent(known.name()), repairs);
+    return new StateReason.DiskIsNotNamed(known.name(), latest.isAbsent(known.name()), repairs);
   }
 }

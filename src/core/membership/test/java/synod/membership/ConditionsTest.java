@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.membership.ChangeResult.CannotPromote;
+import synod.membership.ChangeResult.Ineligible;
 import synod.membership.ChangeResult.NoHealthyQuorum;
-import synod.membership.ChangeResult.Unfit;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
@@ -43,24 +43,25 @@ class ConditionsTest {
     List<Member> next = List.of(N1, N2, N4);
     ChangeRequest otherDisk = new ChangeRequest(4, next, 0, 0, Map.of("n4", "x"), Set.of(), SECOND);
 
-    assertThat(objection(next, healthy(REPLICA))).isEmpty();
-    assertThat(objection(next, healthy(N2))).contains(new CannotPromote(new Unfit.Silent("n4")));
-    assertThat(objection(next, report(REPLICA, PRESENT, progress(4, 100, true))))
-        .contains(new CannotPromote(new Unfit.Lags("n4", 4900)));
-    assertThat(objection(PRESENT, otherDisk, healthy(REPLICA)))
-        .contains(new CannotPromote(new Unfit.OtherDisk("n4", "n4")));
+    assertThat(whyRefused(next, healthy(REPLICA))).isEmpty();
+    assertThat(whyRefused(next, healthy(N2)))
+        .contains(new CannotPromote(new Ineligible.Silent("n4")));
+    assertThat(whyRefused(next, report(REPLICA, PRESENT, progress(4, 100, true))))
+        .contains(new CannotPromote(new Ineligible.Lags("n4", 4900)));
+    assertThat(whyRefused(PRESENT, otherDisk, healthy(REPLICA)))
+        .contains(new CannotPromote(new Ineligible.OtherDisk("n4", "n4")));
   }
 
   /** An acceptor that votes in the current epoch may be unable to reach the next epoch. */
   @Test
   void theNewMembersMustHaveAHealthyQuorum() {
     assertThat(
-            objection(List.of(N1, N2), report(N2, PRESENT, progress(4, SLOT, false)), healthy(N3)))
-        .contains(new NoHealthyQuorum(2, List.of("n1"), List.of(new Unfit.RoleIsDown("n2"))));
-    assertThat(objection(List.of(N2, N3)))
+            whyRefused(List.of(N1, N2), report(N2, PRESENT, progress(4, SLOT, false)), healthy(N3)))
+        .contains(new NoHealthyQuorum(2, List.of("n1"), List.of(new Ineligible.RoleIsDown("n2"))));
+    assertThat(whyRefused(List.of(N2, N3)))
         .contains(
             new NoHealthyQuorum(
-                2, List.of(), List.of(new Unfit.Silent("n2"), new Unfit.Silent("n3"))));
+                2, List.of(), List.of(new Ineligible.Silent("n2"), new Ineligible.Silent("n3"))));
   }
 
   /** Without this check, a mistyped address would leave no quorum to undo the change. */
@@ -69,14 +70,14 @@ class ConditionsTest {
     Member moved = new Member("n1", "new.lab", 25520, 8080, N1.etcdPort(), N1.roles());
     List<Member> next = List.of(moved, N2, N3);
 
-    assertThat(objection(next, healthy(N2), healthy(N3))).isEmpty();
-    assertThat(objection(next, healthy(N2)))
+    assertThat(whyRefused(next, healthy(N2), healthy(N3))).isEmpty();
+    assertThat(whyRefused(next, healthy(N2)))
         .contains(
             new NoHealthyQuorum(
                 2,
                 List.of("n2"),
-                List.of(new Unfit.NotAtNewAddress("n1"), new Unfit.Silent("n3"))));
-    assertThat(objection(members(4, N1), new ChangeRequest(4, List.of(moved), SECOND))).isEmpty();
+                List.of(new Ineligible.NotAtNewAddress("n1"), new Ineligible.Silent("n3"))));
+    assertThat(whyRefused(members(4, N1), new ChangeRequest(4, List.of(moved), SECOND))).isEmpty();
   }
 
   @Test
@@ -86,10 +87,11 @@ class ConditionsTest {
 
     receive(report(N2, without, progress(3, SLOT, true)));
     assertThat(core.view().state())
-        .isEqualTo(new MemberState(MemberState.Kind.REMOVED, Obstacle.Plain.REMOVED_BUT_NEEDED));
+        .isEqualTo(
+            new MemberState(MemberState.Kind.REMOVED, StateReason.Simple.REMOVED_BUT_NEEDED));
     receive(report(N2, without, progress(4, SLOT, true)));
     assertThat(core.view().state())
-        .isEqualTo(new MemberState(MemberState.Kind.REMOVED, Obstacle.Plain.REMOVED));
+        .isEqualTo(new MemberState(MemberState.Kind.REMOVED, StateReason.Simple.REMOVED));
   }
 
   @Test
@@ -148,12 +150,12 @@ class ConditionsTest {
     assertThat(core.view().durable().claim().members()).isEqualTo(PRESENT);
   }
 
-  private Optional<ChangeResult.Reason> objection(List<Member> next, PeerReport... reports) {
-    return objection(PRESENT, new ChangeRequest(4, next, SECOND), reports);
+  private Optional<ChangeResult.Reason> whyRefused(List<Member> next, PeerReport... reports) {
+    return whyRefused(PRESENT, new ChangeRequest(4, next, SECOND), reports);
   }
 
   /** Returns why a change is refused; empty if it is submitted. */
-  private Optional<ChangeResult.Reason> objection(
+  private Optional<ChangeResult.Reason> whyRefused(
       Members current, ChangeRequest request, PeerReport... reports) {
     start(current, current.nodes(), 4);
     Stream.of(reports).forEach(this::receive);

@@ -9,7 +9,7 @@ import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
-import synod.membership.Obstacle;
+import synod.membership.StateReason;
 import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
@@ -47,12 +47,12 @@ public final class NodeControls {
         view,
         new MemberState(
             MemberState.Kind.FORMING,
-            new Obstacle.SilentFounders(List.of("n3"), Optional.empty())));
+            new StateReason.SilentFounders(List.of("n3"), Optional.empty())));
   }
 
   /** Returns the view of a node that was removed from the cluster. */
   public static NodeSummary removed(NodeSummary view) {
-    return in(view, new MemberState(MemberState.Kind.REMOVED, Obstacle.Plain.REMOVED));
+    return in(view, new MemberState(MemberState.Kind.REMOVED, StateReason.Simple.REMOVED));
   }
 
   /** Returns the view of a node in another state of membership. */

@@ -48,7 +48,7 @@ final class Descriptions {
 
   static String status(MembershipView view) {
     MemberState state = view.state();
-    return state.obstacle().map(why -> "is not ready: " + reason(why)).orElse("is ready");
+    return state.reason().map(why -> "is not ready: " + reason(why)).orElse("is ready");
   }
 
   static String answer(Enum<?> status, Optional<?> reason) {

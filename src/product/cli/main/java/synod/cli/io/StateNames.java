@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
 import synod.node.health.ClusterHealth;
-import synod.node.state.Trouble;
+import synod.node.state.NotReadyReason;
 import synod.paxos.Ballot;
 
 /**
@@ -63,7 +63,7 @@ public final class StateNames {
             .anyMatch(
                 finding ->
                     member.equals(finding.member()) && SERVICE_CHECKS.contains(finding.check()));
-    Trouble.RoleNotUp role = reported.roleNotUp();
+    NotReadyReason.RoleNotUp role = reported.roleNotUp();
     List<String> roles = role == null ? List.of() : List.of(role.role() + " " + role.state());
     return of(reported.state(), roles, !hasProblem && !isUnavailable(health));
   }

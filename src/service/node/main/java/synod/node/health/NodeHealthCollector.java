@@ -8,8 +8,8 @@ import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.node.state.NodeHealth;
 import synod.node.state.NodeSummary;
+import synod.node.state.NotReadyReason;
 import synod.node.state.ReplicaStats;
-import synod.node.state.Trouble;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
@@ -34,9 +34,9 @@ public final class NodeHealthCollector {
         NotReadyReasons.failure(view).orElse(""),
         monitor
             .whyStuck()
-            .map(Trouble::of)
+            .map(NotReadyReason::of)
             .or(() -> monitor.hungRoles().stream().findFirst().map(NodeHealthCollector::hung))
-            .orElseGet(() -> NotReadyReasons.trouble(view)),
+            .orElseGet(() -> NotReadyReasons.reportedReason(view)),
         new NodeHealth.Space(
             disk.low() || disk.nearlyFull(),
             monitor.exceedsQuota(),
@@ -69,15 +69,15 @@ public final class NodeHealthCollector {
             .toList());
   }
 
-  static Trouble hung(Role role) {
-    return new Trouble(
+  static NotReadyReason hung(Role role) {
+    return new NotReadyReason(
         "the "
             + role.label()
             + " has waited for its disk for more than "
             + NodeMonitor.HUNG_AFTER.toSeconds()
             + " s",
         false,
-        new Trouble.RoleNotUp(role.label(), "blocked", false));
+        new NotReadyReason.RoleNotUp(role.label(), "blocked", false));
   }
 
   private static NodeHealth.Backup backup(

@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 import synod.membership.MemberState;
 import synod.node.state.MemberAdvice;
 import synod.node.state.NodeSummary;
+import synod.node.state.NotReadyReason;
 import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
-import synod.node.state.Trouble;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 
@@ -39,12 +39,12 @@ public final class NotReadyReasons {
 
   /** Returns the reason why the node cannot serve linearizable requests; empty if it can. */
   public static Optional<String> reason(NodeSummary view) {
-    return cause(view).map(Trouble::text);
+    return cause(view).map(NotReadyReason::text);
   }
 
   /** Whether the {@link #reason} only repeats that the cluster is unavailable. */
   public static boolean isOutage(NodeSummary view) {
-    return cause(view).filter(Trouble::isOutage).isPresent();
+    return cause(view).filter(NotReadyReason::isOutage).isPresent();
   }
 
   /**
@@ -52,34 +52,35 @@ public final class NotReadyReasons {
    * needs an operator. A role that is down may be the cause of an outage, so it takes precedence
    * over the outage.
    */
-  static Trouble trouble(NodeSummary view) {
-    Optional<Trouble> cause = cause(view);
+  static NotReadyReason reportedReason(NodeSummary view) {
+    Optional<NotReadyReason> cause = cause(view);
     return firstRole(view, state -> state == RoleState.FAILED)
         .filter(any -> view.membership().kind().isSettled())
         .or(() -> cause.filter(found -> !found.isOutage()))
         .or(() -> firstRole(view, state -> state != RoleState.UP))
         .or(() -> cause)
-        .orElse(Trouble.NONE);
+        .orElse(NotReadyReason.NONE);
   }
 
-  private static Optional<Trouble> firstRole(NodeSummary view, Predicate<RoleState> isWanted) {
+  private static Optional<NotReadyReason> firstRole(
+      NodeSummary view, Predicate<RoleState> isWanted) {
     return Arrays.stream(Role.values())
         .filter(role -> view.roles().containsKey(role) && isWanted.test(view.role(role).state()))
         .map(role -> describe(role, view.role(role)))
         .findFirst();
   }
 
-  private static Optional<Trouble> cause(NodeSummary view) {
+  private static Optional<NotReadyReason> cause(NodeSummary view) {
     if (view.ready()) {
       return Optional.empty();
     }
     MemberState membership = view.membership();
     // A failed role explains more than the states that a start passes through.
-    if (membership.obstacle().isPresent()
+    if (membership.reason().isPresent()
         && (view.live()
             || membership.kind().isIsolated()
             || membership.kind() == MemberState.Kind.DAMAGED)) {
-      return MemberAdvice.problem(membership).map(Trouble::of);
+      return MemberAdvice.problem(membership).map(NotReadyReason::of);
     }
     for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
       if (view.roles().containsKey(role) && !view.isUp(role)) {
@@ -94,30 +95,30 @@ public final class NotReadyReasons {
     }
 
     if (view.stopping()) {
-      return Optional.of(Trouble.of("the node is stopping"));
+      return Optional.of(NotReadyReason.of("the node is stopping"));
     }
     if (view.leader().equals(Ballot.NONE)) {
-      return Optional.of(Trouble.outage("no leader is known"));
+      return Optional.of(NotReadyReason.outage("no leader is known"));
     }
     return Optional.of(
         view.leadership().isHeard()
-            ? Trouble.of(
+            ? NotReadyReason.of(
                 "the replica is catching up: it has applied slot "
                     + view.appliedSlot()
                     + " of "
                     + view.progress().chosenSlot())
-            : Trouble.outage("no leader with a quorum is heard"));
+            : NotReadyReason.outage("no leader with a quorum is heard"));
   }
 
   /** Describes a role that is not up. */
-  static Trouble describe(Role role, RoleStatus down) {
+  static NotReadyReason describe(Role role, RoleStatus down) {
     boolean byChaos = down.detail().isEmpty() && down.state() == RoleState.DOWN && down.stops() > 0;
     String why = byChaos ? "chaos has stopped it, and it restarts by itself" : down.detail();
     String verb = down.state() == RoleState.FAILED ? " has " : " is ";
     String state = down.state().label();
-    return new Trouble(
+    return new NotReadyReason(
         "the " + role.label() + verb + state + (why.isEmpty() ? "" : ": " + why),
         false,
-        new Trouble.RoleNotUp(role.label(), state, byChaos));
+        new NotReadyReason.RoleNotUp(role.label(), state, byChaos));
   }
 }

@@ -15,7 +15,7 @@ import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipSettings;
 import synod.membership.MembershipView;
-import synod.membership.Obstacle;
+import synod.membership.StateReason;
 import synod.node.config.ConfigFiles;
 import synod.node.health.ClusterHealth;
 import synod.node.health.NodeEvent;
@@ -40,9 +40,9 @@ final class MembershipLogger {
   private final NodeContext node;
   private final Publisher<Optional<ClusterHealth.Finding>> fileNotice;
   private final NodeMonitor monitor;
-  private Optional<Obstacle> problem = Optional.empty();
+  private Optional<StateReason> problem = Optional.empty();
   private long problemSince;
-  private Optional<Obstacle> loggedProblem = Optional.empty();
+  private Optional<StateReason> loggedProblem = Optional.empty();
   private Optional<ChangeResult.Reason> loggedRefusal = Optional.empty();
   private String loggedHealth = "";
   private long healthDue;
@@ -140,8 +140,8 @@ final class MembershipLogger {
   }
 
   private void logProblem(MemberState state) {
-    if (!state.obstacle().equals(problem)) {
-      problem = state.obstacle();
+    if (!state.reason().equals(problem)) {
+      problem = state.reason();
       problemSince = node.now();
     }
     boolean isUsual =

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import synod.membership.MemberState;
 import synod.membership.MembershipView;
 import synod.membership.NodeRecord;
-import synod.membership.Obstacle;
+import synod.membership.StateReason;
 import synod.node.config.NodeConfig;
 import synod.node.health.ClusterHealth;
 import synod.node.state.AdmissionLimits;
@@ -39,7 +39,7 @@ public record MembershipPublishers(
   private static MembershipView starting(String name) {
     return new MembershipView(
         name,
-        new MemberState(MemberState.Kind.FORMING, Obstacle.Plain.STARTING),
+        new MemberState(MemberState.Kind.FORMING, StateReason.Simple.STARTING),
         NodeRecord.empty(""),
         null,
         null,

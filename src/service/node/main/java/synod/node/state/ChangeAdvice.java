@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import synod.membership.BootstrapResult;
 import synod.membership.ChangeResult;
-import synod.membership.ChangeResult.Unfit;
+import synod.membership.ChangeResult.Ineligible;
 
 /** Words the answers to an operator's change of the members, and to a bootstrap. */
 public final class ChangeAdvice {
@@ -25,19 +25,21 @@ public final class ChangeAdvice {
     } else if (reason instanceof ChangeResult.UnknownEpoch unknown) {
       return unknown.name() + " hasn't heard of epoch " + unknown.epoch() + " yet";
     } else if (reason instanceof ChangeResult.CannotPromote promotion) {
-      return unfit(promotion.member()) + ": it gets a vote only once it runs and has caught up";
+      return ineligible(promotion.member())
+          + ": it gets a vote only once it runs and has caught up";
     } else if (reason instanceof ChangeResult.NoHealthyQuorum next) {
       String healthy =
           next.fit().isEmpty() ? "none is" : "only " + subject(next.fit(), "is", "are");
-      String unfit = next.unfit().stream().map(ChangeAdvice::unfit).collect(joining("; "));
+      String ineligible =
+          next.ineligible().stream().map(ChangeAdvice::ineligible).collect(joining("; "));
       return String.format(
           Locale.ROOT,
           "%s acceptors must be healthy to continue, but %s (%s)",
           next.quorum(),
           healthy,
-          unfit);
+          ineligible);
     }
-    return switch ((ChangeResult.Plain) reason) {
+    return switch ((ChangeResult.Simple) reason) {
       case LIST_HAS_CHANGED -> "the members have changed meanwhile";
       case NO_PROPOSER_ANSWERS -> "none of the members that could become the leader answers";
       case NOT_POLLED_IN_TIME -> "the members have not answered in time";
@@ -61,7 +63,7 @@ public final class ChangeAdvice {
           + " is joining an existing cluster: "
           + MemberAdvice.problem(joining.state()).orElseThrow();
     } else if (reason instanceof BootstrapResult.Disagreement disagreement) {
-      return MemberAdvice.of(disagreement.obstacle());
+      return MemberAdvice.of(disagreement.reason());
     } else if (reason instanceof BootstrapResult.Restored restored) {
       return restored.name()
           + " was restored from a backup, so the cluster has run before. Restore and start all members";
@@ -81,7 +83,7 @@ public final class ChangeAdvice {
     } else if (reason instanceof BootstrapResult.NoProposer none) {
       return "none of " + none.reachable() + " has a proposer. Start a voter that has one";
     }
-    return switch ((BootstrapResult.Plain) reason) {
+    return switch ((BootstrapResult.Simple) reason) {
       case HAS_A_CLUSTER ->
           node + " already belongs to a cluster; \"synod health\" shows its state";
       case IS_IN_PROGRESS -> node + " is already carrying out this command";
@@ -93,19 +95,19 @@ public final class ChangeAdvice {
     };
   }
 
-  private static String unfit(Unfit member) {
-    if (member instanceof Unfit.Silent) {
+  private static String ineligible(Ineligible member) {
+    if (member instanceof Ineligible.Silent) {
       return member.name() + " doesn't answer";
-    } else if (member instanceof Unfit.NotJoined) {
+    } else if (member instanceof Ineligible.NotJoined) {
       return member.name() + " has not joined the cluster";
-    } else if (member instanceof Unfit.RoleIsDown) {
+    } else if (member instanceof Ineligible.RoleIsDown) {
       return member.name() + " has a role that doesn't run or a full disk; its log says why";
-    } else if (member instanceof Unfit.NotAtNewAddress) {
+    } else if (member instanceof Ineligible.NotAtNewAddress) {
       return member.name() + " isn't known to be at its new address";
-    } else if (member instanceof Unfit.Lags lags) {
+    } else if (member instanceof Ineligible.Lags lags) {
       return member.name() + " is " + lags.slots() + " slots behind";
     }
-    return member.name() + " has the disk " + ((Unfit.OtherDisk) member).disk();
+    return member.name() + " has the disk " + ((Ineligible.OtherDisk) member).disk();
   }
 
   private static String formed(BootstrapResult.Formed cluster) {

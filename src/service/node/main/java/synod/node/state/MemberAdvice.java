@@ -4,9 +4,9 @@ import java.util.Locale;
 import java.util.Optional;
 import synod.membership.Member;
 import synod.membership.MemberState;
-import synod.membership.Obstacle;
+import synod.membership.StateReason;
 
-/** Words each {@link Obstacle} for operators. The advice must hold for every launcher. */
+/** Words each {@link StateReason} for operators. The advice must hold for every launcher. */
 public final class MemberAdvice {
   private static final String LOST_MAJORITY =
       "Start the other members. If their disks are lost too, see \"Recover from the loss of a majority\" in docs/recovery.md";
@@ -23,22 +23,22 @@ public final class MemberAdvice {
           case DAMAGED -> "this node's data is damaged: ";
           default -> "";
         };
-    return state.obstacle().map(obstacle -> context + of(obstacle));
+    return state.reason().map(reason -> context + of(reason));
   }
 
-  static String of(Obstacle obstacle) {
-    if (obstacle instanceof Obstacle.Forming forming) {
+  static String of(StateReason reason) {
+    if (reason instanceof StateReason.Forming forming) {
       return forming(forming);
-    } else if (obstacle instanceof Obstacle.Joining joining) {
+    } else if (reason instanceof StateReason.Joining joining) {
       return joining(joining);
-    } else if (obstacle instanceof Obstacle.Disk disk) {
+    } else if (reason instanceof StateReason.Disk disk) {
       return disk(disk);
     }
-    return plain((Obstacle.Plain) obstacle);
+    return plain((StateReason.Simple) reason);
   }
 
-  private static String plain(Obstacle.Plain obstacle) {
-    return switch (obstacle) {
+  private static String plain(StateReason.Simple reason) {
+    return switch (reason) {
       case STARTING -> "this node is starting";
       case FOUNDERS_HAVE_NOT_AGREED -> "waiting for all initial members to agree";
       case FORMATION_IS_NOT_DURABLE -> "this node is recording that the cluster has formed";
@@ -61,31 +61,31 @@ public final class MemberAdvice {
     };
   }
 
-  private static String forming(Obstacle.Forming obstacle) {
-    if (obstacle instanceof Obstacle.NoCluster none) {
+  private static String forming(StateReason.Forming reason) {
+    if (reason instanceof StateReason.NoCluster none) {
       return "waiting for a running cluster at " + none.peers();
-    } else if (obstacle instanceof Obstacle.SilentFounders silent) {
+    } else if (reason instanceof StateReason.SilentFounders silent) {
       return String.format(
           Locale.ROOT,
           "waiting for %1$s. A new cluster needs all of its initial members, not only a majority. Start %1$s%2$s (docs/recovery.md)",
           String.join(", ", silent.names()),
           silent.bootstrap().map(MemberAdvice::bootstrap).orElse(""));
-    } else if (obstacle instanceof Obstacle.FounderHasOtherName other) {
+    } else if (reason instanceof StateReason.FounderHasOtherName other) {
       return String.format(
           Locale.ROOT,
           "the node at %s is named %s, not %s",
           other.listed().address(),
           other.found(),
           other.listed().name());
-    } else if (obstacle instanceof Obstacle.FounderHasOtherCluster other) {
+    } else if (reason instanceof StateReason.FounderHasOtherCluster other) {
       return other.name() + " belongs to another cluster, or waits for one; see its log";
-    } else if (obstacle instanceof Obstacle.FounderHasOtherList other) {
+    } else if (reason instanceof StateReason.FounderHasOtherList other) {
       return String.format(
           Locale.ROOT,
           "the acceptors or quorums in the configuration of %s differ from those of this node. All nodes of a new cluster need the same list",
           other.name());
     }
-    var other = (Obstacle.FounderHasOtherOrigin) obstacle;
+    var other = (StateReason.FounderHasOtherOrigin) reason;
     return String.format(
         Locale.ROOT,
         "this node %s, but %s %s; restore all nodes from the same backup, with the same options",
@@ -94,7 +94,7 @@ public final class MemberAdvice {
         origin(other.origin()));
   }
 
-  private static String bootstrap(Obstacle.BootstrapQuorum quorum) {
+  private static String bootstrap(StateReason.BootstrapQuorum quorum) {
     return (quorum.isReachable()
             ? ". Or, "
             : ". Once " + quorum.size() + " acceptors are up, and only ")
@@ -105,13 +105,13 @@ public final class MemberAdvice {
     return origin.isEmpty() ? "started empty" : "was restored from " + origin;
   }
 
-  private static String joining(Obstacle.Joining obstacle) {
-    if (obstacle instanceof Obstacle.RestoredAlone restored) {
+  private static String joining(StateReason.Joining reason) {
+    if (reason instanceof StateReason.RestoredAlone restored) {
       return String.format(
           Locale.ROOT,
           "this node was restored from %s, but its peers belong to a running cluster with other data. A single node needs no backup: start it with an empty data directory",
           restored.origin());
-    } else if (obstacle instanceof Obstacle.Misplaced misplaced) {
+    } else if (reason instanceof StateReason.Misplaced misplaced) {
       Member self = misplaced.self();
       return String.format(
           Locale.ROOT,
@@ -120,23 +120,23 @@ public final class MemberAdvice {
           misplaced.recorded(),
           self.address(),
           options(self));
-    } else if (obstacle instanceof Obstacle.AddressIsTaken taken) {
+    } else if (reason instanceof StateReason.AddressIsTaken taken) {
       return String.format(
           Locale.ROOT,
           "the member at %s is named %s. Start this node with that name",
           taken.member().address(),
           taken.member().name());
-    } else if (obstacle instanceof Obstacle.WasRemoved removed) {
+    } else if (reason instanceof StateReason.WasRemoved removed) {
       return "an operator has removed a member with this name or address, so this node is not added automatically. "
           + add(removed.self());
-    } else if (obstacle instanceof Obstacle.NotAMember outsider) {
+    } else if (reason instanceof StateReason.NotAMember outsider) {
       return "this node is not a member of the running cluster. "
           + add(outsider.self())
           + (outsider.admitsListed()
               ? ", or list it in the configuration of a majority of the members"
               : "");
     }
-    var unconfirmed = (Obstacle.NoQuorum) obstacle;
+    var unconfirmed = (StateReason.NoQuorum) reason;
     return (unconfirmed.hasLostDisk()
             ? "this acceptor has lost its data, and waits"
             : "this node waits")
@@ -160,16 +160,16 @@ public final class MemberAdvice {
         : peer + " --client-port " + node.clientPort() + " --etcd-port " + node.etcdPort().number();
   }
 
-  private static String disk(Obstacle.Disk obstacle) {
-    if (obstacle instanceof Obstacle.UnknownListed unknown) {
+  private static String disk(StateReason.Disk reason) {
+    if (reason instanceof StateReason.UnknownListed unknown) {
       return "this node's data belongs to a cluster of one, but --initial-cluster also lists "
           + String.join(", ", unknown.names())
           + ". The data may be left over from another cluster, so the node waits for them. To join them, "
           + MOVE_ASIDE
           + ". To serve this data, list only this node in --initial-cluster";
-    } else if (obstacle instanceof Obstacle.DiskIsNotNamed disk) {
+    } else if (reason instanceof StateReason.DiskIsNotNamed disk) {
       return notNamed(disk);
-    } else if (obstacle instanceof Obstacle.Claimed claim) {
+    } else if (reason instanceof StateReason.Claimed claim) {
       return String.format(
               Locale.ROOT,
               "this node does not serve, because the cluster %s of %s has it as an acceptor, but its data belongs to the cluster %s",
@@ -179,19 +179,19 @@ public final class MemberAdvice {
           + ". The data is kept. To join the other cluster, "
           + MOVE_ASIDE
           + ". To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory";
-    } else if (obstacle instanceof Obstacle.DamageWithoutCopy found) {
+    } else if (reason instanceof StateReason.DamageWithoutCopy found) {
       return found.damage() + ". No other node has a copy. Restore a backup (docs/recovery.md)";
-    } else if (obstacle instanceof Obstacle.DamageNeedsOperator found) {
+    } else if (reason instanceof StateReason.DamageNeedsOperator found) {
       return found.damage()
           + ". Automatic repairs are off. Stop the node, empty its data directory, start it, and "
           + replace(found.name());
     }
-    var found = (Obstacle.DamageAwaitsRepair) obstacle;
+    var found = (StateReason.DamageAwaitsRepair) reason;
     String waits = "The node repairs itself as soon as the other acceptors have a quorum. ";
     return found.damage() + ". " + found.cannotDiscard().orElse(waits + LOST_MAJORITY);
   }
 
-  private static String notNamed(Obstacle.DiskIsNotNamed disk) {
+  private static String notNamed(StateReason.DiskIsNotNamed disk) {
     String cause =
         disk.wasAbsent()
             ? "the cluster has formed without this acceptor"

@@ -12,7 +12,8 @@ import synod.membership.PeerReport;
  * durations instead of times, so that the receiver's clock does not matter.
  *
  * @param failure why a role has failed permanently; empty if none has
- * @param trouble why a role is down or the node is not ready; {@link Trouble#NONE} otherwise
+ * @param notReadyReason why a role is down or the node is not ready; {@link NotReadyReason#NONE}
+ *     otherwise
  * @param differing the nodes whose replica differed from this node's at the last comparison
  * @param users null if the node does not know whether users are enabled
  * @param certificateSeconds the time until the certificate expires; null without TLS
@@ -24,7 +25,7 @@ import synod.membership.PeerReport;
  */
 public record NodeHealth(
     String failure,
-    Trouble trouble,
+    NotReadyReason notReadyReason,
     Space space,
     Memory memory,
     Software software,
@@ -114,7 +115,7 @@ public record NodeHealth(
   public record Failing(String work, String reason, String remedy) {}
 
   public byte[] encode() {
-    ByteWriter to = new ByteWriter().string(failure).string(trouble.text());
+    ByteWriter to = new ByteWriter().string(failure).string(notReadyReason.text());
     to.bool(space.nearlyFull)
         .bool(space.overQuota)
         .varint(space.freeBytes)
@@ -144,7 +145,7 @@ public record NodeHealth(
                         each.nomination, (end, own) -> end.varint(own.rank).string(own.founder)))
         .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
         .list(hangingFiles, ByteWriter::string);
-    return trouble
+    return notReadyReason
         .writeCause(to)
         .list(failing, (out, each) -> out.string(each.work).string(each.reason).string(each.remedy))
         .toBytes();
@@ -172,7 +173,7 @@ public record NodeHealth(
             in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
     List<Refusing> refusing = from.list(in -> new Refusing(in.string(), in.string()));
     List<String> hangingFiles = from.list(ByteReader::string);
-    Trouble withCause = Trouble.readCause(trouble, from);
+    NotReadyReason withCause = NotReadyReason.readCause(trouble, from);
     // The conditions of releases before 2.2 have no further fields.
     List<Failing> failing =
         from.remaining() == 0

@@ -28,8 +28,8 @@ import synod.node.state.NodeHealth;
 import synod.node.state.NodeHealth.Backup;
 import synod.node.state.NodeHealth.Software;
 import synod.node.state.NodeHealth.Space;
+import synod.node.state.NotReadyReason;
 import synod.node.state.RoleStatus;
-import synod.node.state.Trouble;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 
@@ -47,7 +47,7 @@ class ClusterHealthTest {
     boolean leads;
     boolean accepts = true;
     String failure = "";
-    Trouble trouble = Trouble.NONE;
+    NotReadyReason notReadyReason = NotReadyReason.NONE;
     Space space = new Space(false, false, 1L << 40, 0, 0);
     NodeHealth.Memory memory = new NodeHealth.Memory(0, 0, 0);
     String release = "1.0.0";
@@ -64,7 +64,7 @@ class ClusterHealthTest {
       NodeHealth health =
           new NodeHealth(
               failure,
-              trouble,
+              notReadyReason,
               space,
               memory,
               new Software(release, format, clusterFormat),
@@ -212,7 +212,7 @@ class ClusterHealthTest {
   @Test
   void aQuorumWithoutALeaderIsUnavailable() {
     node("n1").leads = false;
-    node("n1").trouble = Trouble.outage("no leader is known");
+    node("n1").notReadyReason = NotReadyReason.outage("no leader is known");
 
     assertThat(health().verdict()).isEqualTo(Verdict.UNAVAILABLE);
     assertThat(findings()).containsExactly("leader null");
@@ -221,7 +221,7 @@ class ClusterHealthTest {
   @Test
   void aVoterThatLagsOrIsStoppingDoesNotCoverForAnotherMember() {
     node("n4").applied = SLOT - 1001;
-    node("n5").trouble = Trouble.of("the node is stopping");
+    node("n5").notReadyReason = NotReadyReason.of("the node is stopping");
 
     assertThat(findings()).containsExactly("lag n4", "not_ready n5");
     assertThat(stoppable()).containsExactly("n4", "n5");
@@ -230,7 +230,7 @@ class ClusterHealthTest {
   @Test
   void anAcceptorThatIsDownOrHasFailedDoesNotVote() {
     node("n4").accepts = false;
-    node("n4").trouble = Trouble.of("the acceptor is down");
+    node("n4").notReadyReason = NotReadyReason.of("the acceptor is down");
     node("n5").failure = "the learner failed: EIO";
 
     assertThat(health().voting()).isEqualTo(3);
@@ -239,8 +239,8 @@ class ClusterHealthTest {
 
   @Test
   void anAcceptorThatHangsDoesNotCountAsAVoter() {
-    node("n2").trouble = NodeHealthCollector.hung(Role.ACCEPTOR);
-    node("n3").trouble = NodeHealthCollector.hung(Role.LEARNER);
+    node("n2").notReadyReason = NodeHealthCollector.hung(Role.ACCEPTOR);
+    node("n3").notReadyReason = NodeHealthCollector.hung(Role.LEARNER);
 
     assertThat(findings()).containsExactly("not_ready n2", "not_ready n3");
     assertThat(health().voting()).isEqualTo(4);
@@ -249,12 +249,12 @@ class ClusterHealthTest {
 
   @Test
   void theWordsOfAReportDecideNothing() {
-    Trouble.RoleNotUp stopped = new Trouble.RoleNotUp("proposer", "down", true);
+    NotReadyReason.RoleNotUp stopped = new NotReadyReason.RoleNotUp("proposer", "down", true);
     node("n1").leads = false;
-    node("n1").trouble = Trouble.outage("in other words");
-    node("n2").trouble = new Trouble("in other words", false, stopped);
-    node("n3").trouble =
-        Trouble.of("the proposer is down: chaos has stopped it, and it restarts by itself");
+    node("n1").notReadyReason = NotReadyReason.outage("in other words");
+    node("n2").notReadyReason = new NotReadyReason("in other words", false, stopped);
+    node("n3").notReadyReason =
+        NotReadyReason.of("the proposer is down: chaos has stopped it, and it restarts by itself");
 
     assertThat(findings()).hasSize(3).endsWith("not_ready n2", "not_ready n3");
     assertThat(health().findings().get(1).action()).contains("chaos off");
@@ -266,9 +266,12 @@ class ClusterHealthTest {
 
   @Test
   void anOutageNamesTheRolesThatAreDown() {
-    answering.values().forEach(node -> node.trouble = Trouble.outage("no leader is known"));
+    answering
+        .values()
+        .forEach(node -> node.notReadyReason = NotReadyReason.outage("no leader is known"));
     node("n1").leads = false;
-    node("n2").trouble = NotReadyReasons.describe(Role.PROPOSER, RoleStatus.INITIAL.stopped(1));
+    node("n2").notReadyReason =
+        NotReadyReasons.describe(Role.PROPOSER, RoleStatus.INITIAL.stopped(1));
     List.of("n3", "n4", "n5").forEach(name -> node(name).accepts = false);
 
     assertThat(findings())
@@ -285,7 +288,7 @@ class ClusterHealthTest {
     members = Members.initialMembers("", "", FIVE.nodes(), FIVE.quorums(), FIVE.voterDisks());
     answering.keySet().retainAll(List.of("n1"));
     node("n1").state = Kind.FORMING;
-    node("n1").trouble = Trouble.of("waiting for n4, n5");
+    node("n1").notReadyReason = NotReadyReason.of("waiting for n4, n5");
 
     assertThat(findings()).containsExactly("forming n1");
     assertThat(health().findings().get(0).action()).contains("waiting for n4, n5");
@@ -330,7 +333,7 @@ class ClusterHealthTest {
   @Test
   void aNewAcceptorThatIsBehindHasNotLostItsDisk() {
     node("n5").state = Kind.CATCHING_UP;
-    node("n5").trouble = Trouble.of("this member has no vote yet");
+    node("n5").notReadyReason = NotReadyReason.of("this member has no vote yet");
 
     assertThat(health().voting()).isEqualTo(4);
     assertThat(findings()).containsExactly("not_ready n5");

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.node.state.NodeHealth;
-import synod.node.state.Trouble;
+import synod.node.state.NotReadyReason;
 import synod.paxos.Quorums;
 
 class AdmissionLimitTrackerTest {
@@ -90,7 +90,7 @@ class AdmissionLimitTrackerTest {
         name,
         new NodeHealth(
             "",
-            Trouble.NONE,
+            NotReadyReason.NONE,
             space,
             new NodeHealth.Memory(0, 0, 0),
             new NodeHealth.Software("", 1, 1),

@@ -14,7 +14,7 @@ import synod.membership.PeerReport;
 import synod.membership.RoleProgress;
 import synod.node.role.RoleActorTest;
 import synod.node.state.NodeHealth;
-import synod.node.state.Trouble;
+import synod.node.state.NotReadyReason;
 
 class NodeHealthTest {
   private static final NodeHealth.Space SPACE =
@@ -26,7 +26,8 @@ class NodeHealthTest {
   private static final NodeHealth FULL =
       new NodeHealth(
           "failure",
-          new Trouble("trouble", true, new Trouble.RoleNotUp("acceptor", "down", true)),
+          new NotReadyReason(
+              "trouble", true, new NotReadyReason.RoleNotUp("acceptor", "down", true)),
           SPACE,
           MEMORY,
           SOFTWARE,
@@ -48,7 +49,7 @@ class NodeHealthTest {
   private static final NodeHealth BARE =
       new NodeHealth(
           "",
-          Trouble.NONE,
+          NotReadyReason.NONE,
           SPACE,
           MEMORY,
           SOFTWARE,
@@ -79,7 +80,7 @@ class NodeHealthTest {
 
     NodeHealth old = decode(Arrays.copyOf(whole, whole.length - SINCE_200));
 
-    assertThat(old.trouble()).isEqualTo(Trouble.of("trouble"));
+    assertThat(old.notReadyReason()).isEqualTo(NotReadyReason.of("trouble"));
     assertThat(old).usingRecursiveComparison().ignoringFields("trouble", "failing").isEqualTo(FULL);
   }
 

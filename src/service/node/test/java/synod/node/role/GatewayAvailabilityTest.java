@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.membership.MemberState;
-import synod.membership.Obstacle;
+import synod.membership.StateReason;
 import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -252,7 +252,7 @@ class GatewayAvailabilityTest {
   void aNodeThatMustNotServeRefusesEvenAStaleRead() {
     TestMembers.publish(
         facts,
-        new MemberState(MemberState.Kind.REMOVED, Obstacle.Plain.REMOVED_BUT_NEEDED),
+        new MemberState(MemberState.Kind.REMOVED, StateReason.Simple.REMOVED_BUT_NEEDED),
         TestMembers.DISK);
 
     assertThat(read())

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.membership.MemberState;
-import synod.membership.Obstacle;
+import synod.membership.StateReason;
 import synod.model.internal.Command;
 import synod.model.internal.SessionId;
 import synod.node.TestMembers;
@@ -102,7 +102,7 @@ class LearnerActorTest {
     TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
     TestMembers.publish(
         node.facts,
-        new MemberState(MemberState.Kind.CATCHING_UP, Obstacle.Plain.NEW_ACCEPTOR_LAGS),
+        new MemberState(MemberState.Kind.CATCHING_UP, StateReason.Simple.NEW_ACCEPTOR_LAGS),
         "another disk");
     threadThatApplies(1, entryThatPuts(KEY, VALUE));
     learner.tell(new LearnerMessage.SnapshotTaken(new Snapshot(1, "first", 1)));

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import synod.membership.Address;
 import synod.membership.BootstrapResult;
 import synod.membership.ChangeResult;
-import synod.membership.ChangeResult.Unfit;
+import synod.membership.ChangeResult.Ineligible;
 import synod.membership.Member;
 import synod.membership.MemberState;
-import synod.membership.Obstacle;
+import synod.membership.StateReason;
 import synod.paxos.Role;
 
 class AdviceTest {
@@ -34,39 +34,39 @@ class AdviceTest {
           Map.entry(Optional.class, Optional.empty()),
           Map.entry(Member.class, N4),
           Map.entry(Address.class, N4.address()),
-          Map.entry(Unfit.class, new Unfit.Silent("x")),
-          Map.entry(Obstacle.class, Obstacle.Plain.STARTING),
+          Map.entry(Ineligible.class, new Ineligible.Silent("x")),
+          Map.entry(StateReason.class, StateReason.Simple.STARTING),
           Map.entry(
               MemberState.class,
-              new MemberState(MemberState.Kind.FORMING, Obstacle.Plain.STARTING)));
+              new MemberState(MemberState.Kind.FORMING, StateReason.Simple.STARTING)));
 
   /** Java 17 cannot check that a chain of {@code instanceof} covers a sealed type. */
   @Test
   void everyReasonHasItsOwnWords() {
     Stream.of(
-            all(Obstacle.class).map(MemberAdvice::of),
+            all(StateReason.class).map(MemberAdvice::of),
             all(ChangeResult.Reason.class).map(AdviceTest::refusal),
-            all(Unfit.class).map(ChangeResult.CannotPromote::new).map(AdviceTest::refusal),
+            all(Ineligible.class).map(ChangeResult.CannotPromote::new).map(AdviceTest::refusal),
             all(BootstrapResult.Reason.class).map(AdviceTest::bootstrap))
         .forEach(texts -> assertThat(texts).isNotEmpty().doesNotHaveDuplicates());
   }
 
   @Test
   void commandsAreCompleteEnoughToBePasted() {
-    assertThat(MemberAdvice.of(new Obstacle.NotAMember(N4, false)))
+    assertThat(MemberAdvice.of(new StateReason.NotAMember(N4, false)))
         .contains("\"synod member add n4 --kind voter " + OPTIONS);
-    assertThat(MemberAdvice.of(new Obstacle.Misplaced(N4, new Address("old", 1))))
+    assertThat(MemberAdvice.of(new StateReason.Misplaced(N4, new Address("old", 1))))
         .contains("recorded at old:1", "\"synod member update n4 " + OPTIONS);
-    assertThat(MemberAdvice.of(new Obstacle.DiskIsNotNamed("n4", false, false)))
+    assertThat(MemberAdvice.of(new StateReason.DiskIsNotNamed("n4", false, false)))
         .endsWith("If the data is lost, run \"synod member replace n4\"");
   }
 
   @Test
   void bootstrapIsAdvisedOnlyWhereItCanHelpAndWithAWarning() {
-    var tooFew = Optional.of(new Obstacle.BootstrapQuorum(3, false));
-    assertThat(MemberAdvice.of(new Obstacle.SilentFounders(List.of("n4"), tooFew)))
+    var tooFew = Optional.of(new StateReason.BootstrapQuorum(3, false));
+    assertThat(MemberAdvice.of(new StateReason.SilentFounders(List.of("n4"), tooFew)))
         .contains("Start n4. Once 3 acceptors are up", "a second, empty cluster");
-    assertThat(MemberAdvice.of(new Obstacle.SilentFounders(List.of("n4"), Optional.empty())))
+    assertThat(MemberAdvice.of(new StateReason.SilentFounders(List.of("n4"), Optional.empty())))
         .doesNotContain("bootstrap");
   }
 
@@ -74,7 +74,8 @@ class AdviceTest {
   void answersNameTheMembers() {
     assertThat(
             refusal(
-                new ChangeResult.NoHealthyQuorum(2, List.of("a"), List.of(new Unfit.Lags("b", 7)))))
+                new ChangeResult.NoHealthyQuorum(
+                    2, List.of("a"), List.of(new Ineligible.Lags("b", 7)))))
         .isEqualTo("2 acceptors must be healthy to continue, but only a is (b is 7 slots behind)");
     assertThat(bootstrap(new BootstrapResult.Formed(List.of("a", "b"), List.of("c"), 0)))
         .isEqualTo(

@@ -15,7 +15,7 @@ import synod.etcd.messages.StatusRequest;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.membership.MemberState;
-import synod.membership.Obstacle;
+import synod.membership.StateReason;
 import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.node.NodeControls;
@@ -67,7 +67,7 @@ class MemberStatusIT {
 
     MemberState dataLost =
         new MemberState(
-            MemberState.Kind.CATCHING_UP, new Obstacle.DiskIsNotNamed("n1", false, true));
+            MemberState.Kind.CATCHING_UP, new StateReason.DiskIsNotNamed("n1", false, true));
     NodeControls.membership(node.facts, dataLost, "new disk");
 
     assertThat(status()).contains("\"isLearner\":true", "has lost its data");

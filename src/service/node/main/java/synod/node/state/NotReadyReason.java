@@ -11,8 +11,8 @@ import synod.bytes.ByteWriter;
  * @param isOutage whether it only repeats that the node hears no leader with a quorum
  * @param roleNotUp null if the cause is not a role
  */
-public record Trouble(String text, boolean isOutage, @Nullable RoleNotUp roleNotUp) {
-  public static final Trouble NONE = of("");
+public record NotReadyReason(String text, boolean isOutage, @Nullable RoleNotUp roleNotUp) {
+  public static final NotReadyReason NONE = of("");
 
   /**
    * A role that is not up. It holds labels, so that a later release can add roles and states.
@@ -24,12 +24,12 @@ public record Trouble(String text, boolean isOutage, @Nullable RoleNotUp roleNot
   public record RoleNotUp(String role, String state, boolean byChaos) {}
 
   /** Returns a trouble that is caused by neither an outage nor a role. */
-  public static Trouble of(String text) {
-    return new Trouble(text, false, null);
+  public static NotReadyReason of(String text) {
+    return new NotReadyReason(text, false, null);
   }
 
-  public static Trouble outage(String text) {
-    return new Trouble(text, true, null);
+  public static NotReadyReason outage(String text) {
+    return new NotReadyReason(text, true, null);
   }
 
   public boolean isNone() {
@@ -44,11 +44,11 @@ public record Trouble(String text, boolean isOutage, @Nullable RoleNotUp roleNot
   }
 
   /** The condition of release 2.0.0 ends before the cause, so its text is shown as it is. */
-  static Trouble readCause(String text, ByteReader from) {
+  static NotReadyReason readCause(String text, ByteReader from) {
     if (from.remaining() == 0) {
       return of(text);
     }
-    return new Trouble(
+    return new NotReadyReason(
         text, from.bool(), from.optional(in -> new RoleNotUp(in.string(), in.string(), in.bool())));
   }
 }

@@ -7,9 +7,9 @@ import java.util.Optional;
  * Why a node lacks a right that it should have. The core only states the facts, and its caller
  * words the advice for operators.
  */
-public sealed interface Obstacle {
+public sealed interface StateReason {
   /** The obstacles that need no details. */
-  enum Plain implements Obstacle {
+  enum Simple implements StateReason {
     /** The core has not been created yet. */
     STARTING,
     FOUNDERS_HAVE_NOT_AGREED,
@@ -27,7 +27,7 @@ public sealed interface Obstacle {
   }
 
   /** The node cannot form a new cluster yet. */
-  sealed interface Forming extends Obstacle {}
+  sealed interface Forming extends StateReason {}
 
   /** The node may only join a cluster, and none runs at these addresses. */
   record NoCluster(List<Address> peers) implements Forming {}
@@ -56,7 +56,7 @@ public sealed interface Obstacle {
   record FounderHasOtherOrigin(String name, String origin, String ownOrigin) implements Forming {}
 
   /** A running cluster does not admit the node as it is configured. */
-  sealed interface Joining extends Obstacle {}
+  sealed interface Joining extends StateReason {}
 
   /** This node was restored from a backup, but its peers run with other data. */
   record RestoredAlone(String origin) implements Joining {}
@@ -81,7 +81,7 @@ public sealed interface Obstacle {
   record NoQuorum(boolean hasLostDisk) implements Joining {}
 
   /** The node belongs to a cluster, but its disk may not vote or serve. */
-  sealed interface Disk extends Obstacle {}
+  sealed interface Disk extends StateReason {}
 
   /** The disk belongs to a cluster of one, which has never heard of these listed nodes. */
   record UnknownListed(List<String> names) implements Disk {}
