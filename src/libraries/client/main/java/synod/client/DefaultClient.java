@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
-import synod.client.internal.Refusals;
+import synod.client.internal.ClientErrorMapper;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Worker;
 import synod.model.ClusterMember;
@@ -105,7 +105,7 @@ final class DefaultClient implements SynodClient {
         new Command.GrantLease(0, ttl.toMillis()),
         Lease::revoke,
         result -> {
-          Result.LeaseGranted granted = Refusals.expect(Result.LeaseGranted.class, result);
+          Result.LeaseGranted granted = ClientErrorMapper.expect(Result.LeaseGranted.class, result);
           return new Lease(context, granted.id(), Duration.ofMillis(granted.ttlMillis()), now);
         });
   }
@@ -121,7 +121,7 @@ final class DefaultClient implements SynodClient {
           if (result instanceof Result.LeasesRenewed renewed && renewed.ttlsMillis().get(0) > 0) {
             return new Lease(context, id, Duration.ofMillis(renewed.ttlsMillis().get(0)), now);
           }
-          throw Refusals.of(new Result.LeaseNotFound());
+          throw ClientErrorMapper.of(new Result.LeaseNotFound());
         });
   }
 
@@ -130,7 +130,7 @@ final class DefaultClient implements SynodClient {
     return context.write(
         new Command.Compact(revision),
         null,
-        written -> Refusals.expect(Result.Compacted.class, written.result()).compacted());
+        written -> ClientErrorMapper.expect(Result.Compacted.class, written.result()).compacted());
   }
 
   @Override

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
-import synod.client.internal.Refusals;
+import synod.client.internal.ClientErrorMapper;
 import synod.model.KeyRange;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -158,7 +158,8 @@ final class RevisionPoller {
         known = Math.max(known, answered.answer().revision());
       }
       release();
-    } else if (outcome instanceof Outcome.Refused refused && Refusals.isPermanent(refused)) {
+    } else if (outcome instanceof Outcome.Refused refused
+        && ClientErrorMapper.isPermanent(refused)) {
       // Wake the waiting watch. Its own read will then fail with the same error as this poll.
       synchronized (this) {
         waiters.remove(first);

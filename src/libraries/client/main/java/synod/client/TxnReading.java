@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.client.TxnResult.StepResult;
-import synod.client.internal.Refusals;
+import synod.client.internal.ClientErrorMapper;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.ReadPart;
@@ -49,7 +49,7 @@ final class TxnReading {
       @Nullable Duration timeout) {
     this.client = client;
     this.timeout = timeout;
-    done = Refusals.expect(Result.Transacted.class, written.result());
+    done = ClientErrorMapper.expect(Result.Transacted.class, written.result());
     slot = written.slot();
     succeeded = done.succeeded().iterator();
     deleted = done.deleted().iterator();

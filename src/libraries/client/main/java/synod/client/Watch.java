@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.StoreReplacedException;
-import synod.client.internal.Refusals;
+import synod.client.internal.ClientErrorMapper;
 import synod.log.Log;
 import synod.model.KeyChange;
 import synod.model.internal.KvLimits;
@@ -264,7 +264,8 @@ public final class Watch implements AutoCloseable {
   private void retry(Outcome outcome, Runnable again) {
     if (client.isClosed()) {
       closeSoon();
-    } else if (outcome instanceof Outcome.Refused refused && Refusals.isPermanent(refused)) {
+    } else if (outcome instanceof Outcome.Refused refused
+        && ClientErrorMapper.isPermanent(refused)) {
       end(new RefusedException(refused.reason(), refused.detail()));
     } else if (!hasEnded()) {
       client.watchRetries().failed(outcome);

@@ -3,7 +3,7 @@ package synod.client;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import synod.client.internal.Refusals;
+import synod.client.internal.ClientErrorMapper;
 import synod.model.KeyValue;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
@@ -50,7 +50,7 @@ public final class WriteResult {
     if (written.result() instanceof Result.NotFound) {
       return new WriteResult(Status.NOT_FOUND, 0, 0, Optional.empty(), slot);
     }
-    Result.Applied done = Refusals.expect(Result.Applied.class, written.result());
+    Result.Applied done = ClientErrorMapper.expect(Result.Applied.class, written.result());
     return new WriteResult(
         Status.APPLIED,
         done.revision(),

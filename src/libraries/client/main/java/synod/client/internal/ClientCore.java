@@ -307,7 +307,7 @@ public final class ClientCore {
       finish(call, outcome);
     } else if (outcome instanceof Outcome.Refused refused) {
       boolean waited = call.refused(attempt);
-      if (Refusals.isPermanent(refused)) {
+      if (ClientErrorMapper.isPermanent(refused)) {
         // Do not retry, because any other node would refuse the call for the same reason.
         finish(call, call.givenUp(refused.reason(), refused.detail()));
       } else {

@@ -69,7 +69,8 @@ final class SessionKeeper {
         String why = "the store has no room for another session: " + written.result();
         refused.accept(new Outcome.Refused(Reason.OVERLOADED, why));
       }
-    } else if (outcome instanceof Outcome.Refused refusal && Refusals.isPermanent(refusal)) {
+    } else if (outcome instanceof Outcome.Refused refusal
+        && ClientErrorMapper.isPermanent(refusal)) {
       refused.accept(refusal);
     }
     // Any other outcome means that no node responded in time. The next flush tries to open a

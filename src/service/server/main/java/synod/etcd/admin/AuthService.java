@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import synod.etcd.kv.Conversion;
+import synod.etcd.kv.EtcdErrorMapper;
 import synod.etcd.kv.MemberIds;
-import synod.etcd.kv.Outcomes;
 import synod.etcd.messages.AuthEnableRequest;
 import synod.etcd.messages.AuthRoleGetRequest;
 import synod.etcd.messages.AuthRoleGetResponse;
@@ -87,7 +87,7 @@ public final class AuthService {
             new Operation.LinearizableRead(new Query.Revisions()),
             null,
             call.timeout())
-        .thenApply(Outcomes::answer)
+        .thenApply(EtcdErrorMapper::answer)
         .thenApply(ignored -> resources.nodeApi().monitor().access().latest());
   }
 
@@ -180,7 +180,7 @@ public final class AuthService {
               if (result instanceof Result.Done) {
                 return CompletableFuture.completedFuture(ids.header());
               }
-              throw Outcomes.error(result);
+              throw EtcdErrorMapper.error(result);
             });
   }
 
@@ -200,7 +200,7 @@ public final class AuthService {
               } else if (!(outcome instanceof Outcome.Refused)) {
                 audit.changed(user, call.client(), draft.summary() + " (the outcome is unknown)");
               }
-              return Outcomes.result(outcome);
+              return EtcdErrorMapper.result(outcome);
             });
   }
 

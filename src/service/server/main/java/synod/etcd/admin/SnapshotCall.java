@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.kv.Conversion;
+import synod.etcd.kv.EtcdErrorMapper;
 import synod.etcd.kv.MemberIds;
-import synod.etcd.kv.Outcomes;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
@@ -86,7 +86,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
           view.revision());
       return view.appliedSlot();
     }
-    Outcomes.answer(read);
+    EtcdErrorMapper.answer(read);
     return ((Outcome.Answered) read).appliedSlot();
   }
 

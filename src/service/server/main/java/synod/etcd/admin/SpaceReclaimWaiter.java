@@ -3,7 +3,7 @@ package synod.etcd.admin;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.etcd.kv.Outcomes;
+import synod.etcd.kv.EtcdErrorMapper;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.RpcResponder;
 import synod.model.internal.Principal;
@@ -73,7 +73,8 @@ final class SpaceReclaimWaiter {
     return resources
         .requests()
         .submit(Principal.NODE, read, null, call.timeout())
-        .thenApply(outcome -> ((Query.RevisionsAnswer) Outcomes.answer(outcome)).compacted());
+        .thenApply(
+            outcome -> ((Query.RevisionsAnswer) EtcdErrorMapper.answer(outcome)).compacted());
   }
 
   /**

@@ -154,7 +154,7 @@ public final class KvService {
                 return new ReservedResponse<>(
                     PutResponse.newBuilder().setHeader(ids.header(applied.revision())).build());
               }
-              throw Outcomes.error(result);
+              throw EtcdErrorMapper.error(result);
             });
   }
 
@@ -168,7 +168,7 @@ public final class KvService {
     return submit(new Command.Delete(range.key(), Command.Condition.NONE, false), call)
         .thenCompose(
             outcome -> {
-              Result result = Outcomes.result(outcome);
+              Result result = EtcdErrorMapper.result(outcome);
               if (result instanceof Result.Applied applied) {
                 return CompletableFuture.completedFuture(deleted(1, applied.revision()));
               }
@@ -184,7 +184,7 @@ public final class KvService {
                 }
                 return delete(request, call);
               }
-              throw Outcomes.error(result);
+              throw EtcdErrorMapper.error(result);
             });
   }
 
@@ -198,7 +198,7 @@ public final class KvService {
     return resources
         .requests()
         .submit(Principal.NODE, read(new Query.Revisions(), false), null, call.timeout())
-        .thenApply(Outcomes::answer)
+        .thenApply(EtcdErrorMapper::answer)
         .thenCompose(
             now -> {
               if (request.getRevision() <= compacted(now)) {
@@ -239,7 +239,7 @@ public final class KvService {
     return resources
         .requests()
         .submit(client, new Operation.Write(command), null, timeout)
-        .thenApply(Outcomes::result);
+        .thenApply(EtcdErrorMapper::result);
   }
 
   /**
@@ -249,7 +249,7 @@ public final class KvService {
   <R extends Result> CompletionStage<R> write(
       Command command, RpcResponder<?> call, Class<R> type) {
     return write(command, call.principal(), call.timeout())
-        .thenApply(result -> Outcomes.expect(type, result));
+        .thenApply(result -> EtcdErrorMapper.expect(type, result));
   }
 
   private CompletionStage<Outcome> submit(Command command, RpcResponder<?> call) {
@@ -343,7 +343,7 @@ public final class KvService {
         .transact(
             transaction,
             () -> submit(new Command.Transact(transaction), call),
-            outcome -> asked.outcome(Outcomes.result(outcome)),
+            outcome -> asked.outcome(EtcdErrorMapper.result(outcome)),
             (outcome, keys) -> response(transaction, outcome, keys, encode),
             receiver)
         // The write may have been applied, which only a timeout conveys to etcd's clients.

@@ -78,7 +78,8 @@ final class Renewals {
                 } else {
                   renewed
                       .get(i)
-                      .completeExceptionally(failure == null ? Outcomes.error(result) : failure);
+                      .completeExceptionally(
+                          failure == null ? EtcdErrorMapper.error(result) : failure);
                 }
               }
             });

@@ -178,6 +178,8 @@ final class TransactionRequest {
     if (result instanceof Result.Unreadable unreadable) {
       throw unreadable.requested() > unreadable.revision() ? EtcdError.FUTURE : EtcdError.COMPACTED;
     }
-    throw result instanceof Result.NotFound ? EtcdError.KEY_NOT_FOUND : Outcomes.error(result);
+    throw result instanceof Result.NotFound
+        ? EtcdError.KEY_NOT_FOUND
+        : EtcdErrorMapper.error(result);
   }
 }

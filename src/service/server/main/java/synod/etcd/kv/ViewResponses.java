@@ -89,7 +89,7 @@ public final class ViewResponses {
   }
 
   private static long slot(Outcome outcome) {
-    Outcomes.answer(outcome);
+    EtcdErrorMapper.answer(outcome);
     return ((Outcome.Answered) outcome).appliedSlot();
   }
 }

@@ -3,7 +3,7 @@ package synod.etcd.watch;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import synod.etcd.kv.Outcomes;
+import synod.etcd.kv.EtcdErrorMapper;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -35,7 +35,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
             new Operation.StaleRead(new Query.Revisions(), 0),
             null,
             resources.nodeApi().config().timing().requestTimeout())
-        .thenApply(outcome -> (Query.RevisionsAnswer) Outcomes.answer(outcome));
+        .thenApply(outcome -> (Query.RevisionsAnswer) EtcdErrorMapper.answer(outcome));
   }
 
   @Override

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.http.io.AdminAnswers;
+import synod.http.io.AdminErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
@@ -37,7 +37,7 @@ public final class LeaderHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     String node = candidate(target.text("node"));
     Duration timeout = options.timeout(request, target);
-    return AdminAnswers.of("leadership actor", nodeApi.admin().moveLeader(node, timeout))
+    return AdminErrorMapper.of("leadership actor", nodeApi.admin().moveLeader(node, timeout))
         .thenApply(moved -> answer(node, timeout, moved));
   }
 

@@ -12,7 +12,7 @@ import synod.concurrent.Causes;
 import synod.http.admin.ChaosOrder.Kill;
 import synod.http.admin.ChaosOrder.RelayedResult;
 import synod.http.admin.ChaosOrder.Schedule;
-import synod.http.io.AdminAnswers;
+import synod.http.io.AdminErrorMapper;
 import synod.http.io.Authorization;
 import synod.http.io.Json;
 import synod.http.io.Parameters;
@@ -70,7 +70,7 @@ public final class LocalChaos {
   CompletionStage<?> execute(ChaosOrder order) {
     return switch (order.action()) {
       case DESCRIBE ->
-          AdminAnswers.of(WHO, nodeApi.admin().chaosSchedule()).thenApply(LocalChaos::schedule);
+          AdminErrorMapper.of(WHO, nodeApi.admin().chaosSchedule()).thenApply(LocalChaos::schedule);
       case CONFIGURE -> configure(requireNonNull(order.schedule()));
       case KILL -> kill(requireNonNull(order.kill()));
       case RESTART -> restart(role(requireNonNull(order.restart()).role()));
@@ -136,7 +136,7 @@ public final class LocalChaos {
   }
 
   private static CompletionStage<Done> done(CompletionStage<ChaosResult> result) {
-    return AdminAnswers.of(WHO, result)
+    return AdminErrorMapper.of(WHO, result)
         .thenApply(
             answer -> {
               if (!answer.accepted()) {

@@ -3,9 +3,9 @@ package synod.http.admin;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
-import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.kv.SlicedResponse;
@@ -79,7 +79,7 @@ public final class SnapshotHandler {
         .submit(Principal.NODE, read, null, timeout)
         .thenApply(
             outcome -> {
-              Problems.answer(outcome, Query.Answer.class);
+              HttpErrorMapper.answer(outcome, Query.Answer.class);
               return ((Outcome.Answered) outcome).appliedSlot();
             });
   }

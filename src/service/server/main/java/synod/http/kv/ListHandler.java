@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.PercentEncoding;
 import synod.http.io.Problem;
-import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.KeyRange;
@@ -91,7 +91,7 @@ public final class ListHandler {
   }
 
   private static HttpResponse answer(Outcome outcome, long revision, boolean keysOnly) {
-    Query.RangeAnswer page = Problems.answer(outcome, Query.RangeAnswer.class, revision);
+    Query.RangeAnswer page = HttpErrorMapper.answer(outcome, Query.RangeAnswer.class, revision);
     return Json.response(200, Page.of(page, keysOnly))
         .addHeader("Synod-Store-Revision", page.readAt());
   }
@@ -121,7 +121,8 @@ public final class ListHandler {
   }
 
   private static HttpResponse counted(Outcome outcome, Query.Range query) {
-    Query.RangeAnswer range = Problems.answer(outcome, Query.RangeAnswer.class, query.revision());
+    Query.RangeAnswer range =
+        HttpErrorMapper.answer(outcome, Query.RangeAnswer.class, query.revision());
     return Json.response(200, new Counted(range.count(), range.readAt()))
         .addHeader("Synod-Store-Revision", range.readAt());
   }

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.concurrent.CompletionStage;
 import synod.http.io.Authorization;
+import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
-import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.internal.Principal;
@@ -40,7 +40,7 @@ public final class LoginHandler {
     return shared
         .requests()
         .submit(Principal.NODE, read, null, options.timeout(request, target))
-        .thenApply(outcome -> Problems.answer(outcome, Query.Answer.class))
+        .thenApply(outcome -> HttpErrorMapper.answer(outcome, Query.Answer.class))
         .thenCompose(
             upToDate ->
                 shared

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
-import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.Reason;
@@ -78,7 +78,7 @@ public final class Reads {
         .thenCompose(
             outcome -> {
               if (!(outcome instanceof Outcome.Answered reached)) {
-                throw Problems.of(outcome);
+                throw HttpErrorMapper.of(outcome);
               }
               return collect(request, reached, read.query(), open);
             });

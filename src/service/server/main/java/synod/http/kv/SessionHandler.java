@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.http.io.Bodies;
+import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Parameters;
 import synod.http.io.Problem;
-import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.internal.Command;
@@ -111,7 +111,8 @@ public final class SessionHandler {
         query,
         (long) ENTRY_MEMORY * limit,
         outcome ->
-            Json.response(200, Page.of(Problems.answer(outcome, Query.SessionsAnswer.class))));
+            Json.response(
+                200, Page.of(HttpErrorMapper.answer(outcome, Query.SessionsAnswer.class))));
   }
 
   public CompletionStage<HttpResponse> keepAlive(HttpRequest request, RequestTarget target) {

@@ -7,11 +7,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
+import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Problem;
-import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
@@ -90,10 +90,11 @@ public final class Writes {
 
   static <R extends Result> Written<R> written(Outcome outcome, Class<R> success) {
     if (!(outcome instanceof Outcome.Written written)) {
-      throw Problems.of(outcome);
+      throw HttpErrorMapper.of(outcome);
     }
     if (!success.isInstance(written.result())) {
-      throw Problems.of(written.result()).withHeader("Synod-Slot", Long.toString(written.slot()));
+      throw HttpErrorMapper.of(written.result())
+          .withHeader("Synod-Slot", Long.toString(written.slot()));
     }
     return new Written<>(success.cast(written.result()), written.slot());
   }

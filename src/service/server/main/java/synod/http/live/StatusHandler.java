@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CompletionStage;
-import synod.http.io.AdminAnswers;
+import synod.http.io.AdminErrorMapper;
 import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -54,7 +54,7 @@ public final class StatusHandler {
    */
   public CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
     Duration timeout = options.longTimeout(request, target);
-    return AdminAnswers.of("learner", nodeApi.admin().digest(timeout))
+    return AdminErrorMapper.of("learner", nodeApi.admin().digest(timeout))
         .thenApply(digest -> Json.response(200, Digest.of(digest)));
   }
 }

@@ -10,8 +10,8 @@ import synod.model.request.Outcome;
  * Converts the error results of writes to exceptions. A write with an error result has changed
  * nothing.
  */
-public final class Refusals {
-  private Refusals() {}
+public final class ClientErrorMapper {
+  private ClientErrorMapper() {}
 
   /**
    * Returns the result if it has the expected type. Otherwise, throws the exception that

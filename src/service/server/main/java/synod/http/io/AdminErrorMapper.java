@@ -3,8 +3,8 @@ package synod.http.io;
 import java.util.concurrent.CompletionStage;
 
 /** Converts the failures of a {@link synod.node.admin.NodeAdmin} into problems for HTTP clients. */
-public final class AdminAnswers {
-  private AdminAnswers() {}
+public final class AdminErrorMapper {
+  private AdminErrorMapper() {}
 
   /**
    * Returns a stage that fails with a {@link Problem} if the node does not answer in time.

@@ -6,8 +6,8 @@ import synod.model.internal.Result;
 import synod.model.request.Outcome;
 
 /** Extracts results from the gateway's outcomes, and maps failures to etcd errors. */
-public final class Outcomes {
-  private Outcomes() {}
+public final class EtcdErrorMapper {
+  private EtcdErrorMapper() {}
 
   /**
    * Returns the answer to a query.

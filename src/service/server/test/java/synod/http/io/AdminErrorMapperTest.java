@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-class AdminAnswersTest {
+class AdminErrorMapperTest {
   @Test
   void anUnansweredChangeHasAnUnknownOutcome() {
     CompletableFuture<Void> late = CompletableFuture.failedFuture(new TimeoutException());
 
-    assertThatThrownBy(AdminAnswers.ofChange("actor", late).toCompletableFuture()::join)
+    assertThatThrownBy(AdminErrorMapper.ofChange("actor", late).toCompletableFuture()::join)
         .cause()
         .isInstanceOfSatisfying(
             Problem.class,

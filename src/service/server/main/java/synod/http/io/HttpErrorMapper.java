@@ -5,8 +5,8 @@ import synod.model.internal.Result;
 import synod.model.request.Outcome;
 
 /** Maps failed operations to the problems that are reported to the client. */
-public final class Problems {
-  private Problems() {}
+public final class HttpErrorMapper {
+  private HttpErrorMapper() {}
 
   /** Returns the error response for an outcome that has no answer or result. */
   public static Problem of(Outcome outcome) {
