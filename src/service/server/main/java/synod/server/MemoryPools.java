@@ -32,7 +32,7 @@ public record MemoryPools(
     long responses = HeapBudget.RESPONSES.of(heap);
     long metrics = Math.min(2 << 20, responses / 8);
     long unsent = responses / 5;
-    long unauthenticated = HeapBudget.STRANGERS.of(heap);
+    long unauthenticated = HeapBudget.UNAUTHENTICATED.of(heap);
     ConnectionMemoryPool open = new ConnectionMemoryPool(HeapBudget.OPEN.of(heap), limits::refused);
     Runnable unauthenticatedRefused = () -> limits.refused(Refusal.UNAUTHENTICATED_REQUEST);
     return new MemoryPools(

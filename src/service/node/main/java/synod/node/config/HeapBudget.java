@@ -56,7 +56,7 @@ public enum HeapBudget {
   RESPONSES(16, 4, 5),
 
   /** The requests of clients without valid credentials, such as logins. */
-  STRANGERS(3, 0),
+  UNAUTHENTICATED(3, 0),
 
   /** Log lines that have not been written yet. */
   LOG(1, 0);

@@ -6,11 +6,11 @@ import synod.server.ConnectionMemoryPool;
  * The memory with which one connection counts against the limits. Confined to the event loop.
  *
  * <p>Invariant: the latest {@link #charge} counts in exactly one place. That is the {@link
- * UnadmittedConnections} at first, and the {@link ConnectionMemoryPool} after {@link #admit}.
+ * UnauthenticatedConnections} at first, and the {@link ConnectionMemoryPool} after {@link #admit}.
  */
 final class ConnectionAccount {
   private final ConnectionMemoryPool admitted;
-  private final UnadmittedConnections unadmitted;
+  private final UnauthenticatedConnections unauthenticated;
   private final String address;
 
   private boolean isAdmitted;
@@ -20,9 +20,9 @@ final class ConnectionAccount {
    * @param address the client's IP address
    */
   ConnectionAccount(
-      ConnectionMemoryPool admitted, UnadmittedConnections unadmitted, String address) {
+      ConnectionMemoryPool admitted, UnauthenticatedConnections unauthenticated, String address) {
     this.admitted = admitted;
-    this.unadmitted = unadmitted;
+    this.unauthenticated = unauthenticated;
     this.address = address;
   }
 
@@ -35,7 +35,7 @@ final class ConnectionAccount {
     if (isAdmitted) {
       admitted.count(bytes - charged);
     } else {
-      unadmitted.count(address, bytes - charged);
+      unauthenticated.count(address, bytes - charged);
     }
     charged = bytes;
   }

@@ -13,7 +13,7 @@ import java.util.Set;
  * fleet can wait for its handshakes and logins. Confined to the event loop, except for {@link
  * #bytes}.
  */
-final class UnadmittedConnections {
+final class UnauthenticatedConnections {
   /** The most that unauthenticated clients may hold with any heap, in and outside the heap. */
   static final long MAX_BYTES = 128 << 20;
 
