@@ -74,7 +74,7 @@ final class Bootstrap {
   static Optional<StateReason.BootstrapQuorum> quorum(StepInputs known) {
     List<Member> reachable = reachable(known);
     if (known.settings().self().clientPort() == 0
-        || !known.nodeRecord().origin().isEmpty()
+        || !known.nodeRecord().restoredFrom().isEmpty()
         || needed(known) == Formation.acceptors(known).size()) {
       return Optional.empty();
     }
@@ -103,7 +103,7 @@ final class Bootstrap {
   private static Optional<Reason> whyBlocked(StepInputs known, List<Member> reachable) {
     List<String> names = reachable.stream().map(Member::name).toList();
     for (Member node : reachable) {
-      String origin = known.nodeRecord().origin();
+      String restoredFrom = known.nodeRecord().restoredFrom();
       Members agreed = known.nodeRecord().members();
       if (!node.name().equals(known.name())) {
         Optional<StateReason> refusal = Formation.whyRefused(known, node);
@@ -111,10 +111,10 @@ final class Bootstrap {
           return refusal.map(BootstrapResult.Disagreement::new);
         }
         PeerReport report = known.freshAt(node.address()).orElseThrow().report;
-        origin = report.origin();
+        restoredFrom = report.restoredFrom();
         agreed = report.members();
       }
-      if (!origin.isEmpty()) {
+      if (!restoredFrom.isEmpty()) {
         return Optional.of(new BootstrapResult.Restored(node.name()));
       } else if (agreed != null
           && known.settings().lists(agreed.founder())

@@ -17,7 +17,7 @@ import synod.bytes.CodecException;
  * @param incarnation the random ID of the sender's process
  * @param members the cluster that the sender proposes, has agreed to or belongs to, in the latest
  *     epoch that the sender knows; null if the stage is {@link NodeRecord.Stage#EMPTY}
- * @param origin see {@link NodeRecord#origin}
+ * @param restoredFrom see {@link NodeRecord#restoredFrom}
  * @param initialQuorumsText the acceptors and quorums with which the sender would form a cluster;
  *     empty if it must not form one
  * @param state the kind of the sender's {@link MemberState}
@@ -38,7 +38,7 @@ public record PeerReport(
     NodeRecord.Stage stage,
     String disk,
     @Nullable Members members,
-    String origin,
+    String restoredFrom,
     String initialQuorumsText,
     MemberState.Kind state,
     RoleProgress progress,
@@ -93,7 +93,7 @@ public record PeerReport(
         stage,
         disk,
         members,
-        origin,
+        restoredFrom,
         initialQuorumsText,
         state,
         progress,
@@ -131,7 +131,9 @@ public record PeerReport(
     ByteWriter to = new ByteWriter();
     self.write(to);
     to.varint(incarnation).oneByte(stage.ordinal()).string(disk);
-    to.optional(members, (out, each) -> each.write(out)).string(origin).string(initialQuorumsText);
+    to.optional(members, (out, each) -> each.write(out))
+        .string(restoredFrom)
+        .string(initialQuorumsText);
     progress.write(to.oneByte(state.ordinal()));
     to.bool(repairs).list(endorsed, ByteWriter::string).varint(poll);
     to.list(

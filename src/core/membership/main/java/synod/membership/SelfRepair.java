@@ -47,7 +47,7 @@ final class SelfRepair {
    */
   private static boolean isUnwritten(StepInputs known) {
     RoleProgress progress = known.progress();
-    return known.latest().origin().isEmpty()
+    return known.latest().restoredFrom().isEmpty()
         && progress.learns()
         && progress.lastWrite() == 0
         && progress.accepted() <= progress.applied();

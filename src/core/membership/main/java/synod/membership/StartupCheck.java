@@ -123,7 +123,9 @@ final class StartupCheck {
    */
   private static List<String> unknownListed(StepInputs known) {
     Members own = known.latest();
-    if (!known.settings().awaitsListed() || own.nodes().size() > 1 || !own.origin().isEmpty()) {
+    if (!known.settings().awaitsListed()
+        || own.nodes().size() > 1
+        || !own.restoredFrom().isEmpty()) {
       return List.of();
     }
     return known.settings().listedPeers().stream()

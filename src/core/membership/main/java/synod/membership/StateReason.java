@@ -52,14 +52,15 @@ public sealed interface StateReason {
   /** A listed acceptor is configured with other acceptors or quorums. */
   record FounderHasOtherList(String name) implements Forming {}
 
-  /** A listed acceptor has another {@link NodeRecord#origin} than this node. */
-  record FounderHasOtherOrigin(String name, String origin, String ownOrigin) implements Forming {}
+  /** A listed acceptor has another {@link NodeRecord#restoredFrom} than this node. */
+  record FounderHasOtherOrigin(String name, String restoredFrom, String ownOrigin)
+      implements Forming {}
 
   /** A running cluster does not admit the node as it is configured. */
   sealed interface Joining extends StateReason {}
 
   /** This node was restored from a backup, but its peers run with other data. */
-  record RestoredAlone(String origin) implements Joining {}
+  record RestoredAlone(String restoredFrom) implements Joining {}
 
   /** The member with this node's name is recorded at another address. */
   record Misplaced(Member self, Address recorded) implements Joining {}

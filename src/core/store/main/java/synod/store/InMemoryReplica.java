@@ -80,7 +80,8 @@ public final class InMemoryReplica {
           }
         }
         results.add(
-            new AppliedCommand(done.origin(), done.incarnation(), done.tag(), done.slot(), result));
+            new AppliedCommand(
+                done.gateway(), done.incarnation(), done.tag(), done.slot(), result));
       }
     }
     return results;

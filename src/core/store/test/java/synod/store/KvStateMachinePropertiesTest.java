@@ -409,7 +409,11 @@ class KvStateMachinePropertiesTest {
 
   private static AppliedCommand withoutPrevious(AppliedCommand done) {
     return new AppliedCommand(
-        done.origin(), done.incarnation(), done.tag(), done.slot(), withoutPrevious(done.result()));
+        done.gateway(),
+        done.incarnation(),
+        done.tag(),
+        done.slot(),
+        withoutPrevious(done.result()));
   }
 
   private static Result withoutPrevious(Result result) {

@@ -90,7 +90,7 @@ class QuickEntriesTest {
       EntryCodec.Contents contents = EntryCodec.decode(entry);
       for (BatchCodec.Batch batch : contents.batches()) {
         for (SessionCommand sent : batch.commands()) {
-          byte[] alone = BatchCodec.encode(batch.incarnation(), batch.origin(), List.of(sent));
+          byte[] alone = BatchCodec.encode(batch.incarnation(), batch.gateway(), List.of(sent));
           log.add(EntryCodec.encode(contents.timestampMillis(), List.of(alone)));
         }
       }

@@ -62,7 +62,8 @@ public final class Restore {
 
   /**
    * Returns the ID of the cluster that wrote the backup with the given {@linkplain
-   * NodeRecord#origin origin}. It is empty if nothing was restored, or if etcd wrote the backup.
+   * NodeRecord#restoredFrom origin}. It is empty if nothing was restored, or if etcd wrote the
+   * backup.
    */
   public static Optional<String> sourceCluster(String origin) {
     int start = origin.indexOf(SOURCE);

@@ -52,7 +52,7 @@ class RestoreTest {
         StateStorage state = directory.openState(DescriptorBudget.ofProcess(100))) {
       assertThat(directory.identity().membership().stage()).isEqualTo(NodeRecord.Stage.EMPTY);
       assertThat(directory.identity().clusterId()).isEmpty();
-      assertThat(directory.identity().membership().origin()).isEqualTo(origin);
+      assertThat(directory.identity().membership().restoredFrom()).isEqualTo(origin);
       assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
       assertThat(wal.trimmedBelow()).isEqualTo(3);
       Renumbering.carryOut(state, 1_000);
@@ -67,7 +67,7 @@ class RestoreTest {
       assertThat(node.checkpoint().slot()).isEqualTo(3);
     }
     try (DataDirectory directory = open()) {
-      assertThat(directory.identity().membership().origin()).isEqualTo(origin);
+      assertThat(directory.identity().membership().restoredFrom()).isEqualTo(origin);
     }
   }
 

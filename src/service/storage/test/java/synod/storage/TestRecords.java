@@ -36,7 +36,7 @@ public final class TestRecords {
     return new NodeRecord(
         NodeRecord.Stage.FORMED,
         before.disk(),
-        before.origin(),
+        before.restoredFrom(),
         List.of(),
         members,
         members,

@@ -36,20 +36,20 @@ public final class BatchCodec {
    * A gateway's commands, in the order in which they are applied.
    *
    * @param incarnation distinguishes restarts of the same gateway
-   * @param origin the name of the gateway's node
+   * @param gateway the name of the gateway's node
    */
-  public record Batch(long incarnation, String origin, List<SessionCommand> commands) {
+  public record Batch(long incarnation, String gateway, List<SessionCommand> commands) {
     public Batch {
-      Objects.requireNonNull(origin, "origin");
+      Objects.requireNonNull(gateway, "origin");
       commands = List.copyOf(commands);
     }
   }
 
   /** Encodes a {@link Batch}. */
-  public static byte[] encode(long incarnation, String origin, List<SessionCommand> commands) {
+  public static byte[] encode(long incarnation, String gateway, List<SessionCommand> commands) {
     ByteWriter to = ByteWriter.sharing(expectedSize(commands));
     to.oneByte(hasChange(commands) ? VERSION_WITH_CHANGE : VERSION);
-    to.varint(incarnation).string(origin).varint(commands.size());
+    to.varint(incarnation).string(gateway).varint(commands.size());
     SessionId last = null;
     for (SessionCommand command : commands) {
       write(to, command, last);
@@ -82,7 +82,7 @@ public final class BatchCodec {
   static Batch read(ByteReader from) {
     int version = from.version(VERSION, VERSION_WITH_CHANGE, "a batch of commands");
     long incarnation = from.varint();
-    String origin = from.string();
+    String gateway = from.string();
     SessionId[] last = {null};
     List<SessionCommand> commands =
         from.list(
@@ -95,7 +95,7 @@ public final class BatchCodec {
     if (hasChange(commands) != (version == VERSION_WITH_CHANGE)) {
       throw from.malformed("a batch of version " + version + " with other commands");
     }
-    return new Batch(incarnation, origin, commands);
+    return new Batch(incarnation, gateway, commands);
   }
 
   private static void write(ByteWriter to, SessionCommand command, @Nullable SessionId last) {

@@ -32,12 +32,12 @@ public final class KeySpace {
   /**
    * The heap usage of a key index.
    *
-   * @param origin identifies the index, originally loaded from disk, from which this index is
-   *     derived
+   * @param indexIdentity identifies the index, originally loaded from disk, from which this index
+   *     is derived
    * @param replacedBytes the total size of the entries that have been replaced or removed since the
    *     index was loaded
    */
-  record IndexUse(Object origin, long bytes, long replacedBytes) {}
+  record IndexUse(Object indexIdentity, long bytes, long replacedBytes) {}
 
   /**
    * @param swept the revision after which all changes are still stored; at most {@code compacted}
@@ -89,7 +89,7 @@ public final class KeySpace {
    * Does not block.
    */
   public long heapBeyond(KeySpace later) {
-    return use.origin() == later.use.origin()
+    return use.indexIdentity() == later.use.indexIdentity()
         ? Math.min(use.bytes(), later.use.replacedBytes() - use.replacedBytes())
         : use.bytes();
   }

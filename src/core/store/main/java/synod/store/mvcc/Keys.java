@@ -30,7 +30,7 @@ public final class Keys {
   private KeyIndex index;
   private long indexBytes;
   private long replacedBytes;
-  private final Object origin = new Object();
+  private final Object indexIdentity = new Object();
 
   /** The latest complete revision. */
   private long revision;
@@ -106,7 +106,7 @@ public final class Keys {
         revision,
         history.compactedThrough(),
         history.swept(),
-        new KeySpace.IndexUse(origin, indexBytes, replacedBytes),
+        new KeySpace.IndexUse(indexIdentity, indexBytes, replacedBytes),
         ReadPace.UNLIMITED);
   }
 

@@ -119,7 +119,7 @@ record EtcdData(Path directory) {
   boolean awaitsFormation() {
     return identity()
         .map(Identity::membership)
-        .map(stored -> !stored.isFormed() && !stored.origin().isEmpty())
+        .map(stored -> !stored.isFormed() && !stored.restoredFrom().isEmpty())
         .orElseGet(() -> Files.exists(restored()) || EtcdDirectory.exists(directory));
   }
 

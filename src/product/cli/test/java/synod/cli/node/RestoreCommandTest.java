@@ -89,7 +89,7 @@ class RestoreCommandTest {
           "restore %s %s --data %s --mark-compacted --bump-revision %s"
               .formatted(backup, node, directory, bump);
       assertThat(Main.commandLine().execute(command.split(" "))).isZero();
-      origins.add(Identity.read(directory.resolve(node)).membership().origin());
+      origins.add(Identity.read(directory.resolve(node)).membership().restoredFrom());
     }
     assertThat(origins.get(0)).isEqualTo(origins.get(1)).isNotEqualTo(origins.get(2));
   }
@@ -104,7 +104,7 @@ class RestoreCommandTest {
     for (String node : List.of("n1", "n2", "n3")) {
       NodeRecord stored = Identity.read(directory.resolve("data").resolve(node)).membership();
       assertThat(stored.ignored()).containsExactly(EmptyBackup.CLUSTER);
-      assertThat(stored.origin()).isNotEmpty();
+      assertThat(stored.restoredFrom()).isNotEmpty();
     }
   }
 

@@ -77,7 +77,7 @@ public final class ScheduledBackups {
     if (cluster == null || !isDue(now)) {
       return;
     }
-    Optional<String> source = Restore.sourceCluster(monitor.members().origin());
+    Optional<String> source = Restore.sourceCluster(monitor.members().restoredFrom());
     BackupDirectory directory = new BackupDirectory(settings.directory(), cluster, source);
     try {
       if (attempted.isEmpty()) {

@@ -91,7 +91,7 @@ public final class MemberAdvice {
         "this node %s, but %s %s; restore all nodes from the same backup, with the same options",
         origin(other.ownOrigin()),
         other.name(),
-        origin(other.origin()));
+        origin(other.restoredFrom()));
   }
 
   private static String bootstrap(StateReason.BootstrapQuorum quorum) {
@@ -101,8 +101,8 @@ public final class MemberAdvice {
         + "if this cluster has never run, \"synod bootstrap\" forms it without the rest. If it has run before, that would start a second, empty cluster";
   }
 
-  private static String origin(String origin) {
-    return origin.isEmpty() ? "started empty" : "was restored from " + origin;
+  private static String origin(String restoredFrom) {
+    return restoredFrom.isEmpty() ? "started empty" : "was restored from " + restoredFrom;
   }
 
   private static String joining(StateReason.Joining reason) {
@@ -110,7 +110,7 @@ public final class MemberAdvice {
       return String.format(
           Locale.ROOT,
           "this node was restored from %s, but its peers belong to a running cluster with other data. A single node needs no backup: start it with an empty data directory",
-          restored.origin());
+          restored.restoredFrom());
     } else if (reason instanceof StateReason.Misplaced misplaced) {
       Member self = misplaced.self();
       return String.format(

@@ -163,7 +163,7 @@ class ScheduledBackupsTest {
     Files.createFile(own().resolve("20260130T000000Z-other.db"));
     BackupFile backup = BackupFile.verify(own().resolve("20260131T010000Z-a.db"));
     Restore.into(config.storage(), backup, Revisions.RAISE);
-    start("b", Identity.read(config.dataDirectory()).membership().origin());
+    start("b", Identity.read(config.dataDirectory()).membership().restoredFrom());
 
     runAt(61);
     assertThat(files())

@@ -57,7 +57,7 @@ final class EventJson {
       for (BatchCodec.Batch batch : EntryCodec.decode(entry).batches()) {
         for (SessionCommand command : batch.commands()) {
           if (count++ < COMMANDS_SHOWN) {
-            describe(command.command(), batch.origin(), shown.addObject(), draft.keys);
+            describe(command.command(), batch.gateway(), shown.addObject(), draft.keys);
           }
         }
       }

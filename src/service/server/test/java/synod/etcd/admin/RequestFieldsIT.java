@@ -37,7 +37,7 @@ class RequestFieldsIT {
     Members next =
         new Members(
             old.cluster(),
-            old.origin(),
+            old.restoredFrom(),
             1,
             3,
             1,
