@@ -68,7 +68,7 @@ final class ChangeFeed {
 
   /**
    * Reads the next changes for a watch, which must be at the start of a revision that the store has
-   * reached. The feed later calls either {@link Watch#take} or {@link Watch#read}.
+   * reached. The feed later calls either {@link Watch#onPage} or {@link Watch#read}.
    */
   synchronized void add(Watch watch) {
     due.add(watch);
@@ -148,7 +148,7 @@ final class ChangeFeed {
                   .filter(change -> change.revision() >= from && keys.contains(change.key()))
                   .toList();
       wanted.addAll(own);
-      watch.take(
+      watch.onPage(
           new Query.ChangesAnswer(
               own, page.next(), page.position(), page.compacted(), page.revision()));
     }

@@ -81,10 +81,10 @@ final class LeaseRenewer {
     operations.execute(
         new Operation.Write(new Command.RenewLeases(leases.stream().map(Lease::id).toList())),
         Duration.ofNanos(Math.max(PAUSE.toNanos(), left)),
-        outcome -> take(leases, sentAt, outcome));
+        outcome -> onOutcome(leases, sentAt, outcome));
   }
 
-  private void take(List<Lease> leases, long sentAt, Outcome outcome) {
+  private void onOutcome(List<Lease> leases, long sentAt, Outcome outcome) {
     if (outcome instanceof Outcome.Written written
         && written.result() instanceof Result.LeasesRenewed renewed) {
       retries.succeeded();

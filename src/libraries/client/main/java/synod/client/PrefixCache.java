@@ -235,7 +235,7 @@ public final class PrefixCache implements AutoCloseable {
                 loadFailed(Causes.unwrap(problem));
               } else if (asked.equals(context.history())) {
                 retries.succeeded();
-                take(asked, difference(read), read.revision(), true);
+                onChanges(asked, difference(read), read.revision(), true);
                 watch(asked, read.revision() + 1);
               } else {
                 load();
@@ -264,7 +264,7 @@ public final class PrefixCache implements AutoCloseable {
             (changes, upTo) -> {
               // The watch belongs to a later history if the store was replaced before it started.
               if (loaded.equals(context.history())) {
-                take(
+                onChanges(
                     loaded,
                     changes.stream().filter(each -> isText(each.key())).toList(),
                     upTo,
@@ -294,7 +294,7 @@ public final class PrefixCache implements AutoCloseable {
     }
   }
 
-  private void take(ObservedRevisions of, List<KeyChange> changes, long upTo, boolean isLoad) {
+  private void onChanges(ObservedRevisions of, List<KeyChange> changes, long upTo, boolean isLoad) {
     synchronized (this) {
       if (hasEnded()) {
         return;

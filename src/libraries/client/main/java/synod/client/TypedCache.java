@@ -90,7 +90,7 @@ public final class TypedCache<T> implements AutoCloseable {
   }
 
   /** Decodes without the monitor, so that a slow codec delays no reader. */
-  void take(PrefixCache changed, List<KeyChange> changes) {
+  void onChanges(PrefixCache changed, List<KeyChange> changes) {
     source = changed;
     List<Decoded<T>> updates = changes.stream().map(this::decode).toList();
     long revision = changed.revision();

@@ -65,7 +65,7 @@ public final class TypedKeys<T> {
   public Pending<TypedCache<T>> cache(
       TypedCache.OnBadValue policy, TypedCache.Listener<T> listener) {
     TypedCache<T> cache = new TypedCache<>(this, policy, listener);
-    return client.cache(prefix, cache::take).mapOwned(loaded -> cache, PrefixCache::close);
+    return client.cache(prefix, cache::onChanges).mapOwned(loaded -> cache, PrefixCache::close);
   }
 
   /** Sets a value unconditionally. */

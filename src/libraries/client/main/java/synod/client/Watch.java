@@ -209,13 +209,13 @@ public final class Watch implements AutoCloseable {
               if (from <= page.compacted()) {
                 end(new CompactedException(from, page.compacted()));
               } else {
-                take(page);
+                onPage(page);
               }
             });
   }
 
   /** Handles the changes that follow the read position. */
-  void take(Query.ChangesAnswer page) {
+  void onPage(Query.ChangesAnswer page) {
     client.watchRetries().succeeded();
     position = page.position();
     begun.addAll(page.changes());

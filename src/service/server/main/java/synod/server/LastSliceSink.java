@@ -23,7 +23,7 @@ public final class LastSliceSink<T> implements SliceSink<T> {
   }
 
   @Override
-  public CompletionStage<Void> take(
+  public CompletionStage<Void> accept(
       T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
     if (isLast) {
       last = slice;

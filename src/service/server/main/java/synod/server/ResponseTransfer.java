@@ -425,7 +425,7 @@ final class ResponseTransfer<T> {
     memory = null;
     hasSlice = false;
     try {
-      return receiver.take(taken, reserved, isComplete).toCompletableFuture();
+      return receiver.accept(taken, reserved, isComplete).toCompletableFuture();
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -18,7 +18,7 @@ public interface SliceSink<T> {
    *     slice
    * @return a stage that must complete before the next slice is read
    */
-  CompletionStage<Void> take(T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast);
+  CompletionStage<Void> accept(T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast);
 
   /** Whether the client has stopped waiting for the response. */
   boolean isOver();

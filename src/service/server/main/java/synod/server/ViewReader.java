@@ -229,7 +229,7 @@ public final class ViewReader {
     while (true) {
       if (slices.plan() != Slices.UNPLANNED) {
         boolean isLast = slices.isLast();
-        CompletionStage<Void> taken = receiver.take(slices.read(), null, isLast);
+        CompletionStage<Void> taken = receiver.accept(slices.read(), null, isLast);
         return isLast
             ? taken
             : taken.thenComposeAsync(ready -> sendFromLoop(slices, receiver), loop::next);

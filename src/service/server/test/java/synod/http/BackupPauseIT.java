@@ -24,7 +24,7 @@ class BackupPauseIT {
     volatile Duration pause = Duration.ofSeconds(40);
 
     @Override
-    public CompletionStage<Void> take(
+    public CompletionStage<Void> accept(
         Backups.Part part, MemoryBudget.Reservation memory, boolean isLast) {
       if (memory != null) {
         memory.release();

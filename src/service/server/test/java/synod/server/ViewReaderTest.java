@@ -252,7 +252,7 @@ class ViewReaderTest {
   private static SliceSink<Integer> releasing() {
     return new SliceSink<>() {
       @Override
-      public CompletionStage<Void> take(
+      public CompletionStage<Void> accept(
           Integer slice, MemoryBudget.Reservation memory, boolean isLast) {
         memory.release();
         return CompletableFuture.completedFuture(null);
@@ -399,7 +399,7 @@ class ViewReaderTest {
   private static SliceSink<String> trickling(String client) {
     return new SliceSink<>() {
       @Override
-      public CompletionStage<Void> take(
+      public CompletionStage<Void> accept(
           String slice, MemoryBudget.Reservation memory, boolean isLast) {
         return new CompletableFuture<>();
       }
@@ -453,7 +453,7 @@ class ViewReaderTest {
           private long takenAt;
 
           @Override
-          public CompletionStage<Void> take(
+          public CompletionStage<Void> accept(
               String slice, MemoryBudget.Reservation memory, boolean isLast) {
             takenAt = loop.now();
             begun.incrementAndGet();

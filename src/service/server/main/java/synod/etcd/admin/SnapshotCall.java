@@ -49,7 +49,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
   }
 
   @Override
-  public CompletionStage<Void> take(SnapshotRequest request) {
+  public CompletionStage<Void> accept(SnapshotRequest request) {
     call.allowPause(Backups.MAX_PAUSE);
     Principal caller = call.principal();
     // A linearizable read ensures that this replica has applied all acknowledged writes.
@@ -99,7 +99,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
   }
 
   @Override
-  public CompletionStage<Void> take(
+  public CompletionStage<Void> accept(
       SnapshotResponse part, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
     if (!isLast) {
       return call.send(part, memory);

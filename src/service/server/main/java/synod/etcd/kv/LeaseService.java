@@ -107,7 +107,7 @@ public final class LeaseService {
       private int waiting;
 
       @Override
-      public CompletionStage<Void> take(LeaseKeepAliveRequest request) {
+      public CompletionStage<Void> accept(LeaseKeepAliveRequest request) {
         long revision = resources.nodeApi().monitor().summary().revision();
         CompletionStage<Long> renewal = renewed(request.getID(), answers);
         waiting++;

@@ -117,7 +117,7 @@ final class LockCandidate {
   <Q> CallHandler<Q> handling(Function<Q, CompletionStage<Void>> handler) {
     return new CallHandler<>() {
       @Override
-      public CompletionStage<Void> take(Q request) {
+      public CompletionStage<Void> accept(Q request) {
         CompletionStage<Void> handled = handler.apply(request);
         return handled
             .exceptionally(failure -> null)

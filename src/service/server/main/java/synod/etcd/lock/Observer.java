@@ -50,7 +50,7 @@ final class Observer implements CallHandler<LeaderRequest> {
 
   /** Completes only after the call and its last read, so that the name counts until then. */
   @Override
-  public CompletionStage<Void> take(LeaderRequest request) {
+  public CompletionStage<Void> accept(LeaderRequest request) {
     name = request.getName();
     beginTerm(CURRENT_REVISION);
     return closed.thenCompose(over -> reading);

@@ -44,7 +44,7 @@ final class QueueWatch implements RpcResponder<WatchResponse> {
     // Enable fragmentation; otherwise a large revision would arrive as encoded bytes instead of
     // message objects.
     request.setFragment(true);
-    return watch.take(WatchRequest.newBuilder().setCreateRequest(request).build());
+    return watch.accept(WatchRequest.newBuilder().setCreateRequest(request).build());
   }
 
   void close() {

@@ -17,7 +17,7 @@ public interface CallHandler<Q> {
    *
    * @return a stage that must complete before the next request is read; if it fails, the call fails
    */
-  CompletionStage<Void> take(Q request);
+  CompletionStage<Void> accept(Q request);
 
   /**
    * Whether the call may stay open indefinitely. If so, the caller's permissions are rechecked
@@ -33,8 +33,8 @@ public interface CallHandler<Q> {
   }
 
   /**
-   * Returns a stage for the work that continues after {@link #take} has completed. A cancelled call
-   * counts against the memory limits until the stage completes.
+   * Returns a stage for the work that continues after {@link #accept} has completed. A cancelled
+   * call counts against the memory limits until the stage completes.
    */
   default CompletionStage<?> background() {
     return DONE;

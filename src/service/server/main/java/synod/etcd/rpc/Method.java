@@ -146,7 +146,7 @@ public record Method<Q extends Message, A extends Message>(
       RpcResponder<A> answers)
       implements CallHandler<Q> {
     @Override
-    public CompletionStage<Void> take(Q request) {
+    public CompletionStage<Void> accept(Q request) {
       long start = System.nanoTime();
       return service
           .apply(request, answers)

@@ -53,7 +53,7 @@ public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<Watc
             .setRangeEnd(Conversion.shared(range.end()))
             .setStartRevision(from)
             .setFragment(true);
-    call.take(WatchRequest.newBuilder().setCreateRequest(create).build())
+    call.accept(WatchRequest.newBuilder().setCreateRequest(create).build())
         .exceptionally(
             failure -> {
               fail(failure);
@@ -63,7 +63,7 @@ public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<Watc
 
   @Override
   public void requestProgress() {
-    call.take(
+    call.accept(
         WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
             .build());

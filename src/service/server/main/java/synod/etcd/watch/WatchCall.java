@@ -99,7 +99,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   // Requests
 
   @Override
-  public CompletionStage<Void> take(WatchRequest request) {
+  public CompletionStage<Void> accept(WatchRequest request) {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> {
         return watches.withRevisions(

@@ -178,10 +178,10 @@ final class WatchOutbox {
     }
 
     @Override
-    public CompletionStage<Void> take(
+    public CompletionStage<Void> accept(
         T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       hasBegun = true;
-      return receiver.take(slice, memory, isLast);
+      return receiver.accept(slice, memory, isLast);
     }
 
     @Override
@@ -202,7 +202,7 @@ final class WatchOutbox {
 
   private final class Fragments implements SliceSink<WatchResponse> {
     @Override
-    public CompletionStage<Void> take(
+    public CompletionStage<Void> accept(
         WatchResponse fragment, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       return answers.send(fragment, memory);
     }

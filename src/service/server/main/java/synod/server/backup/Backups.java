@@ -115,12 +115,12 @@ public final class Backups {
 
   private record LongRunning<T>(SliceSink<T> receiver, boolean isSalvage) implements SliceSink<T> {
     @Override
-    public CompletionStage<Void> take(
+    public CompletionStage<Void> accept(
         T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       if (memory != null) {
         memory.evictLast();
       }
-      return receiver.take(slice, memory, isLast);
+      return receiver.accept(slice, memory, isLast);
     }
 
     @Override

@@ -101,7 +101,7 @@ class QueueMemoryIT {
     CallHandler<LeaderRequest> observer = new ElectionService(locks()).observe(new Call<>());
     LeaderRequest request =
         LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build();
-    CompletionStage<Void> done = onLoop(() -> observer.take(request));
+    CompletionStage<Void> done = onLoop(() -> observer.accept(request));
     assertThat(done).isNotDone();
 
     cancel(observer);
@@ -148,7 +148,8 @@ class QueueMemoryIT {
   private static CompletionStage<Void> lock(CallHandler<LockRequest> waiter) {
     return onLoop(
         () ->
-            waiter.take(LockRequest.newBuilder().setName(ByteString.copyFromUtf8("lock")).build()));
+            waiter.accept(
+                LockRequest.newBuilder().setName(ByteString.copyFromUtf8("lock")).build()));
   }
 
   private void cancel(CallHandler<?> handler) {

@@ -167,7 +167,7 @@ final class FakeChanges implements ChangeSource {
         isLast
             ? () -> done.complete(null)
             : () -> pending.add(() -> step(slices, receiver, done, false));
-    pending.add(() -> receiver.take(slice, null, isLast).thenRun(next));
+    pending.add(() -> receiver.accept(slice, null, isLast).thenRun(next));
   }
 
   @Override

@@ -89,18 +89,18 @@ class WatchesTest {
     }
 
     void watch(WatchCreateRequest.Builder request) {
-      call.take(WatchRequest.newBuilder().setCreateRequest(request).build());
+      call.accept(WatchRequest.newBuilder().setCreateRequest(request).build());
     }
 
     void cancel(long id) {
-      call.take(
+      call.accept(
           WatchRequest.newBuilder()
               .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
               .build());
     }
 
     void askForProgress() {
-      call.take(
+      call.accept(
           WatchRequest.newBuilder()
               .setProgressRequest(WatchProgressRequest.getDefaultInstance())
               .build());
@@ -143,7 +143,7 @@ class WatchesTest {
       int before = received.size();
       return new SliceSink<>() {
         @Override
-        public CompletionStage<Void> take(
+        public CompletionStage<Void> accept(
             byte[] slice, MemoryBudget.Reservation reserved, boolean isLast) {
           assertThat(received).as("responses within another response").hasSize(before);
           message.writeBytes(slice);
