@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import synod.http.io.ResponseStream.Piece;
+import synod.http.io.ResponseStream.Chunk;
 
 /** Tests how a streamed response ends when its token is revoked. */
 class AuthorizedStreamTest {
@@ -19,8 +19,8 @@ class AuthorizedStreamTest {
     assertThat(nextAfterRevocation(EventStreams.TYPE)).isCompletedWithValue(null);
   }
 
-  private static CompletionStage<Piece> nextAfterRevocation(String type) {
-    ResponseStream source = () -> CompletableFuture.completedFuture(new Piece(new byte[1], null));
+  private static CompletionStage<Chunk> nextAfterRevocation(String type) {
+    ResponseStream source = () -> CompletableFuture.completedFuture(new Chunk(new byte[1], null));
     return HttpResponse.create()
         .withStream(type, HttpResponse.UNKNOWN, source)
         .guardedBy(() -> false)
