@@ -35,26 +35,27 @@ final class Bootstrap {
   }
 
   /** Checks the statement of a node without a cluster. Returns a result if it has ended. */
-  Optional<BootstrapResult> step(StepInputs known, boolean hasListened, long now) {
+  Optional<BootstrapResult> step(StepInputs inputs, boolean hasListened, long now) {
     if (now - deadline >= 0) {
       return result(Status.ABANDONED, BootstrapResult.Simple.NO_AGREEMENT_IN_TIME);
     } else if (!disks.isEmpty() || !hasListened) {
       return Optional.empty();
     }
-    MemberState state = Formation.state(known);
-    if (state.kind() != MemberState.Kind.FORMING || Formation.initialQuorumsText(known).isEmpty()) {
+    MemberState state = Formation.state(inputs);
+    if (state.kind() != MemberState.Kind.FORMING
+        || Formation.initialQuorumsText(inputs).isEmpty()) {
       return result(Status.REFUSED, new BootstrapResult.Joining(state));
     }
-    List<Member> reachable = reachable(known);
-    Optional<Reason> reason = whyBlocked(known, reachable);
+    List<Member> reachable = reachable(inputs);
+    Optional<Reason> reason = whyBlocked(inputs, reachable);
     if (reason.isPresent()) {
       return result(Status.REFUSED, reason.get());
     }
     String founder = Members.founder(reachable).name();
-    if (!founder.equals(known.name())) {
+    if (!founder.equals(inputs.name())) {
       return result(Status.NOT_FOUNDER, new BootstrapResult.OtherFounder(founder));
     }
-    reachable.forEach(node -> disks.put(node.name(), Formation.diskOf(known, node)));
+    reachable.forEach(node -> disks.put(node.name(), Formation.diskOf(inputs, node)));
     return Optional.empty();
   }
 
@@ -71,59 +72,59 @@ final class Bootstrap {
   }
 
   /** Returns what the command would need at a node that waits; empty if the command cannot help. */
-  static Optional<StateReason.BootstrapQuorum> quorum(StepInputs known) {
-    List<Member> reachable = reachable(known);
-    if (known.settings().self().clientPort() == 0
-        || !known.nodeRecord().restoredFrom().isEmpty()
-        || needed(known) == Formation.acceptors(known).size()) {
+  static Optional<StateReason.BootstrapQuorum> quorum(StepInputs inputs) {
+    List<Member> reachable = reachable(inputs);
+    if (inputs.settings().self().clientPort() == 0
+        || !inputs.nodeRecord().restoredFrom().isEmpty()
+        || needed(inputs) == Formation.acceptors(inputs).size()) {
       return Optional.empty();
     }
-    boolean isReachable = reachable.size() >= needed(known);
-    return isReachable && whyBlocked(known, reachable).isPresent()
+    boolean isReachable = reachable.size() >= needed(inputs);
+    return isReachable && whyBlocked(inputs, reachable).isPresent()
         ? Optional.empty()
-        : Optional.of(new StateReason.BootstrapQuorum(needed(known), isReachable));
+        : Optional.of(new StateReason.BootstrapQuorum(needed(inputs), isReachable));
   }
 
-  private static List<Member> reachable(StepInputs known) {
-    return Formation.acceptors(known).stream()
+  private static List<Member> reachable(StepInputs inputs) {
+    return Formation.acceptors(inputs).stream()
         .filter(
             node ->
-                node.name().equals(known.name())
-                    || known.freshAt(node.address()).filter(known::isAnswering).isPresent())
+                node.name().equals(inputs.name())
+                    || inputs.freshAt(node.address()).filter(inputs::isAnswering).isPresent())
         .toList();
   }
 
   /** Two statements must have a disk in common, and the new cluster must be able to serve. */
-  private static int needed(StepInputs known) {
-    Quorums quorums = requireNonNull(known.settings().initialQuorums());
+  private static int needed(StepInputs inputs) {
+    Quorums quorums = requireNonNull(inputs.settings().initialQuorums());
     return Math.max(quorums.size() / 2 + 1, Math.max(quorums.phase1(), quorums.phase2()));
   }
 
   /** Returns why the present acceptors cannot form a cluster; empty if they can. */
-  private static Optional<Reason> whyBlocked(StepInputs known, List<Member> reachable) {
+  private static Optional<Reason> whyBlocked(StepInputs inputs, List<Member> reachable) {
     List<String> names = reachable.stream().map(Member::name).toList();
     for (Member node : reachable) {
-      String restoredFrom = known.nodeRecord().restoredFrom();
-      Members agreed = known.nodeRecord().members();
-      if (!node.name().equals(known.name())) {
-        Optional<StateReason> refusal = Formation.whyRefused(known, node);
+      String restoredFrom = inputs.nodeRecord().restoredFrom();
+      Members agreed = inputs.nodeRecord().members();
+      if (!node.name().equals(inputs.name())) {
+        Optional<StateReason> refusal = Formation.whyRefused(inputs, node);
         if (refusal.isPresent()) {
           return refusal.map(BootstrapResult.Disagreement::new);
         }
-        PeerReport report = known.freshAt(node.address()).orElseThrow().report;
+        PeerReport report = inputs.freshAt(node.address()).orElseThrow().report;
         restoredFrom = report.restoredFrom();
         agreed = report.members();
       }
       if (!restoredFrom.isEmpty()) {
         return Optional.of(new BootstrapResult.Restored(node.name()));
       } else if (agreed != null
-          && known.settings().lists(agreed.founder())
+          && inputs.settings().lists(agreed.founder())
           && !names.contains(agreed.founder().name())) {
         return Optional.of(new BootstrapResult.MayHaveFormed(node.name(), agreed.founder().name()));
       }
     }
-    if (reachable.size() < needed(known)) {
-      return Optional.of(new BootstrapResult.TooFew(names, needed(known)));
+    if (reachable.size() < needed(inputs)) {
+      return Optional.of(new BootstrapResult.TooFew(names, needed(inputs)));
     }
 
     return reachable.stream().anyMatch(node -> node.has(Role.PROPOSER))

@@ -44,73 +44,73 @@ final class StartupCheck {
   }
 
   /** Updates {@link #hasListened}. */
-  void listen(StepInputs known, long now) {
-    if (known.progress().leaderHistory() == null) {
-      replayingAt = known.table().awake();
+  void listen(StepInputs inputs, long now) {
+    if (inputs.progress().leaderHistory() == null) {
+      replayingAt = inputs.table().awake();
     }
     Quorums quorums =
-        known.nodeRecord().isFormed()
-            ? known.latest().quorums()
-            : known.settings().initialQuorums();
+        inputs.nodeRecord().isFormed()
+            ? inputs.latest().quorums()
+            : inputs.settings().initialQuorums();
     boolean isAlone = quorums != null && quorums.size() == 1;
     if (hasListened || (isAlone && now - listensSince < Membership.LISTEN)) {
       return;
     }
     hasListened =
-        known.table().awake() >= known.settings().silence()
-            || Stream.concat(known.contacts().stream(), callers.stream())
-                .allMatch(address -> isAccountedFor(known, address));
+        inputs.table().awake() >= inputs.settings().silence()
+            || Stream.concat(inputs.contacts().stream(), callers.stream())
+                .allMatch(address -> isAccountedFor(inputs, address));
   }
 
-  private static boolean isAccountedFor(StepInputs known, Address address) {
-    String cluster = known.nodeRecord().clusterId();
-    return known
+  private static boolean isAccountedFor(StepInputs inputs, Address address) {
+    String cluster = inputs.nodeRecord().clusterId();
+    return inputs
         .table()
         .at(address)
-        .map(peer -> !peer.isEvidenceFor(cluster) || peer.isVerified(cluster, known.incarnation()))
-        .orElseGet(() -> isSilentToPeers(known, address));
+        .map(peer -> !peer.isEvidenceFor(cluster) || peer.isVerified(cluster, inputs.incarnation()))
+        .orElseGet(() -> isSilentToPeers(inputs, address));
   }
 
   /** Whether another member has already waited for a silence for the member at an address. */
-  private static boolean isSilentToPeers(StepInputs known, Address address) {
-    return known.nodeRecord().isFormed()
-        && known.verifiedPeers().stream()
+  private static boolean isSilentToPeers(StepInputs inputs, Address address) {
+    return inputs.nodeRecord().isFormed()
+        && inputs.verifiedPeers().stream()
             .flatMap(peer -> peer.report.observations().silent().stream())
-            .flatMap(name -> known.latest().node(name).stream())
+            .flatMap(name -> inputs.latest().node(name).stream())
             .anyMatch(node -> node.address().equals(address));
   }
 
   /** Updates {@link #isDone}. The record must be durable, with all evidence from the reports. */
-  void conclude(StepInputs known) {
+  void conclude(StepInputs inputs) {
     isDone =
         isDone
             || (hasListened
-                && known.progress().leaderHistory() != null
-                && !awaitsComparison(known)
-                && !canLearnLaterEpoch(known)
-                && unknownListed(known).isEmpty()
-                && !PeerEvidence.awaitsProofOfClaim(known));
+                && inputs.progress().leaderHistory() != null
+                && !awaitsComparison(inputs)
+                && !canLearnLaterEpoch(inputs)
+                && unknownListed(inputs).isEmpty()
+                && !PeerEvidence.awaitsProofOfClaim(inputs));
   }
 
   /** Logs are compared only after the replay, which may have used up the time for listening. */
-  private boolean awaitsComparison(StepInputs known) {
-    return known.table().awake() - replayingAt < known.settings().silence()
-        && known.ownPeers().stream()
+  private boolean awaitsComparison(StepInputs inputs) {
+    return inputs.table().awake() - replayingAt < inputs.settings().silence()
+        && inputs.ownPeers().stream()
             .filter(peer -> peer.isConnected && peer.progress().leaderHistory() != null)
             .anyMatch(
-                peer -> !peer.isVerified(known.nodeRecord().clusterId(), known.incarnation()));
+                peer -> !peer.isVerified(inputs.nodeRecord().clusterId(), inputs.incarnation()));
   }
 
   /** Whether a peer can show this node that its epoch is over, in which case no vote is needed. */
-  private static boolean canLearnLaterEpoch(StepInputs known) {
-    return known.verifiedPeers().stream()
+  private static boolean canLearnLaterEpoch(StepInputs inputs) {
+    return inputs.verifiedPeers().stream()
         .filter(peer -> peer.isConnected && peer.progress().learns())
-        .anyMatch(peer -> peer.progress().epoch() > known.progress().epoch());
+        .anyMatch(peer -> peer.progress().epoch() > inputs.progress().epoch());
   }
 
   /** Returns what the check is waiting for. */
-  static StateReason whyBlocked(StepInputs known) {
-    List<String> unknown = unknownListed(known);
+  static StateReason whyBlocked(StepInputs inputs) {
+    List<String> unknown = unknownListed(inputs);
     return unknown.isEmpty()
         ? StateReason.Simple.PEERS_HAVE_NOT_ANSWERED
         : new StateReason.UnknownListed(unknown);
@@ -121,16 +121,16 @@ final class StartupCheck {
    * The disk may be left over from a trial, in which case their reports will fence it. An operator
    * has chosen the data of a restored or forced cluster, whose members keep their old lists.
    */
-  private static List<String> unknownListed(StepInputs known) {
-    Members own = known.latest();
-    if (!known.settings().awaitsListed()
+  private static List<String> unknownListed(StepInputs inputs) {
+    Members own = inputs.latest();
+    if (!inputs.settings().awaitsListed()
         || own.nodes().size() > 1
         || !own.restoredFrom().isEmpty()) {
       return List.of();
     }
-    return known.settings().listedPeers().stream()
+    return inputs.settings().listedPeers().stream()
         .filter(node -> !own.hasRemoved(node.name()) && !own.hasRemoved(node.address()))
-        .filter(node -> known.freshAt(node.address()).isEmpty())
+        .filter(node -> inputs.freshAt(node.address()).isEmpty())
         .map(Member::name)
         .toList();
   }

@@ -15,24 +15,25 @@ final class StateRules {
    * @param durable the node's record as far as it is durable, which alone can grant a right
    * @param hasChecked see {@link StartupCheck#isDone}
    */
-  static MemberState state(StepInputs known, NodeRecord durable, boolean hasChecked) {
-    return withoutPeers(known, durable)
+  static MemberState state(StepInputs inputs, NodeRecord durable, boolean hasChecked) {
+    return withoutPeers(inputs, durable)
         .orElseGet(
-            () -> ofMember(known, hasChecked && known.nodeRecord().disk().equals(durable.disk())));
+            () ->
+                ofMember(inputs, hasChecked && inputs.nodeRecord().disk().equals(durable.disk())));
   }
 
   /** Returns the state of a process that has not taken a step, and so does not know its epoch. */
-  static MemberState initial(StepInputs known) {
-    return withoutPeers(known, known.nodeRecord())
+  static MemberState initial(StepInputs inputs) {
+    return withoutPeers(inputs, inputs.nodeRecord())
         .orElse(new MemberState(Kind.CHECKING, StateReason.Simple.PEERS_HAVE_NOT_ANSWERED));
   }
 
   /** Returns the state of a node that has no cluster or is isolated from it; otherwise empty. */
-  private static Optional<MemberState> withoutPeers(StepInputs known, NodeRecord durable) {
-    NodeRecord nodeRecord = known.nodeRecord();
+  private static Optional<MemberState> withoutPeers(StepInputs inputs, NodeRecord durable) {
+    NodeRecord nodeRecord = inputs.nodeRecord();
     NodeRecord.Claim claim = nodeRecord.claim() != null ? nodeRecord.claim() : durable.claim();
     if (!nodeRecord.isFormed()) {
-      return Optional.of(Formation.state(known));
+      return Optional.of(Formation.state(inputs));
     } else if (claim != null) {
       List<String> names = claim.members().nodes().stream().map(Member::name).toList();
       StateReason claimed =
@@ -44,25 +45,25 @@ final class StateRules {
         : Optional.of(new MemberState(Kind.DIVERGED, StateReason.Simple.LOG_HAS_FORKED));
   }
 
-  private static MemberState ofMember(StepInputs known, boolean trustsDisk) {
-    boolean mayVote = trustsDisk && known.hasVoterDisk();
-    Member self = known.latest().node(known.name()).orElse(null);
+  private static MemberState ofMember(StepInputs inputs, boolean trustsDisk) {
+    boolean mayVote = trustsDisk && inputs.hasVoterDisk();
+    Member self = inputs.latest().node(inputs.name()).orElse(null);
     if (self == null) {
       StateReason removed =
-          isDecommissioned(known)
+          isDecommissioned(inputs)
               ? StateReason.Simple.REMOVED
               : StateReason.Simple.REMOVED_BUT_NEEDED;
       return new MemberState(Kind.REMOVED, mayVote, Optional.of(removed));
-    } else if (known.local().damage().isPresent()) {
-      return new MemberState(Kind.DAMAGED, mayVote, Optional.of(damage(known)));
-    } else if (!known.hasVoterDisk()) {
+    } else if (inputs.local().damage().isPresent()) {
+      return new MemberState(Kind.DAMAGED, mayVote, Optional.of(damage(inputs)));
+    } else if (!inputs.hasVoterDisk()) {
       return self.has(Role.ACCEPTOR)
-          ? new MemberState(Kind.CATCHING_UP, whyNoVote(known))
+          ? new MemberState(Kind.CATCHING_UP, whyNoVote(inputs))
           : new MemberState(Kind.REPLICATING, false, Optional.empty());
     } else if (!mayVote) {
-      return new MemberState(Kind.CHECKING, StartupCheck.whyBlocked(known));
-    } else if (!self.address().equals(known.address())) {
-      StateReason misplaced = new StateReason.Misplaced(known.settings().self(), self.address());
+      return new MemberState(Kind.CHECKING, StartupCheck.whyBlocked(inputs));
+    } else if (!self.address().equals(inputs.address())) {
+      StateReason misplaced = new StateReason.Misplaced(inputs.settings().self(), self.address());
       return new MemberState(Kind.VOTING, true, Optional.of(misplaced));
     }
     return MemberState.VOTING;
@@ -72,33 +73,33 @@ final class StateRules {
    * The new members need the removed acceptors until they have a leader. A peer with a later epoch
    * may be about to show that the node has been added again.
    */
-  private static boolean isDecommissioned(StepInputs known) {
-    long epoch = known.latest().epoch();
-    List<Peer> peers = known.ownPeers();
+  private static boolean isDecommissioned(StepInputs inputs) {
+    long epoch = inputs.latest().epoch();
+    List<Peer> peers = inputs.ownPeers();
     return peers.stream().anyMatch(peer -> peer.progress().leader().epoch() >= epoch)
         && peers.stream().allMatch(peer -> peer.report.cluster().orElseThrow().epoch() <= epoch);
   }
 
-  private static StateReason damage(StepInputs known) {
-    String damage = known.local().damage().orElseThrow();
-    if (known.latest().nodes().size() == 1) {
+  private static StateReason damage(StepInputs inputs) {
+    String damage = inputs.local().damage().orElseThrow();
+    if (inputs.latest().nodes().size() == 1) {
       return new StateReason.DamageWithoutCopy(damage);
     }
-    return known.settings().repairs()
-        ? new StateReason.DamageAwaitsRepair(damage, known.local().cannotDiscard())
-        : new StateReason.DamageNeedsOperator(damage, known.name());
+    return inputs.settings().repairs()
+        ? new StateReason.DamageAwaitsRepair(damage, inputs.local().cannotDiscard())
+        : new StateReason.DamageNeedsOperator(damage, inputs.name());
   }
 
-  private static StateReason whyNoVote(StepInputs known) {
-    Members latest = known.latest();
-    if (!latest.isVoter(known.name())
-        || latest.isVoterDisk(known.name(), known.nodeRecord().disk())) {
+  private static StateReason whyNoVote(StepInputs inputs) {
+    Members latest = inputs.latest();
+    if (!latest.isVoter(inputs.name())
+        || latest.isVoterDisk(inputs.name(), inputs.nodeRecord().disk())) {
       return StateReason.Simple.NEW_ACCEPTOR_LAGS;
     }
     boolean repairs =
-        known.settings().repairs()
-            && known.ownPeers().stream()
+        inputs.settings().repairs()
+            && inputs.ownPeers().stream()
                 .allMatch(peer -> peer.report.repairs() || !peer.progress().leads());
-    return new StateReason.DiskIsNotNamed(known.name(), latest.isAbsent(known.name()), repairs);
+    return new StateReason.DiskIsNotNamed(inputs.name(), latest.isAbsent(inputs.name()), repairs);
   }
 }

@@ -22,7 +22,7 @@ import synod.store.ReadView;
  * Confined to the event loop.
  */
 final class PinnedViews {
-  private record Waiter(SliceSink<?> receiver, CompletableFuture<Void> permit) {}
+  private record Waiter(SliceSink<?> sink, CompletableFuture<Void> permit) {}
 
   private final EventLoop loop;
   private final Runnable onUse;
@@ -90,11 +90,11 @@ final class PinnedViews {
   }
 
   /** Completes when a place is free for the receiver's client, and fails if the receiver ends. */
-  CompletionStage<Void> awaitPermit(SliceSink<?> receiver) {
-    if (hasPermitFor(receiver.client())) {
+  CompletionStage<Void> awaitPermit(SliceSink<?> sink) {
+    if (hasPermitFor(sink.client())) {
       return CompletableFuture.completedFuture(null);
     }
-    Waiter waiter = new Waiter(receiver, new CompletableFuture<>());
+    Waiter waiter = new Waiter(sink, new CompletableFuture<>());
     waiting.add(waiter);
     onUse.run();
     return waiter.permit();
@@ -104,10 +104,10 @@ final class PinnedViews {
   void admit() {
     isAdmitting = false;
     for (Waiter waiter : List.copyOf(waiting)) {
-      if (hasPermitFor(waiter.receiver().client())) {
+      if (hasPermitFor(waiter.sink().client())) {
         waiting.remove(waiter);
         waiter.permit().complete(null);
-      } else if (waiter.receiver().isOver()) {
+      } else if (waiter.sink().isOver()) {
         waiting.remove(waiter);
         waiter.permit().completeExceptionally(new ViewLostException("too many large responses"));
       }

@@ -61,7 +61,7 @@ final class ResponseTransfer<T> {
       Consumer<ResponseTransfer<?>> readers) {}
 
   private final Shared shared;
-  private final SliceSink<T> receiver;
+  private final SliceSink<T> sink;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   /** The {@link EventLoop#now} at which the transfer was created. */
@@ -111,11 +111,11 @@ final class ResponseTransfer<T> {
       @Nullable Supplier<ReadView> pin,
       boolean isShort,
       Function<ReadView, Slices<T>> open,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     this.shared = shared;
     this.pin = pin;
     this.open = open;
-    this.receiver = receiver;
+    this.sink = sink;
     pace = isShort ? null : new ReadPace(shared.sorts().size());
     startedAt = shared.loop().now();
   }
@@ -130,7 +130,7 @@ final class ResponseTransfer<T> {
   }
 
   String client() {
-    return receiver.client();
+    return sink.client();
   }
 
   ReadView view() {
@@ -176,8 +176,8 @@ final class ResponseTransfer<T> {
   void stepped() {
     // The response to a write is always delivered, because the write has been applied.
     Optional<String> obstacle =
-        pin == null || receiver.isSalvage() ? Optional.empty() : shared.whyNotServing().get();
-    if (failure != null || receiver.isOver()) {
+        pin == null || sink.isSalvage() ? Optional.empty() : shared.whyNotServing().get();
+    if (failure != null || sink.isOver()) {
       end(failure);
     } else if (obstacle.isPresent()) {
       end(new ViewLostException(obstacle.get()));
@@ -202,7 +202,7 @@ final class ResponseTransfer<T> {
     if (state == WaitingFor.ENDED) {
       return;
     }
-    if (thrown != null || receiver.isOver()) {
+    if (thrown != null || sink.isOver()) {
       end(thrown);
     } else if (isTooOld) {
       end(new ViewLostException("the response took too long"));
@@ -237,7 +237,7 @@ final class ResponseTransfer<T> {
     if (!hasBegun) {
       discardPlan();
     }
-    shared.pinned().awaitPermit(receiver).whenComplete((free, thrown) -> proceed(thrown));
+    shared.pinned().awaitPermit(sink).whenComplete((free, thrown) -> proceed(thrown));
   }
 
   /** Makes a read wait for a place without its view, and then start over with the latest view. */
@@ -246,10 +246,10 @@ final class ResponseTransfer<T> {
     unpin();
     shared
         .pinned()
-        .awaitPermit(receiver)
+        .awaitPermit(sink)
         .whenComplete(
             (free, thrown) -> {
-              if (thrown != null || receiver.isOver()) {
+              if (thrown != null || sink.isOver()) {
                 end(thrown);
               } else {
                 shared.pinned().tryAcquire(this);
@@ -270,14 +270,14 @@ final class ResponseTransfer<T> {
    * @param areSortsWaiting whether other responses are waiting for memory to sort in
    */
   void checkProgress(boolean arePermitsWanted, boolean areSortsWaiting) {
-    isTooOld |= shared.loop().hasPassed(receiver.maxAge(), startedAt);
+    isTooOld |= shared.loop().hasPassed(sink.maxAge(), startedAt);
     if (state == WaitingFor.READER || state == WaitingFor.ENDED) {
       return;
     }
-    Duration timeout = receiver.maxPause(arePermitsWanted || (areSortsWaiting && sortBytes > 0));
-    if (receiver.isOver()) {
+    Duration timeout = sink.maxPause(arePermitsWanted || (areSortsWaiting && sortBytes > 0));
+    if (sink.isOver()) {
       end(null);
-    } else if (isTooOld || (state == WaitingFor.CLIENT && receiver.isStalledFor(timeout))) {
+    } else if (isTooOld || (state == WaitingFor.CLIENT && sink.isStalledFor(timeout))) {
       shared.responses().reportEviction();
       end(new ViewLostException("the client read its response too slowly"));
     }
@@ -288,7 +288,7 @@ final class ResponseTransfer<T> {
    * memory of all requests until its transfer ends, so it must pass through the queue quickly.
    */
   void abandonIfOver() {
-    isAbandoned = receiver.isOver();
+    isAbandoned = sink.isOver();
   }
 
   /** Ends the transfer and releases its resources. Must not be called during a step. */
@@ -425,7 +425,7 @@ final class ResponseTransfer<T> {
     memory = null;
     hasSlice = false;
     try {
-      return receiver.accept(taken, reserved, isComplete).toCompletableFuture();
+      return sink.accept(taken, reserved, isComplete).toCompletableFuture();
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -120,14 +120,14 @@ public final class ViewReader {
       Principal client,
       Query query,
       Function<ReadView, Slices<T>> open,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     return send(
         minSlot,
         access -> access.judge(client, query),
         ReaderThreads.isShort(query),
         ReaderThreads.isOneKey(query),
         open,
-        receiver);
+        sink);
   }
 
   /** Sends a response from the latest view, with a custom permission check instead of a query. */
@@ -136,8 +136,8 @@ public final class ViewReader {
       Function<AccessControl, AccessControl.Verdict> permission,
       boolean isShort,
       Function<ReadView, Slices<T>> open,
-      SliceSink<T> receiver) {
-    return send(minSlot, permission, isShort, false, open, receiver);
+      SliceSink<T> sink) {
+    return send(minSlot, permission, isShort, false, open, sink);
   }
 
   private <T> CompletionStage<Void> send(
@@ -146,7 +146,7 @@ public final class ViewReader {
       boolean isShort,
       boolean isOneKey,
       Function<ReadView, Slices<T>> open,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     Function<ReadView, Slices<T>> checked =
         view -> {
           if (view.applied() < minSlot) {
@@ -156,7 +156,7 @@ public final class ViewReader {
           return open.apply(view);
         };
     ResponseTransfer<T> transfer =
-        new ResponseTransfer<>(shared, views::pin, isShort, checked, receiver);
+        new ResponseTransfer<>(shared, views::pin, isShort, checked, sink);
     if (isShort) {
       transfer.start(views.pin(), isOneKey);
     } else {
@@ -175,9 +175,9 @@ public final class ViewReader {
       ReadView view,
       List<Query.Range> reads,
       Function<ReadView, Slices<T>> open,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     boolean isShort = reads.stream().allMatch(ReaderThreads::isShort);
-    ResponseTransfer<T> transfer = new ResponseTransfer<>(shared, null, isShort, open, receiver);
+    ResponseTransfer<T> transfer = new ResponseTransfer<>(shared, null, isShort, open, sink);
     transfer.start(view, isShort && reads.size() == 1);
     return transfer.done();
   }
@@ -195,15 +195,15 @@ public final class ViewReader {
       Supplier<CompletionStage<Outcome>> submit,
       Function<Outcome, Result.Transacted> result,
       BiFunction<Result.Transacted, KeySpace, Slices<T>> open,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     assert loop.inEventLoop();
     if (!TransactionAnalysis.mayRead(transaction)) {
       return submit
           .get()
-          .thenCompose(done -> sendFromLoop(open.apply(result.apply(done), null), receiver));
+          .thenCompose(done -> sendFromLoop(open.apply(result.apply(done), null), sink));
     }
     return pinned
-        .awaitPermit(receiver)
+        .awaitPermit(sink)
         .thenCompose(
             free -> {
               ReadViews.Reservation reservation = views.reserve();
@@ -216,8 +216,8 @@ public final class ViewReader {
                         long slot = ((Outcome.Written) done).slot();
                         ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
                         return view == null
-                            ? sendFromLoop(open.apply(applied, null), receiver)
-                            : send(view, reads, same -> open.apply(applied, same.keys()), receiver);
+                            ? sendFromLoop(open.apply(applied, null), sink)
+                            : send(view, reads, same -> open.apply(applied, same.keys()), sink);
                       })
                   .whenComplete((sending, failure) -> reservation.close())
                   .thenCompose(sending -> sending);
@@ -225,14 +225,14 @@ public final class ViewReader {
   }
 
   /** Sends a response that reads nothing from the store, without leaving the event loop. */
-  private <T> CompletionStage<Void> sendFromLoop(Slices<T> slices, SliceSink<T> receiver) {
+  private <T> CompletionStage<Void> sendFromLoop(Slices<T> slices, SliceSink<T> sink) {
     while (true) {
       if (slices.plan() != Slices.UNPLANNED) {
         boolean isLast = slices.isLast();
-        CompletionStage<Void> taken = receiver.accept(slices.read(), null, isLast);
+        CompletionStage<Void> taken = sink.accept(slices.read(), null, isLast);
         return isLast
             ? taken
-            : taken.thenComposeAsync(ready -> sendFromLoop(slices, receiver), loop::next);
+            : taken.thenComposeAsync(ready -> sendFromLoop(slices, sink), loop::next);
       }
     }
   }

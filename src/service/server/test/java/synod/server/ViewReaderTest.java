@@ -421,9 +421,9 @@ class ViewReaderTest {
   }
 
   private CompletableFuture<Void> read(long slot, String client, long bytes) {
-    LastSliceSink<String> receiver = new LastSliceSink<>(client, () -> false);
+    LastSliceSink<String> sink = new LastSliceSink<>(client, () -> false);
     return reader
-        .send(slot, Principal.NODE, GET, view -> Slices.single(bytes, () -> "value"), receiver)
+        .send(slot, Principal.NODE, GET, view -> Slices.single(bytes, () -> "value"), sink)
         .toCompletableFuture();
   }
 
@@ -448,7 +448,7 @@ class ViewReaderTest {
 
   /** Starts an endless response whose client reads nothing. */
   private CompletableFuture<Void> stall(String client, AtomicInteger begun) {
-    SliceSink<String> receiver =
+    SliceSink<String> sink =
         new SliceSink<>() {
           private long takenAt;
 
@@ -475,6 +475,6 @@ class ViewReaderTest {
             return loop.hasPassed(time, takenAt);
           }
         };
-    return reader.send(0, Principal.NODE, GET, view -> endless(), receiver).toCompletableFuture();
+    return reader.send(0, Principal.NODE, GET, view -> endless(), sink).toCompletableFuture();
   }
 }

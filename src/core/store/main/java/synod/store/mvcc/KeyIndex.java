@@ -44,7 +44,7 @@ final class KeyIndex {
    * comparison needs them, so that writes are not slowed down. Races are harmless, because all
    * threads compute equal, immutable values.
    */
-  private @Nullable KeyMetadataBounds extremes;
+  private @Nullable KeyMetadataBounds bounds;
 
   private KeyIndex(Object[] items, byte[][] keys, int live, long newest) {
     this.items = items;
@@ -290,9 +290,9 @@ final class KeyIndex {
    * means unbounded. Visits only the boundaries of the range and the nodes that have no cached
    * result from an earlier call.
    */
-  KeyMetadataBounds extremes(byte @Nullable [] from, byte @Nullable [] to) {
+  KeyMetadataBounds bounds(byte @Nullable [] from, byte @Nullable [] to) {
     boolean isWhole = from == null && to == null;
-    KeyMetadataBounds known = isWhole ? extremes : null;
+    KeyMetadataBounds known = isWhole ? bounds : null;
     if (known != null) {
       return known;
     }
@@ -303,14 +303,14 @@ final class KeyIndex {
       byte[] lower = i == low ? from : null;
       byte[] upper = i == high ? to : null;
       if (items[i] instanceof KeyIndex child) {
-        found = found.union(child.extremes(lower, upper));
+        found = found.union(child.bounds(lower, upper));
       } else if (isWithin(i, lower, upper)) {
         KeyVersion version = version(i);
         found = version.isDeleted() ? found : found.union(KeyMetadataBounds.of(version));
       }
     }
     if (isWhole) {
-      extremes = found;
+      bounds = found;
     }
     return found;
   }

@@ -126,8 +126,8 @@ public final class KeySpace {
    * revision is compacted.
    */
   public boolean has(Query.Range query) {
-    HistoryPosition moment = moment(query);
-    return moment.completed() >= swept && moment.revision() <= revision;
+    HistoryPosition asOf = asOf(query);
+    return asOf.completed() >= swept && asOf.revision() <= revision;
   }
 
   /**
@@ -139,10 +139,10 @@ public final class KeySpace {
     if (!has(query)) {
       throw new IllegalArgumentException("revision " + query.revision() + " is not stored");
     }
-    return new RangeScan(this, index, query.selection(), moment(query));
+    return new RangeScan(this, index, query.selection(), asOf(query));
   }
 
-  private HistoryPosition moment(Query.Range query) {
+  private HistoryPosition asOf(Query.Range query) {
     long at = query.revision() == Query.Range.LATEST ? revision : query.revision();
     return new HistoryPosition(at, query.changes());
   }
@@ -180,8 +180,8 @@ public final class KeySpace {
   }
 
   /** Returns the {@link KeyMetadataBounds} of the existing keys in a range. */
-  KeyMetadataBounds extremes(KeyRange range) {
-    return index.extremes(range.key(), KeyIndex.end(range));
+  KeyMetadataBounds bounds(KeyRange range) {
+    return index.bounds(range.key(), KeyIndex.end(range));
   }
 
   /** Reads the value of a version that was found in this key space, into a new array. */
@@ -260,13 +260,13 @@ public final class KeySpace {
    * Returns a key's version at a point in history, given its latest version; null if the key did
    * not exist then.
    */
-  @Nullable KeyVersion at(KeyVersion latest, HistoryPosition moment) {
+  @Nullable KeyVersion at(KeyVersion latest, HistoryPosition asOf) {
     KeyVersion version = latest;
-    while (version != null && !moment.includes(version)) {
+    while (version != null && !asOf.includes(version)) {
       version =
           RevisionSkipList.isFirst(version)
               ? null
-              : Change.decode(stored(RevisionSkipList.earliestAfter(version, moment))).replaced();
+              : Change.decode(stored(RevisionSkipList.earliestAfter(version, asOf))).replaced();
     }
     if (version == null || version.isDeleted()) {
       return null;
@@ -279,9 +279,9 @@ public final class KeySpace {
    * Whether a key existed at a point in history. Unlike {@link #at}, reads from disk only if the
    * key was created after that point.
    */
-  boolean existed(KeyVersion latest, HistoryPosition moment) {
-    return (!moment.includes(latest) && latest.createRevision() <= moment.completed())
-        || at(latest, moment) != null;
+  boolean existed(KeyVersion latest, HistoryPosition asOf) {
+    return (!asOf.includes(latest) && latest.createRevision() <= asOf.completed())
+        || at(latest, asOf) != null;
   }
 
   /** Returns a cursor over one of the {@link StoreKeys key spaces}, which the caller must close. */

@@ -33,7 +33,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
   private final KeySpace keys;
   private final KeyIndex index;
   private final Selection selection;
-  private final HistoryPosition moment;
+  private final HistoryPosition asOf;
   private final ReadPace pace;
   private final byte[] from;
   private final byte @Nullable [] to;
@@ -59,11 +59,11 @@ public final class RangeScan implements Iterable<KeyVersion> {
 
   private long matches;
 
-  RangeScan(KeySpace keys, KeyIndex index, Selection selection, HistoryPosition moment) {
+  RangeScan(KeySpace keys, KeyIndex index, Selection selection, HistoryPosition asOf) {
     this.keys = keys;
     this.index = index;
     this.selection = selection;
-    this.moment = moment;
+    this.asOf = asOf;
     this.pace = keys.pace();
     this.from = selection.range().key();
     this.to = KeyIndex.end(selection.range());
@@ -121,28 +121,28 @@ public final class RangeScan implements Iterable<KeyVersion> {
       isCounted = true;
     } else {
       byte[] low = countedUpTo == null ? from : KeyIndex.successor(countedUpTo);
-      isCounted = index.count(low, to, moment.completed(), live -> count += live, this::count);
+      isCounted = index.count(low, to, asOf.completed(), live -> count += live, this::count);
     }
     return isCounted;
   }
 
   private boolean count(KeyVersion latest) {
-    pace.spend(latest.createRevision() <= moment.completed() ? 1 : cost(latest));
-    count += keys.existed(latest, moment) ? 1 : 0;
+    pace.spend(latest.createRevision() <= asOf.completed() ? 1 : cost(latest));
+    count += keys.existed(latest, asOf) ? 1 : 0;
     countedUpTo = latest.key();
     return !pace.isStepOver();
   }
 
   /** The cost of finding a key's version at the scan's point in history. */
   private long cost(KeyVersion latest) {
-    return moment.includes(latest) ? 1 : ScanBudget.ofValue(latest.key().length);
+    return asOf.includes(latest) ? 1 : ScanBudget.ofValue(latest.key().length);
   }
 
   /** Returns the version of a key that this scan has selected. */
   KeyVersion versionOf(byte[] key) {
     KeyVersion latest = requireNonNull(index.get(key));
     pace.spend(LOOKUP_UNITS + cost(latest));
-    return requireNonNull(keys.at(latest, moment));
+    return requireNonNull(keys.at(latest, asOf));
   }
 
   private byte[] valueOf(byte[] key) {
@@ -181,7 +181,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
                 last == null || descending ? from : KeyIndex.successor(last),
                 last == null || !descending ? to : last,
                 descending,
-                moment.completed(),
+                asOf.completed(),
                 latest -> visit(latest, visitor) && !pace.isStepOver());
       }
       return isDone;
@@ -190,7 +190,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
     private boolean visit(KeyVersion latest, Predicate<KeyVersion> visitor) {
       last = latest.key();
       pace.spend(cost(latest));
-      KeyVersion version = keys.at(latest, moment);
+      KeyVersion version = keys.at(latest, asOf);
       return version == null
           || !selection.modified().contains(version.modRevision())
           || !selection.created().contains(version.createRevision())

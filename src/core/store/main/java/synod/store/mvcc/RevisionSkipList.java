@@ -69,7 +69,7 @@ final class RevisionSkipList {
    *
    * @param version must be later than the moment
    */
-  static byte[] earliestAfter(KeyVersion version, HistoryPosition moment) {
+  static byte[] earliestAfter(KeyVersion version, HistoryPosition asOf) {
     ByteReader from = new ByteReader(version.earlier());
     from.varint();
     long revision = version.modRevision();
@@ -77,7 +77,7 @@ final class RevisionSkipList {
     while (from.remaining() > 0) {
       long linked = revision - from.varint();
       int linkedPosition = from.intVarint();
-      if (moment.includes(linked, linkedPosition)) {
+      if (asOf.includes(linked, linkedPosition)) {
         break;
       }
       revision = linked;

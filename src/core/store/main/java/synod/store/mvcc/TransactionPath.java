@@ -149,8 +149,7 @@ public final class TransactionPath {
   }
 
   private Verdict judge(Transaction.Comparison comparison) {
-    KeyMetadataBounds all =
-        comparison.range().isOneKey() ? null : keys.extremes(comparison.range());
+    KeyMetadataBounds all = comparison.range().isOneKey() ? null : keys.bounds(comparison.range());
     if (all == null || all.isEmpty()) {
       return judgeEach(comparison);
     }

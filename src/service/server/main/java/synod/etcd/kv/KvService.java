@@ -116,7 +116,7 @@ public final class KvService {
             read(query, request.getSerializable()),
             call,
             view -> range(view, query, FoundRange::responseStream),
-            call.receiver(true))
+            call.sink(true))
         .thenApply(sent -> ReservedResponse.sent());
   }
 
@@ -320,7 +320,7 @@ public final class KvService {
       TxnRequest request,
       RpcResponder<?> call,
       Function<TransactionResponse, Slices<T>> encode,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     checkSize(request);
     TransactionRequest asked = new TransactionRequest(request, resources.limits());
     Transaction transaction = asked.transaction();
@@ -336,7 +336,7 @@ public final class KvService {
                     response(
                         transaction, asked.outcome(path.readOnlyResult()), view.keys(), encode));
           },
-          receiver);
+          sink);
     }
     return resources
         .reader()
@@ -345,7 +345,7 @@ public final class KvService {
             () -> submit(new Command.Transact(transaction), call),
             outcome -> asked.outcome(EtcdErrorMapper.result(outcome)),
             (outcome, keys) -> response(transaction, outcome, keys, encode),
-            receiver)
+            sink)
         // The write may have been applied, which only a timeout conveys to etcd's clients.
         .exceptionallyCompose(
             failure ->

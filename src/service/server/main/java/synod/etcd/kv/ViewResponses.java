@@ -55,14 +55,13 @@ public final class ViewResponses {
       Operation.Read read,
       RpcResponder<?> call,
       Function<ReadView, Slices<T>> open,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     Query query = read.query();
     return resources
         .requests()
         .awaitView(call.principal(), read, call.timeout())
         .thenCompose(
-            outcome ->
-                resources.reader().send(slot(outcome), call.principal(), query, open, receiver));
+            outcome -> resources.reader().send(slot(outcome), call.principal(), query, open, sink));
   }
 
   /** Waits until the replica is recent enough, and then evaluates a read-only transaction. */
@@ -70,7 +69,7 @@ public final class ViewResponses {
       TransactionRequest readOnly,
       RpcResponder<?> call,
       Function<ReadView, Slices<T>> open,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     Principal client = call.principal();
     Command.Transact command = new Command.Transact(readOnly.transaction());
     return resources
@@ -85,7 +84,7 @@ public final class ViewResponses {
                         access -> access.judge(client, command),
                         readOnly.isShort(),
                         open,
-                        receiver));
+                        sink));
   }
 
   private static long slot(Outcome outcome) {

@@ -79,7 +79,7 @@ public interface RpcResponder<A extends Message> {
    * one.
    */
   default SliceSink<byte[]> slices() {
-    return receiver(false);
+    return sink(false);
   }
 
   /**
@@ -88,7 +88,7 @@ public interface RpcResponder<A extends Message> {
    * @param areMessages if true, each slice is a whole message and the last slice ends the call; if
    *     false, the receiver behaves as described in {@link #slices}
    */
-  default SliceSink<byte[]> receiver(boolean areMessages) {
+  default SliceSink<byte[]> sink(boolean areMessages) {
     throw new UnsupportedOperationException("this call takes no encoded responses");
   }
 

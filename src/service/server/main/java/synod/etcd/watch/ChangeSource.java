@@ -19,7 +19,7 @@ interface ChangeSource {
    *     waiting, and fails if the replica is currently unreadable
    */
   <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> receiver);
+      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> sink);
 
   /** Like {@link #send}, but reads a single result without reserving memory for it. */
   default <T> CompletionStage<T> read(boolean isShort, Function<KeySpace, T> read) {

@@ -40,7 +40,7 @@ final class LaggingWatches {
 
   private final Watches watches;
   private final ChangeSource source;
-  private final WatchScheduler steps;
+  private final WatchScheduler scheduler;
 
   /** The watches that wait for their turn to read, by call, oldest first. No set is empty. */
   private final Map<WatchCall, Set<Watcher>> byCall = new HashMap<>();
@@ -57,10 +57,10 @@ final class LaggingWatches {
   private int load;
   private boolean isStartingReads;
 
-  LaggingWatches(Watches watches, ChangeSource source, WatchScheduler steps) {
+  LaggingWatches(Watches watches, ChangeSource source, WatchScheduler scheduler) {
     this.watches = watches;
     this.source = source;
-    this.steps = steps;
+    this.scheduler = scheduler;
   }
 
   void remove(Watcher watcher) {
@@ -159,8 +159,8 @@ final class LaggingWatches {
                 add(watcher);
                 source.after(Watches.RETRY, endRead);
               } else {
-                steps.add(() -> take(watcher, result));
-                steps.add(endRead);
+                scheduler.add(() -> take(watcher, result));
+                scheduler.add(endRead);
               }
             });
   }
@@ -225,7 +225,7 @@ final class LaggingWatches {
 
   /** Continues in a step, because a callback's exception would leave the watch stale unnoticed. */
   private void proceed(Watcher watcher) {
-    steps.add(() -> watches.proceed(watcher));
+    scheduler.add(() -> watches.proceed(watcher));
   }
 
   /**
@@ -237,7 +237,7 @@ final class LaggingWatches {
    */
   private void share(WatchFilter filter, Events events, Page page) {
     Sharing sharing = new Sharing(filter, events, page);
-    steps.repeat(sharing::hasNext, sharing::offerNext);
+    scheduler.repeat(sharing::hasNext, sharing::offerNext);
   }
 
   /** Offers a page to the waiting watches of its filter, from the front of their queue. */

@@ -19,11 +19,11 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
 
   @Override
   public <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> receiver) {
+      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> sink) {
     // Reads are shared between watches, so permissions are checked later, when events are sent.
     return resources
         .reader()
-        .send(0, Principal.NODE, isShort ? SHORT : LONG, view -> open.apply(view.keys()), receiver);
+        .send(0, Principal.NODE, isShort ? SHORT : LONG, view -> open.apply(view.keys()), sink);
   }
 
   @Override

@@ -152,8 +152,8 @@ final class WatchOutbox {
   }
 
   private <T> CompletionStage<Boolean> transfer(
-      ChangeSource source, Function<KeySpace, Slices<T>> open, SliceSink<T> receiver) {
-    Delivery<T> delivery = new Delivery<>(receiver);
+      ChangeSource source, Function<KeySpace, Slices<T>> open, SliceSink<T> sink) {
+    Delivery<T> delivery = new Delivery<>(sink);
     return source
         .send(false, open, delivery)
         .handle(
@@ -170,33 +170,33 @@ final class WatchOutbox {
 
   /** A receiver that records whether any slice has been forwarded. */
   private static final class Delivery<T> implements SliceSink<T> {
-    private final SliceSink<T> receiver;
+    private final SliceSink<T> sink;
     private boolean hasBegun;
 
-    Delivery(SliceSink<T> receiver) {
-      this.receiver = receiver;
+    Delivery(SliceSink<T> sink) {
+      this.sink = sink;
     }
 
     @Override
     public CompletionStage<Void> accept(
         T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       hasBegun = true;
-      return receiver.accept(slice, memory, isLast);
+      return sink.accept(slice, memory, isLast);
     }
 
     @Override
     public boolean isOver() {
-      return receiver.isOver();
+      return sink.isOver();
     }
 
     @Override
     public String client() {
-      return receiver.client();
+      return sink.client();
     }
 
     @Override
     public boolean isStalledFor(Duration time) {
-      return receiver.isStalledFor(time);
+      return sink.isStalledFor(time);
     }
   }
 

@@ -21,7 +21,7 @@ import synod.etcd.rpc.CallHandler;
  */
 final class WatchProgress {
   private final ChangeSource source;
-  private final WatchScheduler steps;
+  private final WatchScheduler scheduler;
   private final LongSupplier delivered;
   private final Duration interval;
 
@@ -53,9 +53,9 @@ final class WatchProgress {
    * @param interval the interval between notifications for idle watches that request them
    */
   WatchProgress(
-      ChangeSource source, WatchScheduler steps, LongSupplier delivered, Duration interval) {
+      ChangeSource source, WatchScheduler scheduler, LongSupplier delivered, Duration interval) {
     this.source = source;
-    this.steps = steps;
+    this.scheduler = scheduler;
     this.delivered = delivered;
     this.interval = interval;
     source.after(interval, this::notifyAllIdle);
@@ -94,7 +94,7 @@ final class WatchProgress {
   /** The job that answers the pending requests after a delivery. */
   void answerAsked() {
     if (!asked.isEmpty()) {
-      steps.forEach(List.copyOf(asked.keySet()), this::answerIfReached);
+      scheduler.forEach(List.copyOf(asked.keySet()), this::answerIfReached);
     }
   }
 
@@ -111,9 +111,9 @@ final class WatchProgress {
 
   private void notifyAllIdle() {
     source.after(interval, this::notifyAllIdle);
-    steps.add(
+    scheduler.add(
         () ->
-            steps.forEach(
+            scheduler.forEach(
                 List.copyOf(calls),
                 call -> {
                   if (notifying.add(call)) {
@@ -146,7 +146,7 @@ final class WatchProgress {
       }
     }
     if (nextId != null) {
-      sent.thenRun(() -> steps.add(() -> notifyIdle(call, nextId)));
+      sent.thenRun(() -> scheduler.add(() -> notifyIdle(call, nextId)));
     } else {
       sent.thenRun(() -> notifying.remove(call));
     }

@@ -115,7 +115,7 @@ final class Watcher {
     next = Math.max(next, to);
   }
 
-  void setSpan(ChangeIndexRange span) {
+  void setIndexRange(ChangeIndexRange span) {
     this.span = span;
   }
 

@@ -38,7 +38,7 @@ public final class Watches {
   static final int WATCHES_PER_STEP = 64;
 
   private final ChangeSource source;
-  private final WatchScheduler steps;
+  private final WatchScheduler scheduler;
   private final LaggingWatches lagging;
   private final WatchProgress progress;
 
@@ -52,9 +52,10 @@ public final class Watches {
   private long groups;
 
   /**
-   * The next revision to read. Invariant: between two jobs of {@link #steps}, all earlier matching
-   * changes have been sent to the up-to-date watches. A job that delivers changes first advances
-   * this revision, so that a watch which arrives during the job either lags or needs none of them.
+   * The next revision to read. Invariant: between two jobs of {@link #scheduler}, all earlier
+   * matching changes have been sent to the up-to-date watches. A job that delivers changes first
+   * advances this revision, so that a watch which arrives during the job either lags or needs none
+   * of them.
    */
   private long next;
 
@@ -89,9 +90,9 @@ public final class Watches {
     this.open = open;
     this.source = source;
     this.retained = retained;
-    steps = new WatchScheduler(source, this::failAll);
-    lagging = new LaggingWatches(this, source, steps);
-    progress = new WatchProgress(source, steps, () -> next - 1, progressInterval);
+    scheduler = new WatchScheduler(source, this::failAll);
+    lagging = new LaggingWatches(this, source, scheduler);
+    progress = new WatchProgress(source, scheduler, () -> next - 1, progressInterval);
   }
 
   /** The store's revision as of the last read. */
@@ -131,10 +132,10 @@ public final class Watches {
             (answer, failure) -> {
               if (failure == null) {
                 observe(answer.revision());
-                steps.add(() -> steps.forEach(waiting, each -> each.complete(answer)));
+                scheduler.add(() -> scheduler.forEach(waiting, each -> each.complete(answer)));
               } else {
-                steps.add(
-                    () -> steps.forEach(waiting, each -> each.completeExceptionally(failure)));
+                scheduler.add(
+                    () -> scheduler.forEach(waiting, each -> each.completeExceptionally(failure)));
               }
               isReadingRevisions = false;
               readRevisions();
@@ -163,7 +164,7 @@ public final class Watches {
   void removeAll(WatchCall call, List<Watcher> watchers) {
     calls.remove(call);
     if (!watchers.isEmpty()) {
-      steps.add(() -> steps.forEach(watchers, this::remove));
+      scheduler.add(() -> scheduler.forEach(watchers, this::remove));
     }
   }
 
@@ -227,9 +228,9 @@ public final class Watches {
         .whenComplete(
             (job, failure) -> {
               if (failure == null) {
-                steps.add(job);
-                steps.add(progress::answerAsked);
-                steps.add(this::readAgain);
+                scheduler.add(job);
+                scheduler.add(progress::answerAsked);
+                scheduler.add(this::readAgain);
               } else {
                 source.after(RETRY, this::readAgain);
               }
@@ -256,7 +257,7 @@ public final class Watches {
             read -> {
               observe(read.page().revision());
               return read.page().isAtLargeRevision()
-                  ? findSpans(from)
+                  ? findIndexRanges(from)
                   : CompletableFuture.<Runnable>completedFuture(() -> deliver(read));
             });
   }
@@ -268,11 +269,11 @@ public final class Watches {
     if (from <= read.page().compacted()) {
       // Treat all watches as lagging, so that each checks whether it has missed compacted changes.
       next = read.page().revision() + 1;
-      steps.forEach(current.all(), group -> forEachPart(group, part -> fallBehind(part, from)));
+      scheduler.forEach(current.all(), group -> forEachPart(group, part -> fallBehind(part, from)));
       return;
     }
     next = Math.max(next, read.page().next());
-    steps.forEach(
+    scheduler.forEach(
         current.candidates(read.changes()),
         group -> {
           if (read.changes().concern(group)) {
@@ -315,11 +316,11 @@ public final class Watches {
    * Returns a job that skips a large revision in the shared reader. The affected watches become
    * lagging watches and read the revision separately.
    */
-  private CompletionStage<Runnable> findSpans(long large) {
+  private CompletionStage<Runnable> findIndexRanges(long large) {
     long firstUnseen = groups;
     LastSliceSink<Map<Long, ChangeIndexRange>> spans = new LastSliceSink<>("", () -> false);
     return source
-        .send(false, keys -> new SpanSearch(keys, large, () -> current, firstUnseen), spans)
+        .send(false, keys -> new IndexRangeSearch(keys, large, () -> current, firstUnseen), spans)
         .thenApply(done -> () -> passLarge(large, spans.last(), firstUnseen));
   }
 
@@ -329,7 +330,7 @@ public final class Watches {
   private void passLarge(long large, Map<Long, ChangeIndexRange> spans, long firstUnseen) {
     long from = next;
     next = Math.max(next, large + 1);
-    steps.forEach(
+    scheduler.forEach(
         current.all(),
         group -> {
           ChangeIndexRange span =
@@ -340,7 +341,7 @@ public final class Watches {
             forEachPart(
                 group,
                 part -> {
-                  part.forEach(watcher -> watcher.setSpan(span));
+                  part.forEach(watcher -> watcher.setIndexRange(span));
                   fallBehind(part, from);
                 });
           }
@@ -349,11 +350,11 @@ public final class Watches {
 
   /** Adds a step for each part of a group. A part is a non-empty list of one call's watches. */
   private void forEachPart(WatchGroup group, Consumer<List<Watcher>> step) {
-    steps.forEach(
+    scheduler.forEach(
         group.calls(),
         call -> {
           Iterator<Watcher> rest = group.watchers(call).iterator();
-          steps.repeat(
+          scheduler.repeat(
               rest::hasNext,
               () -> {
                 List<Watcher> part = new ArrayList<>();

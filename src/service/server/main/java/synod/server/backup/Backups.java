@@ -64,7 +64,7 @@ public final class Backups {
       boolean isSalvage,
       Function<AccessControl, AccessControl.Verdict> permission,
       Function<Part, T> convert,
-      SliceSink<T> receiver) {
+      SliceSink<T> sink) {
     if (running == MAX_CONCURRENT) {
       return CompletableFuture.failedFuture(
           new ViewLostException(
@@ -80,7 +80,7 @@ public final class Backups {
             permission,
             false,
             view -> new Parts<>(new BackupWriter(view, cluster, heap), convert),
-            new LongRunning<>(receiver, isSalvage))
+            new LongRunning<>(sink, isSalvage))
         .whenComplete((sent, failure) -> running--);
   }
 
@@ -113,29 +113,29 @@ public final class Backups {
     }
   }
 
-  private record LongRunning<T>(SliceSink<T> receiver, boolean isSalvage) implements SliceSink<T> {
+  private record LongRunning<T>(SliceSink<T> sink, boolean isSalvage) implements SliceSink<T> {
     @Override
     public CompletionStage<Void> accept(
         T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       if (memory != null) {
         memory.evictLast();
       }
-      return receiver.accept(slice, memory, isLast);
+      return sink.accept(slice, memory, isLast);
     }
 
     @Override
     public boolean isOver() {
-      return receiver.isOver();
+      return sink.isOver();
     }
 
     @Override
     public String client() {
-      return receiver.client();
+      return sink.client();
     }
 
     @Override
     public boolean isStalledFor(Duration time) {
-      return receiver.isStalledFor(time);
+      return sink.isStalledFor(time);
     }
 
     @Override

@@ -122,7 +122,8 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       connection(streams);
       initialSettings(
           new Http2Settings()
-              .maxConcurrentStreams(Math.min(client.table.http2.maxStreams(), Integer.MAX_VALUE))
+              .maxConcurrentStreams(
+                  Math.min(client.connections.http2.maxStreams(), Integer.MAX_VALUE))
               .maxHeaderListSize(MAX_HEADER_BYTES));
       // Netty would otherwise keep the headers of responses in a table whose size the client sets.
       headerSensitivityDetector(Http2HeadersEncoder.ALWAYS_SENSITIVE);
@@ -182,15 +183,15 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       goAway(context, Integer.MAX_VALUE);
       encoder().writePing(context, false, LAST_PING, context.newPromise());
       connection.flushSoon();
-      connection.table.loop.after(LAST_PING_TIMEOUT, () -> closeAfterLastStream(context));
+      connection.connections.loop.after(LAST_PING_TIMEOUT, () -> closeAfterLastStream(context));
     }
   }
 
   /** TCP keepalive misses a client that vanishes behind a proxy, or with data on its way to it. */
   @Override
   public void checkAlive() {
-    Http2Options options = connection.table.http2;
-    EventLoop loop = connection.table.loop;
+    Http2Options options = connection.connections.http2;
+    EventLoop loop = connection.connections.loop;
     ChannelHandlerContext context = connection.channel.pipeline().context(this);
     if (context == null
         || !options.sendsPings()
@@ -287,7 +288,7 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       if (exchange == null) {
         exchange = new Call(context, stream, headers);
         stream.setProperty(call, exchange);
-        connection.table.admit(exchange);
+        connection.connections.admit(exchange);
       }
       if (isLast) {
         exchange.body().end();

@@ -243,7 +243,7 @@ final class ServerTls {
     private static void run(Runnable task, SSLEngine engine, Connection connection) {
       task.run();
       Kept kept = Kept.by(engine);
-      connection.table.loop.execute(() -> connection.handshakeAdvanced(kept));
+      connection.connections.loop.execute(() -> connection.handshakeAdvanced(kept));
     }
 
     /** Records what the session holds after a step of the handshake. */
@@ -262,7 +262,7 @@ final class ServerTls {
       for (Certificate issuer : before) {
         Connection payer = chains.payer(issuer);
         if (payer != null) {
-          connection.table.measure(payer);
+          connection.connections.measure(payer);
         } else {
           CertificateCache.unused(lengthOf(issuer));
         }

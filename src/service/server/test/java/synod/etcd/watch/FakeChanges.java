@@ -137,7 +137,7 @@ final class FakeChanges implements ChangeSource {
    */
   @Override
   public <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> receiver) {
+      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> sink) {
     reads++;
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (holdsReads) {
@@ -146,12 +146,12 @@ final class FakeChanges implements ChangeSource {
     }
     ReadView view = views.pin();
     lastRead = new WeakReference<>(view.keys());
-    pending.add(() -> step(open.apply(view.keys()), receiver, done, true));
+    pending.add(() -> step(open.apply(view.keys()), sink, done, true));
     return done.whenComplete((nothing, failure) -> view.close());
   }
 
   private <T> void step(
-      Slices<T> slices, SliceSink<T> receiver, CompletableFuture<Void> done, boolean isFirst) {
+      Slices<T> slices, SliceSink<T> sink, CompletableFuture<Void> done, boolean isFirst) {
     if (isAway && isFirst) {
       done.completeExceptionally(new IllegalStateException("the replica is not open"));
       return;
@@ -166,8 +166,8 @@ final class FakeChanges implements ChangeSource {
     Runnable next =
         isLast
             ? () -> done.complete(null)
-            : () -> pending.add(() -> step(slices, receiver, done, false));
-    pending.add(() -> receiver.accept(slice, null, isLast).thenRun(next));
+            : () -> pending.add(() -> step(slices, sink, done, false));
+    pending.add(() -> sink.accept(slice, null, isLast).thenRun(next));
   }
 
   @Override

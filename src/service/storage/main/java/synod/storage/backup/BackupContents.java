@@ -48,7 +48,7 @@ final class BackupContents {
   private final MessageDigest digest = Sha256.digest();
   private final String fingerprint;
   private final AccessControl access;
-  private BackupMetadata extras = BackupMetadata.NONE;
+  private BackupMetadata metadata = BackupMetadata.NONE;
 
   /** Validates session records; null until the {@link BackupMetadata} record has been read. */
   private @Nullable SessionRecords sessions;
@@ -89,11 +89,11 @@ final class BackupContents {
     if (database.isOriginal()) {
       scan(EtcdSchema.EXTRAS, this::readExtra);
     }
-    revision = sessions == null ? Math.max(revision, compacted + 1) : extras.revision();
+    revision = sessions == null ? Math.max(revision, compacted + 1) : metadata.revision();
     EtcdAccess users = new EtcdAccess();
     scan(EtcdAccess.SETTINGS, users::readSetting);
     scan(EtcdAccess.ROLES, users::readRole);
-    scan(EtcdAccess.USERS, (key, value) -> users.readUser(key, value, extras.since()));
+    scan(EtcdAccess.USERS, (key, value) -> users.readUser(key, value, metadata.since()));
     access = users.toAccess();
     digest.update(EtcdSchema.number(compacted));
     fingerprint = HexFormat.of().formatHex(digest.digest());
@@ -185,11 +185,11 @@ final class BackupContents {
   private void readExtra(byte[] key, byte[] value) {
     if (sessions == null) {
       require(new String(key, UTF_8).equals(EtcdSchema.POSITION), "it has no position");
-      extras = BackupMetadata.decode(value);
-      require(extras.revision() >= Math.max(revision, compacted), "its revision is too low");
+      metadata = BackupMetadata.decode(value);
+      require(metadata.revision() >= Math.max(revision, compacted), "its revision is too low");
       sessions =
           new SessionRecords(
-              Restores.sessionNumber(extras.restores(), extras.slot()), extras.logTime());
+              Restores.sessionNumber(metadata.restores(), metadata.slot()), metadata.logTime());
       return;
     }
     sessions.check(key, value);
@@ -200,12 +200,12 @@ final class BackupContents {
 
   /** Finishes building the state into which the backup was loaded. */
   void finish() {
-    extras.restores().forEach(requireNonNull(state)::add);
-    state.finish(extras.slot(), revision, access);
+    metadata.restores().forEach(requireNonNull(state)::add);
+    state.finish(metadata.slot(), revision, access);
   }
 
-  BackupMetadata extras() {
-    return extras;
+  BackupMetadata metadata() {
+    return metadata;
   }
 
   BackupFile.Summary summary() {

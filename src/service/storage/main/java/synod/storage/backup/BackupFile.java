@@ -43,13 +43,13 @@ public final class BackupFile {
 
   private final Path file;
   private final Summary summary;
-  private final BackupMetadata extras;
+  private final BackupMetadata metadata;
 
   private BackupFile(Path file, boolean hasChecksum) {
     this.file = file;
     BackupContents contents = read(hasChecksum, null);
     summary = contents.summary();
-    extras = contents.extras();
+    metadata = contents.metadata();
   }
 
   /**
@@ -75,7 +75,7 @@ public final class BackupFile {
    * The ID of the cluster that wrote the backup; empty if it is unknown, as in etcd's snapshots.
    */
   public Optional<String> cluster() {
-    return Optional.of(extras.cluster()).filter(id -> !id.isEmpty());
+    return Optional.of(metadata.cluster()).filter(id -> !id.isEmpty());
   }
 
   /**
@@ -86,12 +86,12 @@ public final class BackupFile {
    */
   public long loadInto(OrderedStore store) {
     BackupContents contents =
-        read(false, new StateBuilder(store, summary.compacted(), extras.logTime()));
+        read(false, new StateBuilder(store, summary.compacted(), metadata.logTime()));
     if (!contents.summary().equals(summary)) {
       throw unusable("it changed while it was being restored", null);
     }
     contents.finish();
-    return contents.extras().slot();
+    return contents.metadata().slot();
   }
 
   private BackupContents read(boolean checksSum, @Nullable StateBuilder state) {

@@ -67,7 +67,7 @@ record BackupMetadata(
   static BackupMetadata decode(byte[] record) {
     ByteReader from = new ByteReader(record, MAX_ELEMENTS);
     from.version(VERSION, "the bucket " + EtcdSchema.EXTRAS);
-    BackupMetadata extras =
+    BackupMetadata metadata =
         new BackupMetadata(
             from.string(),
             number(from),
@@ -75,16 +75,16 @@ record BackupMetadata(
             number(from),
             from.list(each -> new Restore(number(each), number(each), number(each))),
             new TreeMap<>());
-    from.list(each -> extras.since.put(each.string(), number(each)));
-    require(extras.slot > 0 && extras.revision > 0, "a position is out of range");
-    require(extras.cluster.matches("[!-~]{0,200}"), "its cluster ID is invalid");
+    from.list(each -> metadata.since.put(each.string(), number(each)));
+    require(metadata.slot > 0 && metadata.revision > 0, "a position is out of range");
+    require(metadata.cluster.matches("[!-~]{0,200}"), "its cluster ID is invalid");
     from.end();
     long base = 0;
-    for (Restore restore : extras.restores) {
-      require(restore.base() > base && restore.slot() <= extras.slot, "a restore is invalid");
+    for (Restore restore : metadata.restores) {
+      require(restore.base() > base && restore.slot() <= metadata.slot, "a restore is invalid");
       base = restore.base();
     }
-    return extras;
+    return metadata;
   }
 
   private static long number(ByteReader from) {

@@ -81,7 +81,7 @@ public final class BackupWriter {
     buckets.put(EtcdSchema.KEYS, changes(versions));
     buckets.put(EtcdSchema.LEASES, leases());
     buckets.put(EtcdSchema.META, each(compaction()));
-    buckets.put(EtcdSchema.EXTRAS, extras());
+    buckets.put(EtcdSchema.EXTRAS, metadata());
     return buckets;
   }
 
@@ -110,7 +110,7 @@ public final class BackupWriter {
     };
   }
 
-  private Supplier<Entry> extras() {
+  private Supplier<Entry> metadata() {
     Deque<Entry> page = new ArrayDeque<>();
     Consumer<byte[]> readAfter =
         key ->

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class BackupMetadataTest {
   @Test
   void theClusterIsStored() {
-    BackupMetadata extras = new BackupMetadata("an-id", 5, 4, 3, List.of(), Map.of());
-    assertThat(BackupMetadata.decode(extras.encode())).isEqualTo(extras);
+    BackupMetadata metadata = new BackupMetadata("an-id", 5, 4, 3, List.of(), Map.of());
+    assertThat(BackupMetadata.decode(metadata.encode())).isEqualTo(metadata);
   }
 }

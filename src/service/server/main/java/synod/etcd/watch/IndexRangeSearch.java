@@ -15,7 +15,7 @@ import synod.store.mvcc.KeySpace;
  * the reader thread is free for other reads between two batches. The result is indexed by {@link
  * WatchGroup#number}, so that it retains no group whose watches have been cancelled.
  */
-final class SpanSearch implements Slices<Map<Long, ChangeIndexRange>> {
+final class IndexRangeSearch implements Slices<Map<Long, ChangeIndexRange>> {
   private final KeySpace keys;
   private final long revision;
   private final Supplier<WatchIndex> index;
@@ -27,7 +27,7 @@ final class SpanSearch implements Slices<Map<Long, ChangeIndexRange>> {
    * @param index supplies the latest index, on any thread
    * @param firstUnseen groups with this number or a higher one are ignored
    */
-  SpanSearch(KeySpace keys, long revision, Supplier<WatchIndex> index, long firstUnseen) {
+  IndexRangeSearch(KeySpace keys, long revision, Supplier<WatchIndex> index, long firstUnseen) {
     this.keys = keys;
     this.revision = revision;
     this.index = index;
