@@ -21,7 +21,7 @@ import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderTransferMessage;
 import synod.node.message.LearnerMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.message.RelayMessage;
 import synod.paxos.Role;
 
@@ -31,7 +31,7 @@ import synod.paxos.Role;
  */
 public record ActorAdmin(
     ActorSystem<?> system,
-    ActorRef<MembersMessage> membership,
+    ActorRef<MembershipMessage> membership,
     ActorRef<LeaderTransferMessage> leadership,
     ActorRef<LearnerMessage> learner,
     ActorRef<ChaosMessage> chaos,
@@ -45,7 +45,7 @@ public record ActorAdmin(
 
   @Override
   public CompletionStage<PollResult> poll() {
-    return ask(membership, ANSWER_TIMEOUT, MembersMessage.Poll::new);
+    return ask(membership, ANSWER_TIMEOUT, MembershipMessage.Poll::new);
   }
 
   @Override
@@ -53,7 +53,7 @@ public record ActorAdmin(
     return ask(
         membership,
         request.timeout().plus(ANSWER_TIMEOUT),
-        replyTo -> new MembersMessage.Change(request, replyTo));
+        replyTo -> new MembershipMessage.Change(request, replyTo));
   }
 
   @Override
@@ -61,7 +61,7 @@ public record ActorAdmin(
     return ask(
         membership,
         timeout.plus(ANSWER_TIMEOUT),
-        replyTo -> new MembersMessage.Bootstrap(timeout, replyTo));
+        replyTo -> new MembershipMessage.Bootstrap(timeout, replyTo));
   }
 
   @Override

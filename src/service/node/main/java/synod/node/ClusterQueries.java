@@ -18,7 +18,7 @@ import synod.model.internal.Query;
 import synod.model.request.Outcome;
 import synod.node.health.ClusterHealth;
 import synod.node.health.NodeMonitor;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.request.RequestService;
 
 /**
@@ -32,14 +32,14 @@ final class ClusterQueries implements RequestService.ClusterAnswers {
       new Outcome.Refused(Reason.UNAVAILABLE, "polling the members timed out");
 
   private final NodeMonitor monitor;
-  private final ActorRef<MembersMessage> membership;
+  private final ActorRef<MembershipMessage> membership;
   private final Scheduler scheduler;
 
   /** The latest poll. */
   @GuardedBy("this")
   private CompletableFuture<Outcome> latest = CompletableFuture.completedFuture(TIMED_OUT);
 
-  ClusterQueries(NodeMonitor monitor, ActorRef<MembersMessage> membership, Scheduler scheduler) {
+  ClusterQueries(NodeMonitor monitor, ActorRef<MembershipMessage> membership, Scheduler scheduler) {
     this.monitor = monitor;
     this.membership = membership;
     this.scheduler = scheduler;
@@ -69,8 +69,8 @@ final class ClusterQueries implements RequestService.ClusterAnswers {
   private synchronized CompletableFuture<Outcome> poll() {
     if (latest.isDone()) {
       latest =
-          AkkaStages.<MembersMessage, PollResult>ask(
-                  membership, MembersMessage.Poll::new, POLL_TIMEOUT, scheduler)
+          AkkaStages.<MembershipMessage, PollResult>ask(
+                  membership, MembershipMessage.Poll::new, POLL_TIMEOUT, scheduler)
               .handle((seen, failure) -> failure == null ? health(seen) : TIMED_OUT)
               .toCompletableFuture();
     }

@@ -30,7 +30,7 @@ import synod.node.membership.LeaderTransferActor;
 import synod.node.membership.MembershipActor;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.ChaosMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.peer.Peers;
 import synod.node.peer.RelayActor;
 import synod.node.peer.akka.AkkaTransport;
@@ -81,7 +81,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** The objects that the guardian creates for use by non-actor code. */
   record Started(
       RequestService requests,
-      ActorRef<MembersMessage> membership,
+      ActorRef<MembershipMessage> membership,
       ActorRef<ChaosMessage> chaos,
       CompletionStage<Done> rolesEnded) {}
 
@@ -89,7 +89,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final NodeContext node;
   private final LocalRoles roles;
   private final Peers peers;
-  private final ActorRef<MembersMessage> membership;
+  private final ActorRef<MembershipMessage> membership;
   private final RequestService requests;
   private final ActorRef<ChaosMessage> chaos;
   private final Map<ActorRef<?>, Role> roleOf = new HashMap<>();

@@ -27,7 +27,7 @@ import synod.node.membership.MembershipPublishers;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.peer.akka.AkkaTransport;
 import synod.node.replica.LearnerPublishers;
@@ -280,7 +280,7 @@ public final class NodeWiring {
         env, gatewayLoad, queue, membership.limits().fact(), learner.replica().fact());
   }
 
-  Behavior<MembersMessage> membershipActor(RoleEnvironment env, Membership core) {
+  Behavior<MembershipMessage> membershipActor(RoleEnvironment env, Membership core) {
     return MembershipActor.create(
         env, core, membership, learner.logStatus().fact(), monitor, report);
   }

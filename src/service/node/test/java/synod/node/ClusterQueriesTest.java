@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import synod.model.internal.Query;
 import synod.model.request.Outcome;
 import synod.node.config.ConfigFiles;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 
 class ClusterQueriesTest {
   @Test
@@ -22,7 +22,7 @@ class ClusterQueriesTest {
                 .withFallback(ConfigFactory.parseString("akka.actor.provider = local"))
                 .withFallback(ConfigFiles.DEFAULT.load()));
     try {
-      TestProbe<MembersMessage> membership = kit.createTestProbe();
+      TestProbe<MembershipMessage> membership = kit.createTestProbe();
       ClusterQueries queries = new ClusterQueries(null, membership.ref(), kit.scheduler());
       for (int i = 0; i < 3; i++) {
         assertThat(queries.answer(new Query.GetHealth(), Duration.ofMillis(1)))
@@ -30,7 +30,7 @@ class ClusterQueriesTest {
             .isInstanceOf(Outcome.Refused.class);
       }
 
-      membership.expectMessageClass(MembersMessage.Poll.class);
+      membership.expectMessageClass(MembershipMessage.Poll.class);
       membership.expectNoMessage(Duration.ZERO);
     } finally {
       kit.shutdownTestKit();

@@ -26,7 +26,7 @@ import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.node.config.NodeConfig;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
@@ -62,10 +62,10 @@ class MemberStatesIT {
         answers.add(node.requests().submitAsNode(operation, null, SHORT));
       }
       ChangeRequest change = new ChangeRequest(0, cluster.config("n1").nodes(), SHORT);
-      answers.add(ask(node, MembersMessage.Poll::new));
+      answers.add(ask(node, MembershipMessage.Poll::new));
       answers.add(
           MemberStatesIT.<ChangeResult>ask(
-              node, replyTo -> new MembersMessage.Change(change, replyTo)));
+              node, replyTo -> new MembershipMessage.Change(change, replyTo)));
 
       answers.forEach(answer -> assertThat(answer).succeedsWithin(TestCluster.TIMEOUT));
       assertThat(cluster.state("n1")).isEqualTo(kind);
@@ -73,7 +73,7 @@ class MemberStatesIT {
   }
 
   private static <T> CompletionStage<T> ask(
-      NodeApi node, Function<ActorRef<T>, MembersMessage> request) {
+      NodeApi node, Function<ActorRef<T>, MembershipMessage> request) {
     return AskPattern.ask(
         TestFacts.actors(node).membership(),
         request::apply,

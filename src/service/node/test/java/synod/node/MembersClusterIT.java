@@ -31,7 +31,7 @@ import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
 import synod.node.message.LearnerMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.state.MemberAdvice;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
@@ -208,9 +208,9 @@ class MembersClusterIT {
   }
 
   private static CompletableFuture<PollResult> poll(NodeApi nodeApi) {
-    return AskPattern.<MembersMessage, PollResult>ask(
+    return AskPattern.<MembershipMessage, PollResult>ask(
             TestFacts.actors(nodeApi).membership(),
-            MembersMessage.Poll::new,
+            MembershipMessage.Poll::new,
             Duration.ofSeconds(20),
             TestFacts.actors(nodeApi).system().scheduler())
         .toCompletableFuture();

@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
 import synod.node.message.ActorMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -18,7 +18,7 @@ public class NoTransport implements PeerTransport {
   public void publish(PeerReport report) {}
 
   @Override
-  public void deliverReportsTo(ActorRef<MembersMessage> actor) {}
+  public void deliverReportsTo(ActorRef<MembershipMessage> actor) {}
 
   @Override
   public void send(String to, Role role, Message message) {}

@@ -54,7 +54,7 @@ import synod.node.health.ClusterHealth;
 import synod.node.health.NodeEvent;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LearnerMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
@@ -396,9 +396,9 @@ public final class TestCluster implements AutoCloseable {
 
   ChangeResult change(String name, ChangeRequest request) {
     NodeApi nodeApi = node(name).api();
-    return AskPattern.<MembersMessage, ChangeResult>ask(
+    return AskPattern.<MembershipMessage, ChangeResult>ask(
             TestFacts.actors(nodeApi).membership(),
-            replyTo -> new MembersMessage.Change(request, replyTo),
+            replyTo -> new MembershipMessage.Change(request, replyTo),
             TIMEOUT.multipliedBy(2),
             TestFacts.actors(nodeApi).system().scheduler())
         .toCompletableFuture()

@@ -21,7 +21,7 @@ import synod.node.health.BackupStatus;
 import synod.node.health.NodeMonitor;
 import synod.node.membership.MembershipActor;
 import synod.node.membership.MembershipPublishers;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.message.RoleMessage;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.peer.channel.PeerTraffic;
@@ -136,7 +136,7 @@ public final class TestFacts {
                 new Outcome.Refused(Reason.UNAVAILABLE, "there is no cluster")));
   }
 
-  public Behavior<MembersMessage> membershipActor(RoleEnvironment env) {
+  public Behavior<MembershipMessage> membershipActor(RoleEnvironment env) {
     Membership core = MembershipActor.core(env.node());
     wiring.publishMembers(core.view());
     return wiring.membershipActor(env, core);

@@ -20,7 +20,7 @@ import synod.node.config.Addresses;
 import synod.node.config.StartException;
 import synod.node.health.NodeEvent;
 import synod.node.message.ActorMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.message.RoleMessage;
 import synod.node.peer.akka.AkkaTransport;
 import synod.node.peer.channel.NodeLoop;
@@ -143,7 +143,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   }
 
   @Override
-  public void deliverReportsTo(ActorRef<MembersMessage> actor) {
+  public void deliverReportsTo(ActorRef<MembershipMessage> actor) {
     received.deliverTo(actor);
   }
 

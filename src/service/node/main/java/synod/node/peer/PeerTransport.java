@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
 import synod.node.message.ActorMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
@@ -26,7 +26,7 @@ public interface PeerTransport {
    * Delivers the reports of other nodes to the membership actor, including those that have been
    * waiting.
    */
-  void deliverReportsTo(ActorRef<MembersMessage> actor);
+  void deliverReportsTo(ActorRef<MembershipMessage> actor);
 
   void send(String to, Role role, Message message);
 

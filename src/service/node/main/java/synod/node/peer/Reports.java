@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.membership.Address;
 import synod.membership.PeerReport;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.peer.channel.ReportChannels;
 import synod.node.state.NodeHealth;
 
@@ -15,10 +15,10 @@ import synod.node.state.NodeHealth;
  * before the actors start, so the latest events of each address wait until then. Thread-safe.
  */
 final class Reports implements ReportChannels.Listener {
-  private final Map<Address, MembersMessage> waiting = new LinkedHashMap<>();
-  private @Nullable ActorRef<MembersMessage> actor;
+  private final Map<Address, MembershipMessage> waiting = new LinkedHashMap<>();
+  private @Nullable ActorRef<MembershipMessage> actor;
 
-  synchronized void deliverTo(ActorRef<MembersMessage> started) {
+  synchronized void deliverTo(ActorRef<MembershipMessage> started) {
     actor = started;
     waiting.values().forEach(started::tell);
     waiting.clear();
@@ -28,7 +28,7 @@ final class Reports implements ReportChannels.Listener {
   public void reported(Address from, byte[] bytes) {
     PeerReport report = PeerReport.decode(bytes);
     NodeHealth.of(report); // A malformed condition ends the connection here, and reaches no reader.
-    deliver(from, new MembersMessage.Reported(from, report));
+    deliver(from, new MembershipMessage.Reported(from, report));
   }
 
   @Override
@@ -36,18 +36,18 @@ final class Reports implements ReportChannels.Listener {
     if (actor == null) {
       waiting.remove(from);
     } else {
-      actor.tell(new MembersMessage.Disconnected(from));
+      actor.tell(new MembershipMessage.Disconnected(from));
     }
   }
 
   @Override
   public synchronized void called(Address from) {
     if (!waiting.containsKey(from)) {
-      deliver(from, new MembersMessage.Called(from));
+      deliver(from, new MembershipMessage.Called(from));
     }
   }
 
-  private synchronized void deliver(Address from, MembersMessage message) {
+  private synchronized void deliver(Address from, MembershipMessage message) {
     if (actor == null) {
       waiting.put(from, message);
     } else {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.membership.Members;
 import synod.membership.PollResult;
 import synod.membership.RoleProgress;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.role.SingleNode;
 import synod.storage.TestRecords;
 
@@ -34,11 +34,11 @@ class MembershipActorTest {
             first.quorums(),
             first.voterDisks(),
             first.addedAs());
-    ActorRef<MembersMessage> actor = node.kit.spawn(node.facts.membershipActor(node.env));
+    ActorRef<MembershipMessage> actor = node.kit.spawn(node.facts.membershipActor(node.env));
     TestProbe<PollResult> asker = node.kit.createTestProbe();
 
     node.facts.learner.logStatus().update(logStatus -> logStatus.reaching(next.toEpoch()));
-    actor.tell(new MembersMessage.Poll(asker.getRef()));
+    actor.tell(new MembershipMessage.Poll(asker.getRef()));
 
     RoleProgress reported = asker.receiveMessage().reports().get("n1").progress();
     assertThat(reported.epoch()).isEqualTo(1);

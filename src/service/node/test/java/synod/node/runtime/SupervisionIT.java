@@ -19,7 +19,7 @@ import synod.node.admin.LeaderTransfer;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderTransferMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.state.RoleState;
 import synod.paxos.Role;
 
@@ -58,7 +58,7 @@ class SupervisionIT {
       Synod node = cluster.startSynod("n1");
       assertThat(node.awaitReady()).isTrue();
 
-      TestFacts.actors(node.api()).membership().tell(new MembersMessage.Reported(null, null));
+      TestFacts.actors(node.api()).membership().tell(new MembershipMessage.Reported(null, null));
 
       TestCluster.await(node::hasEnded, "the node stops");
     }

@@ -14,7 +14,7 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.VirtualNode;
 import synod.node.health.NodeEvent;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.state.NodeSummary;
 import synod.node.state.RoleState;
 import synod.paxos.Effect;
@@ -172,7 +172,7 @@ final class Host extends Computer {
 
   @Override
   public void reconfigure() {
-    node().tell(new MembersMessage.Reconfigured(sim.operator().settings(this)));
+    node().tell(new MembershipMessage.Reconfigured(sim.operator().settings(this)));
   }
 
   @Override

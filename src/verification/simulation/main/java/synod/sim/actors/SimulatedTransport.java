@@ -6,7 +6,7 @@ import synod.membership.MembershipView;
 import synod.membership.PeerReport;
 import synod.node.VirtualNode;
 import synod.node.message.ActorMessage;
-import synod.node.message.MembersMessage;
+import synod.node.message.MembershipMessage;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -35,22 +35,22 @@ final class SimulatedTransport implements PeerTransport, ReportLinks.Listener {
 
   /** Does nothing, because {@link VirtualNode#tell} finds the actor. */
   @Override
-  public void deliverReportsTo(ActorRef<MembersMessage> actor) {}
+  public void deliverReportsTo(ActorRef<MembershipMessage> actor) {}
 
   @Override
   public void received(Address from, PeerReport report) {
     host.sim().trace().add(7, host.index() * 100L + report.state().ordinal());
-    host.node().tell(new MembersMessage.Reported(from, report));
+    host.node().tell(new MembershipMessage.Reported(from, report));
   }
 
   @Override
   public void called(Address from) {
-    host.node().tell(new MembersMessage.Called(from));
+    host.node().tell(new MembershipMessage.Called(from));
   }
 
   @Override
   public void disconnected(Address from) {
-    host.node().tell(new MembersMessage.Disconnected(from));
+    host.node().tell(new MembershipMessage.Disconnected(from));
   }
 
   @Override
