@@ -13,13 +13,13 @@ import synod.server.read.ViewLostException;
  */
 public final class LastSliceSink<T> implements SliceSink<T> {
   private final String client;
-  private final BooleanSupplier isOver;
+  private final BooleanSupplier isClosed;
   private @Nullable T last;
   private MemoryBudget.@Nullable Reservation reserved;
 
-  public LastSliceSink(String client, BooleanSupplier isOver) {
+  public LastSliceSink(String client, BooleanSupplier isClosed) {
     this.client = client;
-    this.isOver = isOver;
+    this.isClosed = isClosed;
   }
 
   @Override
@@ -52,8 +52,8 @@ public final class LastSliceSink<T> implements SliceSink<T> {
   }
 
   @Override
-  public boolean isOver() {
-    return isOver.getAsBoolean();
+  public boolean isClosed() {
+    return isClosed.getAsBoolean();
   }
 
   /** No client can slow a collector down, so a long read such as a hash may take its time. */

@@ -107,7 +107,7 @@ final class PinnedViews {
       if (hasPermitFor(waiter.sink().client())) {
         waiting.remove(waiter);
         waiter.permit().complete(null);
-      } else if (waiter.sink().isOver()) {
+      } else if (waiter.sink().isClosed()) {
         waiting.remove(waiter);
         waiter.permit().completeExceptionally(new ViewLostException("too many large responses"));
       }

@@ -73,7 +73,7 @@ public interface PrefixWatches {
     void fail(Throwable failure);
 
     /** Whether the subscriber takes no more changes. */
-    boolean isOver();
+    boolean isClosed();
 
     /** The caller's identity, which determines the caller's permissions. */
     Principal principal();

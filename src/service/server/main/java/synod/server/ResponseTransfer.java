@@ -177,7 +177,7 @@ final class ResponseTransfer<T> {
     // The response to a write is always delivered, because the write has been applied.
     Optional<String> obstacle =
         pin == null || sink.isSalvage() ? Optional.empty() : shared.whyNotServing().get();
-    if (failure != null || sink.isOver()) {
+    if (failure != null || sink.isClosed()) {
       end(failure);
     } else if (obstacle.isPresent()) {
       end(new ViewLostException(obstacle.get()));
@@ -202,7 +202,7 @@ final class ResponseTransfer<T> {
     if (state == WaitingFor.ENDED) {
       return;
     }
-    if (thrown != null || sink.isOver()) {
+    if (thrown != null || sink.isClosed()) {
       end(thrown);
     } else if (isTooOld) {
       end(new ViewLostException("the response took too long"));
@@ -249,7 +249,7 @@ final class ResponseTransfer<T> {
         .awaitPermit(sink)
         .whenComplete(
             (free, thrown) -> {
-              if (thrown != null || sink.isOver()) {
+              if (thrown != null || sink.isClosed()) {
                 end(thrown);
               } else {
                 shared.pinned().tryAcquire(this);
@@ -275,7 +275,7 @@ final class ResponseTransfer<T> {
       return;
     }
     Duration timeout = sink.maxPause(arePermitsWanted || (areSortsWaiting && sortBytes > 0));
-    if (sink.isOver()) {
+    if (sink.isClosed()) {
       end(null);
     } else if (isTooOld || (state == WaitingFor.CLIENT && sink.isStalledFor(timeout))) {
       shared.responses().reportEviction();
@@ -287,8 +287,8 @@ final class ResponseTransfer<T> {
    * Turns further steps into no-ops if the receiver is over. A cancelled call counts against the
    * memory of all requests until its transfer ends, so it must pass through the queue quickly.
    */
-  void abandonIfOver() {
-    isAbandoned = sink.isOver();
+  void cancelIfClosed() {
+    isAbandoned = sink.isClosed();
   }
 
   /** Ends the transfer and releases its resources. Must not be called during a step. */

@@ -21,7 +21,7 @@ public interface SliceSink<T> {
   CompletionStage<Void> accept(T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast);
 
   /** Whether the client has stopped waiting for the response. */
-  boolean isOver();
+  boolean isClosed();
 
   /** The client's IP address. */
   String client();

@@ -287,7 +287,7 @@ public final class ViewReader {
   }
 
   private void tick() {
-    stepping.forEach(ResponseTransfer::abandonIfOver);
+    stepping.forEach(ResponseTransfer::cancelIfClosed);
     boolean arePermitsWanted = pinned.isContended();
     boolean areSortsWaiting = sorts.isContended();
     try (ReadView latest = views.pin()) {

@@ -33,7 +33,7 @@ class BackupPauseIT {
     }
 
     @Override
-    public boolean isOver() {
+    public boolean isClosed() {
       return false;
     }
 

@@ -259,7 +259,7 @@ class ViewReaderTest {
       }
 
       @Override
-      public boolean isOver() {
+      public boolean isClosed() {
         return false;
       }
 
@@ -405,7 +405,7 @@ class ViewReaderTest {
       }
 
       @Override
-      public boolean isOver() {
+      public boolean isClosed() {
         return false;
       }
 
@@ -461,7 +461,7 @@ class ViewReaderTest {
           }
 
           @Override
-          public boolean isOver() {
+          public boolean isClosed() {
             return false;
           }
 

@@ -32,7 +32,7 @@ final class Call {
    * @param limit the timeout in nanoseconds, after which the call is retried on another node
    */
   record Attempt(long id, Call call, Node node, Batch batch, long sentAt, long limit) {
-    boolean isOver(long now) {
+    boolean isExpired(long now) {
       return now - sentAt >= limit && !isReceiving(now);
     }
 

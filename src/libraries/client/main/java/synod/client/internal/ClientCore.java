@@ -423,7 +423,7 @@ public final class ClientCore {
         String detail = "timed out; the cluster may be down, overloaded or without a quorum";
         finish(call, call.givenUp(Reason.UNAVAILABLE, detail + " (" + targets.trouble() + ")"));
         ended = true;
-      } else if (current != null && current.isOver(now)) {
+      } else if (current != null && current.isExpired(now)) {
         outbox.end(current.batch());
         long millis = TimeUnit.NANOSECONDS.toMillis(current.limit());
         failOver(current, "no answer within " + millis + " ms", now);

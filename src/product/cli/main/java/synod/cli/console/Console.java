@@ -71,13 +71,13 @@ final class Console {
     reader = lines;
     terminal.handle(Signal.INT, signal -> interrupt());
     String prompt = styled(PROMPT, AttributedStyle.BOLD);
-    while (!runner.isOver()) {
+    while (!runner.hasExited()) {
       try {
         // Pasted text arrives in one piece.
         lines
             .readLine(prompt)
             .lines()
-            .takeWhile(line -> !runner.isOver())
+            .takeWhile(line -> !runner.hasExited())
             .forEach(
                 line ->
                     runner.split(line).ifPresent(words -> interruptibly(() -> runner.run(words))));

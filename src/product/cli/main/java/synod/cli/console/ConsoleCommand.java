@@ -157,7 +157,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     PipedPuts puts = new PipedPuts(access::sharedClient, printed, complain, runner::run);
     List<Integer> exitCodes = new ArrayList<>();
     String read;
-    while (!runner.isOver() && (read = lines.readLine()) != null) {
+    while (!runner.hasExited() && (read = lines.readLine()) != null) {
       // Files that were concatenated have a mark at the start of each.
       String line = ByteOrderMark.strip(read);
       if (echo) {

@@ -32,7 +32,7 @@ final class LineRunner {
   private final Consumer<String> complain;
   private final Supplier<List<String>> history;
   private final IHelpSectionRenderer commandList;
-  private boolean over;
+  private boolean hasExited;
 
   /**
    * @param complain receives error messages of one or more lines, without a trailing line break
@@ -58,8 +58,8 @@ final class LineRunner {
   }
 
   /** Whether the last line was a command to exit. */
-  boolean isOver() {
-    return over;
+  boolean hasExited() {
+    return hasExited;
   }
 
   /** Splits a line into words. Reports a malformed line, and returns empty for it. */
@@ -85,7 +85,7 @@ final class LineRunner {
     String name = StoreCommands.normalized(words).get(0);
     List<String> arguments = words.subList(1, words.size());
     if (LEAVE.contains(name)) {
-      over = true;
+      hasExited = true;
       return ExitCode.OK;
     }
     if (name.equals(HELP)) {

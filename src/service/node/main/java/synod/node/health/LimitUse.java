@@ -70,7 +70,7 @@ public final class LimitUse {
     long now = nanoClock.getAsLong();
     counts[refusal.ordinal()] += count;
     Period before = periods.get(limit);
-    periods.put(limit, new Period(before == null || isOver(before) ? now : before.first(), now));
+    periods.put(limit, new Period(before == null || isExpired(before) ? now : before.first(), now));
     log.warn(refusal.message());
   }
 
@@ -87,11 +87,11 @@ public final class LimitUse {
   private boolean isLasting(Limit limit) {
     Period period = periods.get(limit);
     return period != null
-        && !isOver(period)
+        && !isExpired(period)
         && period.latest() - period.first() >= LASTING.toNanos();
   }
 
-  private boolean isOver(Period period) {
+  private boolean isExpired(Period period) {
     return nanoClock.getAsLong() - period.latest() > QUIET.toNanos();
   }
 }

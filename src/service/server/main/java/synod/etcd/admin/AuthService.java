@@ -112,7 +112,7 @@ public final class AuthService {
    */
   private <A> CompletionStage<ReservedResponse<A>> describe(
       RpcResponder<?> call, BiFunction<AccessControl, Principal, Slices<A>> plan) {
-    LastSliceSink<A> response = new LastSliceSink<>(call.client(), call::isOver);
+    LastSliceSink<A> response = new LastSliceSink<>(call.client(), call::isClosed);
     return current(call)
         .thenApply(current -> call.principal())
         .thenCompose(
@@ -229,7 +229,7 @@ public final class AuthService {
             access ->
                 resources
                     .authenticator()
-                    .login(request.getName(), request.getPassword(), call.client(), call::whenOver))
+                    .login(request.getName(), request.getPassword(), call.client(), call::onClose))
         .thenApply(
             login ->
                 switch (login.result()) {
@@ -262,7 +262,7 @@ public final class AuthService {
             "a password has at most " + Passwords.MAX_BYTES + " bytes");
       }
       return administered(call)
-          .thenCompose(access -> passwords.hash(password, call.client(), call::whenOver))
+          .thenCompose(access -> passwords.hash(password, call.client(), call::onClose))
           .thenApply(hash -> hash.orElseThrow(() -> EtcdError.TOO_MANY_REQUESTS));
     }
     String hash = AccessControl.isPasswordHash(given) ? given : decoded(given);

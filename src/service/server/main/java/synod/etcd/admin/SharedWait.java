@@ -19,7 +19,7 @@ final class SharedWait {
     event.whenComplete((result, failure) -> waiting.forEach(call -> call.complete(null)));
   }
 
-  boolean isOver() {
+  boolean isDone() {
     return event.isDone();
   }
 
@@ -28,7 +28,7 @@ final class SharedWait {
     CompletableFuture<Void> call = new CompletableFuture<>();
     waiting.add(call);
     call.thenRun(() -> waiting.remove(call));
-    if (isOver()) {
+    if (isDone()) {
       call.complete(null);
     }
     return call.completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);

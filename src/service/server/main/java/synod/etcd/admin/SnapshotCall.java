@@ -112,8 +112,8 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
   }
 
   @Override
-  public boolean isOver() {
-    return call.isOver();
+  public boolean isClosed() {
+    return call.isClosed();
   }
 
   @Override

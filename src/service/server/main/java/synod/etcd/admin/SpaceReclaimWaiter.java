@@ -88,7 +88,7 @@ final class SpaceReclaimWaiter {
     Duration leaderTimeout = resources.nodeApi().config().timing().requestTimeoutMax();
     if (replica.compacted() >= compacted && !replica.sweeping()) {
       awaitAlarms(now + Math.min(CLEARED_WITHIN.toNanos(), call.timeout().toNanos() / 4));
-    } else if (now - ledAt >= leaderTimeout.toNanos() || call.isOver()) {
+    } else if (now - ledAt >= leaderTimeout.toNanos() || call.isClosed()) {
       // Clients would repeat the call indefinitely after UNAVAILABLE.
       done.completeExceptionally(
           EtcdError.of(

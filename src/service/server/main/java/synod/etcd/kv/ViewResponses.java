@@ -45,7 +45,7 @@ public final class ViewResponses {
   /** Like {@link #send}, but returns the last slice of the response instead of sending it. */
   public <A> CompletionStage<ReservedResponse<A>> collect(
       Operation.Read read, RpcResponder<?> call, Function<ReadView, Slices<A>> open) {
-    LastSliceSink<A> collector = new LastSliceSink<>(call.client(), call::isOver);
+    LastSliceSink<A> collector = new LastSliceSink<>(call.client(), call::isClosed);
     return read(read, call, open, collector)
         .thenApply(done -> new ReservedResponse<>(collector.last(), collector.memory()));
   }

@@ -71,7 +71,7 @@ final class Observer implements CallHandler<LeaderRequest> {
 
   private void beginTerm(long revision) {
     endTerm();
-    reading = sent.thenCompose(written -> answers.isOver() ? DONE : readLeader(revision));
+    reading = sent.thenCompose(written -> answers.isClosed() ? DONE : readLeader(revision));
     reading.exceptionally(
         failure -> {
           answers.fail(failure);
@@ -85,7 +85,7 @@ final class Observer implements CallHandler<LeaderRequest> {
         .rangeWhole(LockCandidate.firstOf(name).setRevision(revision).build(), answers)
         .thenCompose(
             found -> {
-              if (answers.isOver()) {
+              if (answers.isClosed()) {
                 found.release();
                 return DONE;
               }

@@ -93,8 +93,8 @@ final class QueueWatch implements RpcResponder<WatchResponse> {
   }
 
   @Override
-  public boolean isOver() {
-    return call.isOver();
+  public boolean isClosed() {
+    return call.isClosed();
   }
 
   @Override

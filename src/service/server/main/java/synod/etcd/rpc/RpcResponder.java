@@ -116,10 +116,10 @@ public interface RpcResponder<A extends Message> {
   }
 
   /** Whether the call has ended, so that no more responses can be sent. */
-  boolean isOver();
+  boolean isClosed();
 
   /** Sets the task that runs when the call ends, or at once if it has ended. */
-  default void whenOver(Runnable task) {}
+  default void onClose(Runnable task) {}
 
   /** The caller's identity, which determines the caller's permissions. */
   Principal principal();

@@ -131,8 +131,8 @@ public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<Watc
   }
 
   @Override
-  public boolean isOver() {
-    return subscriber.isOver();
+  public boolean isClosed() {
+    return subscriber.isClosed();
   }
 
   @Override

@@ -128,7 +128,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    * for all requests that have a response.
    */
   private CompletionStage<Void> create(WatchCreateRequest request, long revision, long compacted) {
-    if (answers.isOver() || isClosed()) {
+    if (answers.isClosed() || isClosed()) {
       return DONE;
     }
     Optional<String> problem = problem(request);

@@ -185,8 +185,8 @@ final class WatchOutbox {
     }
 
     @Override
-    public boolean isOver() {
-      return sink.isOver();
+    public boolean isClosed() {
+      return sink.isClosed();
     }
 
     @Override
@@ -208,8 +208,8 @@ final class WatchOutbox {
     }
 
     @Override
-    public boolean isOver() {
-      return isClosed || answers.isOver();
+    public boolean isClosed() {
+      return isClosed || answers.isClosed();
     }
 
     @Override

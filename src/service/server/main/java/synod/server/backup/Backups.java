@@ -124,8 +124,8 @@ public final class Backups {
     }
 
     @Override
-    public boolean isOver() {
-      return sink.isOver();
+    public boolean isClosed() {
+      return sink.isClosed();
     }
 
     @Override

@@ -75,7 +75,7 @@ class AuthServiceIT {
     public void fail(Throwable failure) {}
 
     @Override
-    public boolean isOver() {
+    public boolean isClosed() {
       return false;
     }
 

@@ -49,7 +49,7 @@ class QueueMemoryIT {
   /** Completing this future lets the requested watches start. */
   private final CompletableFuture<Void> started = new CompletableFuture<>();
 
-  private boolean isOver;
+  private boolean isClosed;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
@@ -155,7 +155,7 @@ class QueueMemoryIT {
   private void cancel(CallHandler<?> handler) {
     onLoop(
         () -> {
-          isOver = true;
+          isClosed = true;
           handler.close();
           return null;
         });
@@ -190,8 +190,8 @@ class QueueMemoryIT {
     public void fail(Throwable failure) {}
 
     @Override
-    public boolean isOver() {
-      return isOver;
+    public boolean isClosed() {
+      return isClosed;
     }
 
     @Override

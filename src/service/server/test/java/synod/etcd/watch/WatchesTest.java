@@ -151,7 +151,7 @@ class WatchesTest {
         }
 
         @Override
-        public boolean isOver() {
+        public boolean isClosed() {
           return false;
         }
 
@@ -183,7 +183,7 @@ class WatchesTest {
     }
 
     @Override
-    public boolean isOver() {
+    public boolean isClosed() {
       return false;
     }
 

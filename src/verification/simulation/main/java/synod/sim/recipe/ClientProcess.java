@@ -217,7 +217,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
   private final class Exchange {
     private final Batch batch;
     private int unanswered;
-    private boolean isOver;
+    private boolean isDone;
 
     Exchange(Batch batch, int requests) {
       this.batch = batch;
@@ -246,7 +246,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     }
 
     private void answered(Reply reply) {
-      if (!isOver && sim.queue().now() >= deafUntil) {
+      if (!isDone && sim.queue().now() >= deafUntil) {
         core.replies("", ClientCodec.encodeReplies(List.of(reply)));
         if (--unanswered == 0) {
           end();
@@ -255,8 +255,8 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     }
 
     void end() {
-      if (!isOver) {
-        isOver = true;
+      if (!isDone) {
+        isDone = true;
         core.finished(batch, false, "no answer");
       }
     }
