@@ -103,7 +103,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   Result execute(Command sent) {
     principal = sender(sent);
     hasWritten |= LeaderHistory.isWrite(sent);
-    AccessControl.Verdict verdict = access.judge(principal, sent.bare());
+    AccessControl.Verdict verdict = access.authorize(principal, sent.bare());
     return verdict == AccessControl.Verdict.ALLOWED
         ? sent.bare().accept(this)
         : new Result.NotPermitted(verdict);
@@ -276,7 +276,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
    */
   private Optional<Result> writeRefusal(long lease) {
     AccessControl.Verdict verdict =
-        access.judgeAll(
+        access.authorizeAll(
             principal, leases.keys(lease, key -> requireNonNull(keys.get(key)).key()), true);
     return verdict == AccessControl.Verdict.ALLOWED
         ? Optional.empty()

@@ -135,15 +135,15 @@ class AccessControlTest {
   @Test
   void aRangeMayLieInTheGrantsOfSeveralRolesTogether() {
     AccessControl access = access(1, all("a", "c"), all("c", "e"), all("f", ""), all("g", "\0"));
-    assertThat(access.judge(ANN, new KeyRange(bytes("b"), bytes("e")), true))
+    assertThat(access.authorize(ANN, new KeyRange(bytes("b"), bytes("e")), true))
         .isEqualTo(Verdict.ALLOWED);
-    assertThat(access.judge(ANN, new KeyRange(bytes("b"), bytes("f")), true))
+    assertThat(access.authorize(ANN, new KeyRange(bytes("b"), bytes("f")), true))
         .isEqualTo(Verdict.DENIED);
-    assertThat(access.judge(ANN, KeyRange.of(bytes("f")), true)).isEqualTo(Verdict.ALLOWED);
-    assertThat(access.judge(ANN, KeyRange.of(bytes("fa")), true)).isEqualTo(Verdict.DENIED);
-    assertThat(access.judge(ANN, new KeyRange(bytes("h"), bytes("\0")), true))
+    assertThat(access.authorize(ANN, KeyRange.of(bytes("f")), true)).isEqualTo(Verdict.ALLOWED);
+    assertThat(access.authorize(ANN, KeyRange.of(bytes("fa")), true)).isEqualTo(Verdict.DENIED);
+    assertThat(access.authorize(ANN, new KeyRange(bytes("h"), bytes("\0")), true))
         .isEqualTo(Verdict.ALLOWED);
-    assertThat(access.judge(ANN, new KeyRange(bytes("f"), bytes("\0")), true))
+    assertThat(access.authorize(ANN, new KeyRange(bytes("f"), bytes("\0")), true))
         .isEqualTo(Verdict.DENIED);
   }
 

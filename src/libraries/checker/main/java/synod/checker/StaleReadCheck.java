@@ -52,7 +52,7 @@ final class StaleReadCheck {
         .map(check::learn)
         .flatMap(Optional::stream)
         .findFirst()
-        .or(() -> entries.stream().map(check::judge).flatMap(Optional::stream).findFirst());
+        .or(() -> entries.stream().map(check::evaluate).flatMap(Optional::stream).findFirst());
   }
 
   private Optional<Conflict> learn(OperationHistory.Entry entry) {
@@ -87,7 +87,7 @@ final class StaleReadCheck {
         : conflict("two different changes at revision " + revision, known.by(), by);
   }
 
-  private Optional<Conflict> judge(OperationHistory.Entry entry) {
+  private Optional<Conflict> evaluate(OperationHistory.Entry entry) {
     if (!(entry.outcome() instanceof Response.Read read)) {
       return Optional.empty();
     }

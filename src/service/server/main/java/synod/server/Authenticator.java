@@ -141,7 +141,8 @@ public final class Authenticator {
         .thenApply(
             matches -> {
               AccessControl access = knowledge.control();
-              if (matches.orElse(false) && access.judge(claimed) == AccessControl.Verdict.ALLOWED) {
+              if (matches.orElse(false)
+                  && access.authorize(claimed) == AccessControl.Verdict.ALLOWED) {
                 return access.tokenKey().length == 0
                     ? Login.failed(Login.Result.BUSY)
                     : new Login(Login.Result.WELCOME, userTokens.issue(claimed, access));

@@ -59,7 +59,7 @@ public final class Caller {
     this.certificateName = certificateName;
     wasEnabled = initial.isEnabled();
     arrivedWithInvalidToken =
-        !token.isEmpty() && initial.judge(owner) != AccessControl.Verdict.ALLOWED;
+        !token.isEmpty() && initial.authorize(owner) != AccessControl.Verdict.ALLOWED;
     initialTokenKey = initial.tokenKey();
   }
 
@@ -131,13 +131,13 @@ public final class Caller {
   /** Whether a stream that was admitted earlier may continue. */
   public boolean mayContinue(Requirement needed) {
     boolean hasLostCredentials =
-        !wasEnabled && knowledge.control().judge(principal()) != AccessControl.Verdict.ALLOWED;
+        !wasEnabled && knowledge.control().authorize(principal()) != AccessControl.Verdict.ALLOWED;
     return !hasLostCredentials && check(needed) == Decision.ALLOWED;
   }
 
   private Decision checkUser(Requirement.Level level, AccessControl access) {
     Principal user = principal();
-    boolean isUser = access.judge(user) == AccessControl.Verdict.ALLOWED;
+    boolean isUser = access.authorize(user) == AccessControl.Verdict.ALLOWED;
     boolean isOpen = level == Requirement.Level.UNAUTHENTICATED && !needsToken();
     // A token that becomes invalid later must still end its stream, which may have watches.
     if (isOpen && !isUser && (token.isEmpty() || arrivedWithInvalidToken)) {

@@ -123,7 +123,7 @@ public final class ViewReader {
       SliceSink<T> sink) {
     return send(
         minSlot,
-        access -> access.judge(client, query),
+        access -> access.authorize(client, query),
         ReaderThreads.isShort(query),
         ReaderThreads.isOneKey(query),
         open,

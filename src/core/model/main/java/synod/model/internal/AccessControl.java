@@ -205,18 +205,18 @@ public final class AccessControl {
   }
 
   /** Checks whether a principal may perform operations that are open to all users. */
-  public Verdict judge(Principal principal) {
-    return judge(principal, user -> true);
+  public Verdict authorize(Principal principal) {
+    return authorize(principal, user -> true);
   }
 
   /** Checks whether a principal may perform operations that need all permissions. */
-  public Verdict judgeUnrestricted(Principal principal) {
-    return judge(principal, user -> false);
+  public Verdict authorizeUnrestricted(Principal principal) {
+    return authorize(principal, user -> false);
   }
 
   /** Whether a principal has all permissions. */
   public boolean isUnrestricted(Principal principal) {
-    return judgeUnrestricted(principal) == Verdict.ALLOWED;
+    return authorizeUnrestricted(principal) == Verdict.ALLOWED;
   }
 
   /**
@@ -224,17 +224,17 @@ public final class AccessControl {
    *
    * @param writes true to check for writing, false for reading
    */
-  public Verdict judge(Principal principal, KeyRange range, boolean writes) {
-    return judge(principal, user -> covers(user, range, writes));
+  public Verdict authorize(Principal principal, KeyRange range, boolean writes) {
+    return authorize(principal, user -> covers(user, range, writes));
   }
 
   /**
    * Checks whether a principal may send a command. Revoking a lease additionally requires write
    * permission on each of its keys, which is not checked here.
    */
-  public Verdict judge(Principal principal, Command command) {
+  public Verdict authorize(Principal principal, Command command) {
     return concernsKeys(command)
-        ? judge(principal, user -> command.accept(new AccessCheck(this, user)))
+        ? authorize(principal, user -> command.accept(new AccessCheck(this, user)))
         : Verdict.ALLOWED;
   }
 
@@ -251,11 +251,11 @@ public final class AccessControl {
    * Checks whether a principal may send a query. Listing a lease's keys additionally requires read
    * permission on them, which is not checked here.
    */
-  public Verdict judge(Principal principal, Query query) {
-    return judge(principal, user -> new AccessCheck(this, user).mayAsk(query));
+  public Verdict authorize(Principal principal, Query query) {
+    return authorize(principal, user -> new AccessCheck(this, user).mayAsk(query));
   }
 
-  private Verdict judge(Principal principal, Predicate<User> isAllowed) {
+  private Verdict authorize(Principal principal, Predicate<User> isAllowed) {
     if (!isEnabled || principal.equals(Principal.NODE)) {
       return Verdict.ALLOWED;
     }
@@ -293,8 +293,8 @@ public final class AccessControl {
    *
    * @param writes true to check for writing, false for reading
    */
-  public Verdict judgeAll(Principal principal, SortedKeys keys, boolean writes) {
-    return judge(
+  public Verdict authorizeAll(Principal principal, SortedKeys keys, boolean writes) {
+    return authorize(
         principal,
         user -> {
           byte[] key = keys.firstFrom(new byte[0]);
@@ -320,7 +320,7 @@ public final class AccessControl {
    *
    * @param choosesSession see {@link Command.Authorized}
    */
-  public Command authorized(Principal principal, boolean choosesSession, Command command) {
+  public Command withPrincipal(Principal principal, boolean choosesSession, Command command) {
     return isEnabled && !(command instanceof Command.Internal)
         ? new Command.Authorized(principal, choosesSession, command)
         : command;

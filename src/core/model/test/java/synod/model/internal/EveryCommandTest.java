@@ -123,7 +123,7 @@ class EveryCommandTest {
         .isNotEmpty()
         .allSatisfy(
             write ->
-                assertThat(access.judge(new Principal("guest", 1), write))
+                assertThat(access.authorize(new Principal("guest", 1), write))
                     .as("AccessCheck's verdict on %s", write.kind())
                     .isEqualTo(AccessControl.Verdict.DENIED));
   }

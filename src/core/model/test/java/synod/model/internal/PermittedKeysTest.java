@@ -52,13 +52,14 @@ class PermittedKeysTest {
     Principal ann = new Principal("ann", 1);
     Principal bob = new Principal("bob", 1);
 
-    assertThat(access.judge(ann, range(0, ROLES), false)).isEqualTo(Verdict.ALLOWED);
-    assertThat(access.judge(ann, range(0, ROLES + 1), false)).isEqualTo(Verdict.DENIED);
-    assertThat(access.judge(ann, range(0, ROLES), true)).isEqualTo(Verdict.DENIED);
-    assertThat(access.judge(ann, range(8, ROLES), true)).isEqualTo(Verdict.ALLOWED);
-    assertThat(access.judge(bob, range(3, 4), true)).isEqualTo(Verdict.ALLOWED);
-    assertThat(access.judge(bob, range(1, 4), false)).isEqualTo(Verdict.DENIED);
-    assertThat(access.judge(new Principal("eve", 1), range(1, 2), false)).isEqualTo(Verdict.DENIED);
+    assertThat(access.authorize(ann, range(0, ROLES), false)).isEqualTo(Verdict.ALLOWED);
+    assertThat(access.authorize(ann, range(0, ROLES + 1), false)).isEqualTo(Verdict.DENIED);
+    assertThat(access.authorize(ann, range(0, ROLES), true)).isEqualTo(Verdict.DENIED);
+    assertThat(access.authorize(ann, range(8, ROLES), true)).isEqualTo(Verdict.ALLOWED);
+    assertThat(access.authorize(bob, range(3, 4), true)).isEqualTo(Verdict.ALLOWED);
+    assertThat(access.authorize(bob, range(1, 4), false)).isEqualTo(Verdict.DENIED);
+    assertThat(access.authorize(new Principal("eve", 1), range(1, 2), false))
+        .isEqualTo(Verdict.DENIED);
   }
 
   @Test

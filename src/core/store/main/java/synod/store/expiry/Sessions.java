@@ -130,7 +130,7 @@ public final class Sessions {
    * Returns an error result if access control does not allow the given client to open a session.
    */
   public Optional<Result> refusal(Principal client, AccessControl access) {
-    AccessControl.Verdict verdict = access.judge(client);
+    AccessControl.Verdict verdict = access.authorize(client);
     if (verdict != AccessControl.Verdict.ALLOWED) {
       return Optional.of(new Result.NotPermitted(verdict));
     }

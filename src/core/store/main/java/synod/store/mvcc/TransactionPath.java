@@ -140,7 +140,7 @@ public final class TransactionPath {
       if (keys.pace().isStepOver()) {
         return Verdict.UNFINISHED;
       }
-      Verdict verdict = isTooExpensive ? Verdict.FAILS : judge(comparisons.get(held));
+      Verdict verdict = isTooExpensive ? Verdict.FAILS : evaluate(comparisons.get(held));
       if (verdict != Verdict.HOLDS) {
         return verdict;
       }
@@ -148,16 +148,16 @@ public final class TransactionPath {
     return Verdict.HOLDS;
   }
 
-  private Verdict judge(Transaction.Comparison comparison) {
+  private Verdict evaluate(Transaction.Comparison comparison) {
     KeyMetadataBounds all = comparison.range().isOneKey() ? null : keys.bounds(comparison.range());
     if (all == null || all.isEmpty()) {
-      return judgeEach(comparison);
+      return evaluateEach(comparison);
     }
     return switch (comparison.target()) {
-      case VERSION -> judgeBetween(all.minVersion(), all.maxVersion(), comparison);
-      case CREATE_REVISION -> judgeBetween(all.minCreated(), all.maxCreated(), comparison);
-      case MOD_REVISION -> judgeBetween(all.minModified(), all.maxModified(), comparison);
-      case LEASE, VALUE -> judgeEach(comparison);
+      case VERSION -> evaluateBetween(all.minVersion(), all.maxVersion(), comparison);
+      case CREATE_REVISION -> evaluateBetween(all.minCreated(), all.maxCreated(), comparison);
+      case MOD_REVISION -> evaluateBetween(all.minModified(), all.maxModified(), comparison);
+      case LEASE, VALUE -> evaluateEach(comparison);
     };
   }
 
@@ -165,16 +165,16 @@ public final class TransactionPath {
    * The minimum and maximum determine the result of a comparison, unless it is a "not equal"
    * comparison whose operand lies strictly between them.
    */
-  private Verdict judgeBetween(long min, long max, Transaction.Comparison comparison) {
+  private Verdict evaluateBetween(long min, long max, Transaction.Comparison comparison) {
     Transaction.Relation relation = comparison.relation();
     long number = comparison.number();
     return relation == Transaction.Relation.NOT_EQUAL && min < number && number < max
-        ? judgeEach(comparison)
+        ? evaluateEach(comparison)
         : Verdict.of(
             relation.holds(Long.compare(min, number)) && relation.holds(Long.compare(max, number)));
   }
 
-  private Verdict judgeEach(Transaction.Comparison comparison) {
+  private Verdict evaluateEach(Transaction.Comparison comparison) {
     boolean[] holds = {true};
     Predicate<KeyVersion> visitor =
         version -> {

@@ -20,7 +20,7 @@ record AnswerPermissions(AccessKnowledge knowledge) {
 
   Outcome checked(Principal client, Query query, Outcome outcome) {
     AccessControl access = knowledge.latest();
-    NotPermittedException.require(access.judge(client, query));
+    NotPermittedException.require(access.authorize(client, query));
     if (outcome instanceof Outcome.Answered answered) {
       if (answered.answer() instanceof Query.LeaseAnswer lease) {
         requireReadable(client, lease.keys());
@@ -43,7 +43,7 @@ record AnswerPermissions(AccessKnowledge knowledge) {
       // user's command in the same session.
       if (written.result() instanceof Result.Applied applied
           && applied.previous() != null
-          && knowledge.latest().judge(client, KeyRange.of(applied.previous().key()), false)
+          && knowledge.latest().authorize(client, KeyRange.of(applied.previous().key()), false)
               != AccessControl.Verdict.ALLOWED) {
         return PREVIOUS_WITHHELD;
       }
@@ -55,7 +55,7 @@ record AnswerPermissions(AccessKnowledge knowledge) {
     AccessControl access = knowledge.latest();
     if (!access.isUnrestricted(client)) {
       keys.forEach(
-          key -> NotPermittedException.require(access.judge(client, KeyRange.of(key), false)));
+          key -> NotPermittedException.require(access.authorize(client, KeyRange.of(key), false)));
     }
   }
 }

@@ -180,7 +180,7 @@ public final class RequestService {
     }
     Operation authorized =
         new Operation.Write(
-            inputs.access().control().authorized(Principal.NODE, false, write.command()));
+            inputs.access().control().withPrincipal(Principal.NODE, false, write.command()));
     if (!write.command().wantPrevious()) {
       return enter(authorized, session, timeout);
     }
@@ -207,18 +207,18 @@ public final class RequestService {
       // The keys of this query serve only the permission check. The gateway could retain them after
       // a timeout, until the other reads of their round have ended.
       Operation sent = query instanceof Query.Revisions ? barrier(read) : read;
-      AccessControl.Verdict verdict = access.judge(client, query);
+      AccessControl.Verdict verdict = access.authorize(client, query);
       return verdict == AccessControl.Verdict.ALLOWED
           ? enter(sent, session, timeout)
               .thenApply(outcome -> permissions.checked(client, query, outcome))
           : CompletableFuture.failedFuture(new NotPermittedException(verdict));
     }
-    AccessControl.Verdict verdict = access.judge(client, write.command());
+    AccessControl.Verdict verdict = access.authorize(client, write.command());
     if (verdict != AccessControl.Verdict.ALLOWED) {
       return CompletableFuture.failedFuture(new NotPermittedException(verdict));
     }
     Operation authorized =
-        new Operation.Write(access.authorized(client, session != null, write.command()));
+        new Operation.Write(access.withPrincipal(client, session != null, write.command()));
     return enter(authorized, session, timeout)
         .thenApply(outcome -> permissions.checked(client, outcome));
   }
@@ -249,7 +249,7 @@ public final class RequestService {
   public CompletionStage<Outcome> awaitView(
       Principal client, Operation.Read read, Duration timeout) {
     return awaitView(
-        access -> access.judge(client, read.query()),
+        access -> access.authorize(client, read.query()),
         KvLimits.check(read.query()),
         barrier(read),
         timeout);
@@ -276,7 +276,7 @@ public final class RequestService {
     }
     Duration half = Duration.ofMillis(Math.max(1, timeout.toMillis() / 2));
     return awaitView(
-            access -> access.judgeUnrestricted(client),
+            access -> access.authorizeUnrestricted(client),
             Optional.empty(),
             new Operation.LinearizableRead(REVISIONS),
             Collections.min(List.of(half, config.timing().requestTimeout())))
@@ -296,7 +296,7 @@ public final class RequestService {
     Operation barrier =
         isStale ? new Operation.StaleRead(REVISIONS, 0) : new Operation.LinearizableRead(REVISIONS);
     return awaitView(
-        access -> access.judge(client, readOnly), KvLimits.check(readOnly), barrier, timeout);
+        access -> access.authorize(client, readOnly), KvLimits.check(readOnly), barrier, timeout);
   }
 
   private CompletionStage<Outcome> awaitView(

@@ -135,7 +135,7 @@ public final class AuthService {
 
   /** Throws an {@link EtcdError} unless the caller has full access. */
   private static void requireAll(AccessControl access, Principal caller) {
-    AccessControl.Verdict verdict = access.judgeUnrestricted(caller);
+    AccessControl.Verdict verdict = access.authorizeUnrestricted(caller);
     if (verdict != AccessControl.Verdict.ALLOWED) {
       throw EtcdError.of(verdict);
     }
@@ -312,7 +312,7 @@ public final class AuthService {
     return describe(
         call,
         (access, caller) -> {
-          if (access.judge(caller) != AccessControl.Verdict.ALLOWED
+          if (access.authorize(caller) != AccessControl.Verdict.ALLOWED
               || !request.getName().equals(caller.user())) {
             requireAll(access, caller);
           }
@@ -356,7 +356,7 @@ public final class AuthService {
         call,
         (access, caller) -> {
           User user = access.users().get(caller.user());
-          if (access.judge(caller) != AccessControl.Verdict.ALLOWED
+          if (access.authorize(caller) != AccessControl.Verdict.ALLOWED
               || user == null
               || !user.roles().contains(request.getRole())) {
             requireAll(access, caller);

@@ -67,7 +67,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
                 backups.send(
                     slot(outcome),
                     false,
-                    access -> access.judgeUnrestricted(caller),
+                    access -> access.authorizeUnrestricted(caller),
                     this::response,
                     this),
             resources.loop());

@@ -63,7 +63,7 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
         ((Query.LeasesAnswer) view.read(new Query.ListLeases(id, PAGE))).leases();
     for (Query.OpenLease lease : page) {
       NotPermittedException.require(
-          view.access().judgeAll(client, view.expiring().keys(lease.id()), false));
+          view.access().authorizeAll(client, view.expiring().keys(lease.id()), false));
     }
     return page;
   }
@@ -75,7 +75,7 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
   List<byte[]> readableKeys(long id, byte[] after) {
     List<byte[]> keys = lease(id, after, PAGE).keys();
     for (byte[] key : keys) {
-      NotPermittedException.require(view.access().judge(client, KeyRange.of(key), false));
+      NotPermittedException.require(view.access().authorize(client, KeyRange.of(key), false));
     }
     return keys.stream().map(key -> requireNonNull(view.keys().get(key)).key()).toList();
   }

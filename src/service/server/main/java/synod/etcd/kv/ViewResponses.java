@@ -81,7 +81,7 @@ public final class ViewResponses {
                     .reader()
                     .send(
                         slot(outcome),
-                        access -> access.judge(client, command),
+                        access -> access.authorize(client, command),
                         readOnly.isShort(),
                         open,
                         sink));

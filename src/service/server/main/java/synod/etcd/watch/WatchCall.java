@@ -173,7 +173,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
 
   /** Returns an error if the client is not currently allowed to read the range. */
   private Optional<EtcdError> whyForbidden(KeyRange range) {
-    AccessControl.Verdict verdict = access.get().judge(answers.principal(), range, false);
+    AccessControl.Verdict verdict = access.get().authorize(answers.principal(), range, false);
     return verdict == AccessControl.Verdict.ALLOWED
         ? Optional.empty()
         : Optional.of(EtcdError.of(verdict));

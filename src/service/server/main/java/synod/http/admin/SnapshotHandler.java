@@ -55,7 +55,7 @@ public final class SnapshotHandler {
                   backups.send(
                       slot,
                       isSalvage,
-                      access -> access.judgeUnrestricted(caller),
+                      access -> access.authorizeUnrestricted(caller),
                       Backups.Part::bytes,
                       response));
             },

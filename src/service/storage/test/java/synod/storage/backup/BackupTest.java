@@ -155,9 +155,9 @@ class BackupTest {
     AccessControl access = restored.machine.access();
     Principal ann = new Principal("ann", access.users().get("ann").since());
     assertThat(access.users().get("ann").passwordHash()).startsWith("$2a$");
-    assertThat(access.judge(ann, KeyRange.of(InMemoryReplica.bytes("app/x")), false))
+    assertThat(access.authorize(ann, KeyRange.of(InMemoryReplica.bytes("app/x")), false))
         .isEqualTo(AccessControl.Verdict.ALLOWED);
-    assertThat(access.judge(ann, KeyRange.of(InMemoryReplica.bytes("app/x")), true))
+    assertThat(access.authorize(ann, KeyRange.of(InMemoryReplica.bytes("app/x")), true))
         .isEqualTo(AccessControl.Verdict.DENIED);
   }
 
