@@ -380,7 +380,7 @@ class ArchitectureTest {
           entry("RoleStatus", "LocalRoles|RoleRestartState"),
           entry("MembershipView", "MembershipPublishers"),
           entry("AdmissionLimits", "MembershipPublishers|AdmissionLimitTracker"),
-          entry("UsersElsewhere", "MembershipPublishers|ReportedUsers"),
+          entry("PeerAuthState", "MembershipPublishers|ReportedUsers"),
           entry("Finding", "MembershipPublishers|MembershipLogger"),
           entry("MembershipPublishers", "MembershipActor"),
           entry("AkkaStatus", "AkkaTransport|AkkaClusterActor|RouteMonitor"),

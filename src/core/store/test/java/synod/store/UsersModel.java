@@ -40,7 +40,7 @@ final class UsersModel {
       return Verdict.NO_USER;
     }
     User user = access.users().get(who.user());
-    if (user == null || user.since() != who.since()) {
+    if (user == null || user.credentialRevision() != who.credentialRevision()) {
       return Verdict.OUTDATED;
     }
     return mayDo(user, command) ? Verdict.ALLOWED : Verdict.DENIED;
@@ -50,7 +50,9 @@ final class UsersModel {
     User user = access.users().get(who.user());
     return !access.isEnabled()
         || who.equals(Principal.NODE)
-        || (user != null && user.since() == who.since() && user.roles().contains("root"));
+        || (user != null
+            && user.credentialRevision() == who.credentialRevision()
+            && user.roles().contains("root"));
   }
 
   boolean mayWrite(Principal who, KeyRange range) {

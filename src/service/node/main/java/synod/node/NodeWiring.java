@@ -41,8 +41,8 @@ import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.state.AcceptorStatus;
-import synod.node.state.AccessKnowledge;
 import synod.node.state.AppliedLogStatus;
+import synod.node.state.AuthState;
 import synod.node.state.DiskStatus;
 import synod.node.state.FactWaiters;
 import synod.node.state.GatewayLoad;
@@ -101,7 +101,7 @@ public final class NodeWiring {
   final NodeEvents events = new NodeEvents();
   final RequestQueue queue = new RequestQueue(this::isGatewayUp);
   final FactWaiters waiters = new FactWaiters(() -> learner.status().get().revision());
-  final AccessKnowledge access;
+  final AuthState access;
   private final ReportTrigger report = new ReportTrigger();
   private final NodeMonitor monitor;
 
@@ -126,7 +126,7 @@ public final class NodeWiring {
                 .collect(Collectors.toUnmodifiableMap(role -> role, role -> RoleStatus.INITIAL)));
     membership = new MembershipPublishers(config);
     access =
-        new AccessKnowledge(
+        new AuthState(
             learner.users().fact(), views, confirmation.fact(), membership.users().fact());
     monitor = new WiredMonitor(config, this, new LimitUse(System::nanoTime));
     announced = new Announced(summary());

@@ -16,8 +16,8 @@ import synod.node.health.NodeEvents;
 import synod.node.health.NodeMonitor;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.runtime.NodeContext;
-import synod.node.state.AccessKnowledge;
 import synod.node.state.AdmissionLimits;
+import synod.node.state.AuthState;
 import synod.node.state.DiskStatus;
 import synod.node.state.FactWaiters;
 import synod.node.state.GatewayLoad;
@@ -47,7 +47,7 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
   }
 
   @Override
-  public AccessKnowledge access() {
+  public AuthState access() {
     return wiring.access;
   }
 

@@ -17,7 +17,7 @@ import synod.model.request.Outcome;
 import synod.node.NodeApi;
 import synod.node.request.RequestService;
 import synod.node.security.AccessTokens;
-import synod.node.state.AccessKnowledge;
+import synod.node.state.AuthState;
 
 /**
  * Authenticates callers for all APIs. Confined to the event loop.
@@ -34,7 +34,7 @@ public final class Authenticator {
   private final RequestService requests;
   private final Executor loop;
   private final Optional<AccessTokens> tokens;
-  private final AccessKnowledge knowledge;
+  private final AuthState authState;
   private final UserTokens userTokens;
   private final Passwords passwords;
   private final AuditLog audit;
@@ -48,7 +48,7 @@ public final class Authenticator {
     this.audit = audit;
     passwords = new Passwords(loop);
     tokens = nodeApi.config().security().tokens();
-    knowledge = nodeApi.monitor().access();
+    authState = nodeApi.monitor().access();
     userTokens =
         new UserTokens(
             nodeApi.config().security().userTokenTtl(),
@@ -64,26 +64,26 @@ public final class Authenticator {
    *     string. It is used only if there is no token
    */
   public Caller identify(String token, Supplier<String> certificateName) {
-    AccessControl access = knowledge.control();
+    AccessControl access = authState.control();
     Principal owner = Principal.NOBODY;
     if (!token.isEmpty() && tokens.isPresent() && !tokens.get().of(token).isEmpty()) {
       owner = Principal.NODE;
     } else if (!token.isEmpty() && access.isEnabled()) {
       owner = userTokens.of(token, access);
     }
-    return new Caller(knowledge, access, tokens, token, owner, certificateName);
+    return new Caller(authState, access, tokens, token, owner, certificateName);
   }
 
   /**
    * The result of a login.
    *
-   * @param token null unless the result is {@link Result#WELCOME}
+   * @param token null unless the result is {@link Result#OK}
    */
   public record Login(Result result, @Nullable String token) {
     public enum Result {
-      WELCOME,
+      OK,
       /** There is no such user, or the password is wrong. */
-      WRONG,
+      INVALID_CREDENTIALS,
       /** The client has stopped waiting, or the token key can't be stored yet. */
       BUSY,
       /** Authentication is not enabled. */
@@ -107,7 +107,7 @@ public final class Authenticator {
    * several logins do this at once, only the first change is applied.
    */
   private CompletionStage<Outcome> createTokenKey() {
-    AccessControl old = knowledge.control();
+    AccessControl old = authState.control();
     byte[] key = old.tokenKey().length == 0 ? newTokenKey() : old.tokenKey();
     AccessControl next =
         new AccessControl(old.revision() + 1, old.isEnabled(), key, old.users(), old.roles());
@@ -124,35 +124,36 @@ public final class Authenticator {
    */
   public CompletionStage<Login> login(
       String name, String password, String client, Consumer<Runnable> onAbandon) {
-    AccessControl before = knowledge.control();
+    AccessControl before = authState.control();
     if (!before.isEnabled()) {
       return CompletableFuture.completedFuture(Login.failed(Login.Result.NO_USERS));
     }
     passwords.limitCacheTo(before.users().keySet());
     AccessControl.User user = before.users().get(name);
-    Principal claimed = new Principal(name, user == null ? -1 : user.since());
+    Principal claimed = new Principal(name, user == null ? -1 : user.credentialRevision());
     return passwords
         .matches(password, claimed, user == null ? "" : user.passwordHash(), client, onAbandon)
         .thenCompose(
             matches ->
-                matches.orElse(false) && knowledge.control().tokenKey().length == 0
+                matches.orElse(false) && authState.control().tokenKey().length == 0
                     ? createTokenKey().thenApplyAsync(outcome -> matches, loop)
                     : CompletableFuture.completedFuture(matches))
         .thenApply(
             matches -> {
-              AccessControl access = knowledge.control();
+              AccessControl access = authState.control();
               if (matches.orElse(false)
                   && access.authorize(claimed) == AccessControl.Verdict.ALLOWED) {
                 return access.tokenKey().length == 0
                     ? Login.failed(Login.Result.BUSY)
-                    : new Login(Login.Result.WELCOME, userTokens.issue(claimed, access));
+                    : new Login(Login.Result.OK, userTokens.issue(claimed, access));
               }
               // An unknown name is not logged: it may be a password in the wrong field.
               audit.loginFailed(
                   user == null ? "an unknown user" : "user " + AuditLog.quoted(name),
                   client,
                   matches.isEmpty() ? "the client left before its turn" : "invalid credentials");
-              return Login.failed(matches.isEmpty() ? Login.Result.BUSY : Login.Result.WRONG);
+              return Login.failed(
+                  matches.isEmpty() ? Login.Result.BUSY : Login.Result.INVALID_CREDENTIALS);
             });
   }
 

@@ -8,7 +8,7 @@ import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.node.security.AccessTokens;
 import synod.node.security.Permission;
-import synod.node.state.AccessKnowledge;
+import synod.node.state.AuthState;
 
 /**
  * The sender of one request or stream. Every check uses the current tokens and users, so that a
@@ -28,7 +28,7 @@ public final class Caller {
     NOT_KNOWN
   }
 
-  private final AccessKnowledge knowledge;
+  private final AuthState authState;
   private final Optional<AccessTokens> tokens;
   private final String token;
   private final Principal owner;
@@ -46,13 +46,13 @@ public final class Caller {
    *     configuration, or {@link Principal#NOBODY}
    */
   Caller(
-      AccessKnowledge knowledge,
+      AuthState authState,
       AccessControl initial,
       Optional<AccessTokens> tokens,
       String token,
       Principal owner,
       Supplier<String> certificateName) {
-    this.knowledge = knowledge;
+    this.authState = authState;
     this.tokens = tokens;
     this.token = token;
     this.owner = owner;
@@ -65,13 +65,13 @@ public final class Caller {
 
   /** The identity used to check key permissions against users and roles. */
   public Principal principal() {
-    AccessControl access = knowledge.control();
+    AccessControl access = authState.control();
     if (!token.isEmpty() || !access.isEnabled()) {
       return owner;
     }
     String name = certificateName.get();
     AccessControl.User user = access.users().get(name);
-    return user == null ? Principal.NOBODY : new Principal(name, user.since());
+    return user == null ? Principal.NOBODY : new Principal(name, user.credentialRevision());
   }
 
   /** Whether the caller has no valid credentials and the node accepts requests without them. */
@@ -105,13 +105,13 @@ public final class Caller {
     if (needed.level() == Requirement.Level.ANYONE && !needsToken()) {
       return Decision.ALLOWED;
     }
-    if (knowledge.isOutdated()) {
+    if (authState.isOutdated()) {
       return Decision.NOT_KNOWN;
     }
     // The order of these two reads matters, because the replica publishes its users before it is
     // marked as up to date.
-    boolean isKnown = knowledge.isKnown();
-    AccessControl access = knowledge.control();
+    boolean isKnown = authState.isKnown();
+    AccessControl access = authState.control();
     if (access.isEnabled()) {
       return checkUser(needed.level(), access);
     }
@@ -131,7 +131,7 @@ public final class Caller {
   /** Whether a stream that was admitted earlier may continue. */
   public boolean mayContinue(Requirement needed) {
     boolean hasLostCredentials =
-        !wasEnabled && knowledge.control().authorize(principal()) != AccessControl.Verdict.ALLOWED;
+        !wasEnabled && authState.control().authorize(principal()) != AccessControl.Verdict.ALLOWED;
     return !hasLostCredentials && check(needed) == Decision.ALLOWED;
   }
 

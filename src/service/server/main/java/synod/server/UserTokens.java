@@ -65,7 +65,7 @@ public final class UserTokens {
         new ByteWriter()
             .oneByte(VERSION)
             .varint(wallMillis.getAsLong())
-            .varint(principal.since())
+            .varint(principal.credentialRevision())
             .raw(principal.user().getBytes(UTF_8))
             .toBytes();
     byte[] token = Arrays.copyOf(content, content.length + SIGNATURE_BYTES);

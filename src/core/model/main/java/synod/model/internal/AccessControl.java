@@ -152,10 +152,10 @@ public final class AccessControl {
 
   /**
    * @param passwordHash the bcrypt hash; empty if the user has no password
-   * @param since the revision at which the user was created or the password last changed; earlier
-   *     logins are no longer valid
+   * @param credentialRevision the revision at which the user was created or the password last
+   *     changed; earlier logins are no longer valid
    */
-  public record User(String passwordHash, long since, SortedSet<String> roles) {
+  public record User(String passwordHash, long credentialRevision, SortedSet<String> roles) {
     public User {
       Objects.requireNonNull(passwordHash, "passwordHash");
       roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
@@ -263,7 +263,7 @@ public final class AccessControl {
       return Verdict.NO_USER;
     }
     User user = users.get(principal.user());
-    if (user == null || user.since() != principal.since()) {
+    if (user == null || user.credentialRevision() != principal.credentialRevision()) {
       return Verdict.OUTDATED;
     }
     return user.roles().contains(ROOT) || isAllowed.test(user) ? Verdict.ALLOWED : Verdict.DENIED;
@@ -336,7 +336,7 @@ public final class AccessControl {
             writer
                 .string(user.getKey())
                 .string(user.getValue().passwordHash())
-                .varint(user.getValue().since())
+                .varint(user.getValue().credentialRevision())
                 .list(List.copyOf(user.getValue().roles()), ByteWriter::string));
     to.list(
         List.copyOf(roles.entrySet()),

@@ -6,10 +6,10 @@ import java.util.Objects;
  * The user on whose behalf a request is made: see {@link AccessControl}.
  *
  * @param user the user's name; empty for {@link #NODE} and {@link #NOBODY}
- * @param since the user's {@link AccessControl.User#since} at login, which distinguishes the user
- *     from a user created later with the same name
+ * @param credentialRevision the user's {@link AccessControl.User#credentialRevision} at login,
+ *     which distinguishes the user from a user created later with the same name
  */
-public record Principal(String user, long since) {
+public record Principal(String user, long credentialRevision) {
   /**
    * A node, or a client that presents one of the node's configured tokens. This principal is not
    * subject to role permissions.

@@ -118,7 +118,7 @@ public final class KvCommandCodec {
     @Override
     public ByteWriter authorized(Command.Authorized authorized) {
       Principal principal = authorized.principal();
-      to.string(principal.user()).varint(principal.since());
+      to.string(principal.user()).varint(principal.credentialRevision());
       to.bool(authorized.choosesSession());
       writeCommand(to, authorized.command());
       return to;

@@ -108,7 +108,7 @@ public final class Session {
         .string(holder.client())
         .string(holder.node())
         .string(holder.user().user())
-        .varint(holder.user().since())
+        .varint(holder.user().credentialRevision())
         .toBytes();
   }
 

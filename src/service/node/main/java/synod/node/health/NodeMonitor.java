@@ -13,8 +13,8 @@ import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
 import synod.node.peer.channel.PeerTraffic;
-import synod.node.state.AccessKnowledge;
 import synod.node.state.AdmissionLimits;
+import synod.node.state.AuthState;
 import synod.node.state.DiskStatus;
 import synod.node.state.FactWaiters;
 import synod.node.state.GatewayLoad;
@@ -46,7 +46,7 @@ public interface NodeMonitor {
   NodeEvents events();
 
   /** Returns the users and roles with which this node authorizes clients. */
-  AccessKnowledge access();
+  AuthState access();
 
   // The membership actor's facts
 

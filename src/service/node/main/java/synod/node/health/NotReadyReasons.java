@@ -29,9 +29,7 @@ public final class NotReadyReasons {
         .findFirst();
   }
 
-  /**
-   * Returns the error for clients while {@link synod.node.state.AccessKnowledge#isKnown} is false.
-   */
+  /** Returns the error for clients while {@link synod.node.state.AuthState#isKnown} is false. */
   public static String refusal(NodeSummary view) {
     return "this node cannot serve requests: "
         + reason(view).orElse("the replica has not caught up");

@@ -10,9 +10,9 @@ import synod.membership.StateReason;
 import synod.node.config.NodeConfig;
 import synod.node.health.ClusterHealth;
 import synod.node.state.AdmissionLimits;
+import synod.node.state.PeerAuthState;
 import synod.node.state.Publisher;
 import synod.node.state.StopReasons;
-import synod.node.state.UsersElsewhere;
 
 /**
  * The facts that the membership actor owns.
@@ -23,7 +23,7 @@ import synod.node.state.UsersElsewhere;
 public record MembershipPublishers(
     Publisher<MembershipView> view,
     Publisher<AdmissionLimits> limits,
-    Publisher<UsersElsewhere> users,
+    Publisher<PeerAuthState> users,
     Publisher<Optional<ClusterHealth.Finding>> fileNotice,
     StopReasons stopReasons) {
   /** Creates the facts of a node that is starting. */
@@ -31,7 +31,7 @@ public record MembershipPublishers(
     this(
         new Publisher<>(starting(config.self().name())),
         new Publisher<>(AdmissionLimits.initial(config)),
-        new Publisher<>(UsersElsewhere.UNKNOWN),
+        new Publisher<>(PeerAuthState.UNKNOWN),
         new Publisher<>(Optional.empty()),
         new StopReasons());
   }

@@ -9,10 +9,10 @@ import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
-import synod.node.state.AccessKnowledge;
+import synod.node.state.AuthState;
 import synod.node.state.NodeHealth;
+import synod.node.state.PeerAuthState;
 import synod.node.state.Publisher;
-import synod.node.state.UsersElsewhere;
 
 /**
  * Compares this node's users with the users that other members report. A node answers clients even
@@ -26,8 +26,8 @@ final class ReportedUsers {
   /** A change of the users, and the time in nanoseconds by which the replica must have it. */
   private record Change(NodeHealth.Users users, long dueAt) {}
 
-  private final Publisher<UsersElsewhere> published;
-  private final AccessKnowledge access;
+  private final Publisher<PeerAuthState> published;
+  private final AuthState access;
   private final boolean hasGateway;
 
   /** The changes that are not due yet, oldest first. */
@@ -36,7 +36,7 @@ final class ReportedUsers {
   private long highestRevision;
   private boolean wasOutdated;
 
-  ReportedUsers(Publisher<UsersElsewhere> published, AccessKnowledge access, boolean hasGateway) {
+  ReportedUsers(Publisher<PeerAuthState> published, AuthState access, boolean hasGateway) {
     this.published = published;
     this.access = access;
     this.hasGateway = hasGateway;
@@ -78,7 +78,7 @@ final class ReportedUsers {
     for (NodeHealth.Users users : reported) {
       if (users.revision() > highestRevision) {
         highestRevision = users.revision();
-        pending.add(new Change(users, now + AccessKnowledge.USERS_LAG_MAX.toNanos()));
+        pending.add(new Change(users, now + AuthState.USERS_LAG_MAX.toNanos()));
       }
       if (!canRead && users.revision() == highestRevision) {
         areDisabled = !users.areEnabled();
@@ -90,7 +90,7 @@ final class ReportedUsers {
     while (!pending.isEmpty() && now - pending.element().dueAt() >= 0) {
       required = pending.remove().users();
     }
-    published.publishIfChanged(new UsersElsewhere(required, areDisabled, withdrawals));
+    published.publishIfChanged(new PeerAuthState(required, areDisabled, withdrawals));
     if (hasGateway && access.isOutdated() != wasOutdated) {
       wasOutdated = !wasOutdated;
       logChange();

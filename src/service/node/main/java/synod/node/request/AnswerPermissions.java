@@ -7,19 +7,19 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
-import synod.node.state.AccessKnowledge;
+import synod.node.state.AuthState;
 
 /**
  * Checks that a client may see an outcome, with permissions that are at least as recent as its
  * data. Thread-safe.
  */
-record AnswerPermissions(AccessKnowledge knowledge) {
+record AnswerPermissions(AuthState authState) {
   /** A refusal would deny the write, and a result without the value would deny the old key. */
   private static final Outcome PREVIOUS_WITHHELD =
       new Outcome.Unknown("the write was applied, but the user may not read its previous value");
 
   Outcome checked(Principal client, Query query, Outcome outcome) {
-    AccessControl access = knowledge.latest();
+    AccessControl access = authState.latest();
     NotPermittedException.require(access.authorize(client, query));
     if (outcome instanceof Outcome.Answered answered) {
       if (answered.answer() instanceof Query.LeaseAnswer lease) {
@@ -43,7 +43,7 @@ record AnswerPermissions(AccessKnowledge knowledge) {
       // user's command in the same session.
       if (written.result() instanceof Result.Applied applied
           && applied.previous() != null
-          && knowledge.latest().authorize(client, KeyRange.of(applied.previous().key()), false)
+          && authState.latest().authorize(client, KeyRange.of(applied.previous().key()), false)
               != AccessControl.Verdict.ALLOWED) {
         return PREVIOUS_WITHHELD;
       }
@@ -52,7 +52,7 @@ record AnswerPermissions(AccessKnowledge knowledge) {
   }
 
   private void requireReadable(Principal client, List<byte[]> keys) {
-    AccessControl access = knowledge.latest();
+    AccessControl access = authState.latest();
     if (!access.isUnrestricted(client)) {
       keys.forEach(
           key -> NotPermittedException.require(access.authorize(client, KeyRange.of(key), false)));

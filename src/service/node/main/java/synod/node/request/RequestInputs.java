@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import synod.membership.MembershipView;
 import synod.node.config.NodeConfig;
-import synod.node.state.AccessKnowledge;
 import synod.node.state.AdmissionLimits;
+import synod.node.state.AuthState;
 import synod.node.state.Fact;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaSize;
@@ -29,7 +29,7 @@ public record RequestInputs(
     Supplier<NodeSummary> summary,
     Fact<MembershipView> membership,
     Fact<Map<Role, RoleStatus>> roles,
-    AccessKnowledge access,
+    AuthState access,
     Fact<AdmissionLimits> limits,
     Fact<ReplicaStats> replica,
     Fact<ReplicaSize> size) {}

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The callers that wait for a change of the {@link NodeSummary} or the {@link AccessKnowledge}.
+ * The callers that wait for a change of the {@link NodeSummary} or the {@link AuthState}.
  * Thread-safe.
  */
 public final class FactWaiters {

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 import synod.model.internal.AccessControl;
 import synod.node.TestFacts;
 import synod.node.role.RoleActorTest;
-import synod.node.state.AccessKnowledge;
+import synod.node.state.AuthState;
 import synod.node.state.NodeHealth.Users;
 
 class ReportedUsersTest {
-  private static final long LAG = AccessKnowledge.USERS_LAG_MAX.toNanos();
+  private static final long LAG = AuthState.USERS_LAG_MAX.toNanos();
 
   private final TestFacts facts = new TestFacts(RoleActorTest.config());
-  private final AccessKnowledge access = facts.monitor.access();
+  private final AuthState access = facts.monitor.access();
   private final ReportedUsers reports = new ReportedUsers(facts.membership.users(), access, true);
 
   private void replicaHas(long revision, boolean areEnabled) {

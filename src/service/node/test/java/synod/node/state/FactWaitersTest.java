@@ -19,7 +19,7 @@ import synod.node.role.RoleActorTest;
 
 class FactWaitersTest {
   private final TestFacts facts = new TestFacts(RoleActorTest.config());
-  private final AccessKnowledge access = facts.monitor.access();
+  private final AuthState access = facts.monitor.access();
 
   @Test
   void everyChangeThatAffectsReadinessWakesABlockedThread() throws Exception {

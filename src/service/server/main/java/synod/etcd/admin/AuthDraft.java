@@ -141,7 +141,7 @@ final class AuthDraft {
     }
     SortedSet<String> granted = new TreeSet<>(user.roles());
     granted.add(role);
-    users.put(name, new User(user.passwordHash(), user.since(), granted));
+    users.put(name, new User(user.passwordHash(), user.credentialRevision(), granted));
   }
 
   void revokeRole(String name, String role) {
@@ -154,7 +154,7 @@ final class AuthDraft {
     if (!left.remove(role)) {
       throw EtcdError.of(FAILED_PRECONDITION, "role is not granted to the user");
     }
-    users.put(name, new User(user.passwordHash(), user.since(), left));
+    users.put(name, new User(user.passwordHash(), user.credentialRevision(), left));
   }
 
   // Roles
@@ -186,7 +186,9 @@ final class AuthDraft {
     users.replaceAll(
         (each, user) -> {
           SortedSet<String> left = new TreeSet<>(user.roles());
-          return left.remove(name) ? new User(user.passwordHash(), user.since(), left) : user;
+          return left.remove(name)
+              ? new User(user.passwordHash(), user.credentialRevision(), left)
+              : user;
         });
   }
 

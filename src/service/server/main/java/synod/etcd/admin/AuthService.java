@@ -235,8 +235,8 @@ public final class AuthService {
                 switch (login.result()) {
                   case NO_USERS -> throw EtcdError.AUTH_OFF;
                   case BUSY -> throw EtcdError.TOO_MANY_REQUESTS;
-                  case WRONG -> throw WRONG_PASSWORD;
-                  case WELCOME ->
+                  case INVALID_CREDENTIALS -> throw WRONG_PASSWORD;
+                  case OK ->
                       AuthenticateResponse.newBuilder()
                           .setHeader(ids.header())
                           .setToken(requireNonNull(login.token()))

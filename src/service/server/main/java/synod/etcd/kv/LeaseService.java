@@ -27,7 +27,7 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
-import synod.node.state.AccessKnowledge;
+import synod.node.state.AuthState;
 import synod.node.state.LogTime;
 import synod.server.SharedResources;
 import synod.store.ReadView;
@@ -149,7 +149,7 @@ public final class LeaseService {
 
   /** Renews a lease. Renewals are batched unless the caller's permissions must be checked. */
   private CompletionStage<Long> renewed(long lease, RpcResponder<?> call) {
-    AccessKnowledge access = resources.nodeApi().monitor().access();
+    AuthState access = resources.nodeApi().monitor().access();
     if (access.isKnown() && access.control().isUnrestricted(call.principal())) {
       return renewals.renew(lease);
     }

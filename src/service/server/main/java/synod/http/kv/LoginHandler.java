@@ -51,11 +51,11 @@ public final class LoginHandler {
 
   private static HttpResponse answer(Authenticator.Login login) {
     return switch (login.result()) {
-      case WELCOME ->
+      case OK ->
           HttpResponse.create()
               .addHeader("Cache-Control", "no-store")
               .withEntity("text/plain", requireNonNull(login.token()).getBytes(US_ASCII));
-      case WRONG ->
+      case INVALID_CREDENTIALS ->
           throw Authorization.wrongPassword("there is no such user, or the password is wrong");
       case BUSY ->
           throw new Problem(

@@ -21,8 +21,8 @@ import synod.store.Restores.Restore;
  * @param revision the store's revision
  * @param logTime the log time in milliseconds
  * @param restores the store's earlier restores, oldest first
- * @param since {@link synod.model.internal.AccessControl.User#since} by user name; sessions refer
- *     to these values
+ * @param since {@link synod.model.internal.AccessControl.User#credentialRevision} by user name;
+ *     sessions refer to these values
  */
 record BackupMetadata(
     String cluster,
@@ -39,7 +39,7 @@ record BackupMetadata(
 
   static BackupMetadata of(ReadView view, String cluster) {
     Map<String, Long> since = new TreeMap<>();
-    view.access().users().forEach((name, user) -> since.put(name, user.since()));
+    view.access().users().forEach((name, user) -> since.put(name, user.credentialRevision()));
     long logTime = Math.max(0, view.expiring().logTime());
     return new BackupMetadata(
         cluster, Math.max(1, view.applied()), view.revision(), logTime, view.restores(), since);

@@ -153,7 +153,7 @@ class BackupTest {
         .isInstanceOf(Query.RangeAnswer.class);
     assertThat(restored.machine.nextLeaseEnd()).isEqualTo(60_000);
     AccessControl access = restored.machine.access();
-    Principal ann = new Principal("ann", access.users().get("ann").since());
+    Principal ann = new Principal("ann", access.users().get("ann").credentialRevision());
     assertThat(access.users().get("ann").passwordHash()).startsWith("$2a$");
     assertThat(access.authorize(ann, KeyRange.of(InMemoryReplica.bytes("app/x")), false))
         .isEqualTo(AccessControl.Verdict.ALLOWED);

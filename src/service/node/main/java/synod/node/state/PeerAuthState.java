@@ -5,12 +5,12 @@ package synod.node.state;
  * components change only while this node cannot confirm its replica with a linearizable read.
  *
  * @param required the latest users that another member reported at least {@link
- *     AccessKnowledge#USERS_LAG_MAX} ago
+ *     AuthState#USERS_LAG_MAX} ago
  * @param areDisabled whether the cluster has no users, so that the replica cannot lack any
  * @param withdrawals how often a report of users has ended the trust in the replica
  */
-public record UsersElsewhere(NodeHealth.Users required, boolean areDisabled, int withdrawals) {
+public record PeerAuthState(NodeHealth.Users required, boolean areDisabled, int withdrawals) {
   /** The value before any report. */
-  public static final UsersElsewhere UNKNOWN =
-      new UsersElsewhere(new NodeHealth.Users(0, false), false, 0);
+  public static final PeerAuthState UNKNOWN =
+      new PeerAuthState(new NodeHealth.Users(0, false), false, 0);
 }

@@ -9,7 +9,7 @@ import synod.store.ReadViews;
  * The users and roles with which this node authorizes clients, and whether they can be trusted yet.
  * It only reads the facts of the learner, the entrance and the membership actor. Thread-safe.
  */
-public final class AccessKnowledge {
+public final class AuthState {
   /**
    * How long a replica may take to apply a change of the users that another member has reported. A
    * healthy replica needs milliseconds, and its clients must not notice each change.
@@ -19,20 +19,20 @@ public final class AccessKnowledge {
   private final Fact<AccessControl> control;
   private final ReadViews views;
   private final Fact<ReadConfirmation> confirmation;
-  private final Fact<UsersElsewhere> elsewhere;
+  private final Fact<PeerAuthState> peerAuthState;
 
   /**
    * @param control the users and roles in the learner's replica
    */
-  public AccessKnowledge(
+  public AuthState(
       Fact<AccessControl> control,
       ReadViews views,
       Fact<ReadConfirmation> confirmation,
-      Fact<UsersElsewhere> elsewhere) {
+      Fact<PeerAuthState> peerAuthState) {
     this.control = control;
     this.views = views;
     this.confirmation = confirmation;
-    this.elsewhere = elsewhere;
+    this.peerAuthState = peerAuthState;
   }
 
   /**
@@ -69,7 +69,7 @@ public final class AccessKnowledge {
    * nothing.
    */
   public boolean isOutdated() {
-    NodeHealth.Users reported = elsewhere.get().required();
+    NodeHealth.Users reported = peerAuthState.get().required();
     AccessControl own = control();
     return own.revision() < reported.revision() && (own.isEnabled() || reported.areEnabled());
   }
@@ -79,12 +79,12 @@ public final class AccessKnowledge {
    * quorum's answer to a request confirms it. A node that cannot send requests relies on reports.
    */
   public boolean hasBeenCurrent() {
-    UsersElsewhere reported = elsewhere.get();
+    PeerAuthState reported = peerAuthState.get();
     return reported.areDisabled() || confirmation.get().withdrawals() == reported.withdrawals();
   }
 
   /** Returns the confirmation that a quorum's answer gives at this moment. */
   public ReadConfirmation confirmedNow() {
-    return new ReadConfirmation(elsewhere.get().withdrawals());
+    return new ReadConfirmation(peerAuthState.get().withdrawals());
   }
 }

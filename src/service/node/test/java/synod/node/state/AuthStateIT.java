@@ -25,7 +25,7 @@ import synod.paxos.Role;
  * Tests when a node trusts its replica for user data and for stale reads. Node n3 has no gateway,
  * so it relies on reports.
  */
-class AccessKnowledgeIT {
+class AuthStateIT {
   @TempDir Path directory;
 
   private TestCluster cluster() throws Exception {
