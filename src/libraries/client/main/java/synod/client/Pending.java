@@ -168,12 +168,12 @@ public final class Pending<T> extends CompletableFuture<T> {
       }
       throw new UnknownOutcomeException("the thread was interrupted while it waited", e);
     } catch (ExecutionException e) {
-      throw asSeenHere(requireNonNull(e.getCause()));
+      throw withCallerStack(requireNonNull(e.getCause()));
     }
   }
 
   /** Wraps the failure so that it has the stack trace of the waiting thread. */
-  private static RuntimeException asSeenHere(Throwable failure) {
+  private static RuntimeException withCallerStack(Throwable failure) {
     String detail = String.valueOf(failure.getMessage());
     if (failure instanceof CompactedException compacted) {
       return new CompactedException(detail, compacted.compacted(), compacted);

@@ -119,7 +119,7 @@ public record ActorAdmin(
 
   @Override
   public void watchLiveView(boolean isWatched) {
-    relay.tell(new RelayMessage.WatchingHere(isWatched));
+    relay.tell(new RelayMessage.LocalWatchers(isWatched));
   }
 
   @Override

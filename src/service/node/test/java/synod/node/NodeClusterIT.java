@@ -142,7 +142,7 @@ class NodeClusterIT {
               TestCluster.bytes("garbage"),
               BatchCodec.encode(7, "n1", List.of(raise)))) {
         leader.tell(
-            new RoleMessage.FromHere(new Message.Submit(7, commands.length, commands)),
+            new RoleMessage.FromLocalRole(new Message.Submit(7, commands.length, commands)),
             ActorRef.noSender());
       }
 

@@ -230,7 +230,7 @@ public final class TestFacts {
       actors(node)
           .learner()
           .tell(
-              new RoleMessage.FromHere(
+              new RoleMessage.FromLocalRole(
                   new Message.ChosenHere(1000, Ballot.NONE, new byte[] {value})));
     }
   }

@@ -16,7 +16,7 @@ public sealed interface GatewayMessage extends RoleProtocol
         GatewayMessage.ReadRefused,
         GatewayMessage.ReadFailed,
         GatewayMessage.ViewPublished,
-        GatewayMessage.ResultsHere,
+        GatewayMessage.LocalResults,
         GatewayMessage.LearnerResumed,
         GatewayMessage.ResultsLost {
 
@@ -43,7 +43,7 @@ public sealed interface GatewayMessage extends RoleProtocol
   record ViewPublished() implements GatewayMessage {}
 
   /** The results of commands that came from this gateway, in log order. */
-  record ResultsHere(List<AppliedCommand> results) implements GatewayMessage {}
+  record LocalResults(List<AppliedCommand> results) implements GatewayMessage {}
 
   /** The learner has restarted. Its unsent results are lost. */
   record LearnerResumed() implements GatewayMessage {}

@@ -9,7 +9,7 @@ public sealed interface RelayMessage {
   record Open(LiveView view) implements RelayMessage {}
 
   /** Whether any client is watching the cluster through this node. */
-  record WatchingHere(boolean watching) implements RelayMessage {}
+  record LocalWatchers(boolean watching) implements RelayMessage {}
 
   /**
    * Sends a request to another node.

@@ -11,7 +11,7 @@ import synod.paxos.Message;
  */
 public sealed interface RoleMessage
     extends ProposerMessage, AcceptorMessage, LearnerMessage, GatewayMessage
-    permits RoleMessage.FromHere,
+    permits RoleMessage.FromLocalRole,
         RoleMessage.FromPeer,
         RoleMessage.FromAkka,
         RoleMessage.Stop,
@@ -19,7 +19,7 @@ public sealed interface RoleMessage
         RoleMessage.StorageLost,
         RoleMessage.MembershipChanged {
   /** A Paxos message from another role of this node. */
-  record FromHere(Message message) implements RoleMessage {}
+  record FromLocalRole(Message message) implements RoleMessage {}
 
   /** A Paxos message from the named node, whose identity has been checked. */
   record FromPeer(String peer, Message message) implements RoleMessage {}

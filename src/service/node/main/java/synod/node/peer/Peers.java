@@ -79,7 +79,7 @@ public final class Peers {
       return;
     }
     if (to.equals(node.name())) {
-      roles.get(role).send(new RoleMessage.FromHere(message));
+      roles.get(role).send(new RoleMessage.FromLocalRole(message));
       return;
     }
     NetworkFaults current = faults;

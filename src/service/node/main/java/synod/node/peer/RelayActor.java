@@ -71,7 +71,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   /** The live view; null until {@link RelayMessage.Open} is received. */
   private @Nullable LiveView view;
 
-  private boolean watchingHere;
+  private boolean hasLocalWatchers;
   private long nextId;
   private long renewAt;
   private long keepAliveAt;
@@ -108,7 +108,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   public Receive<RelayMessage> createReceive() {
     return newReceiveBuilder()
         .onMessage(RelayMessage.Open.class, this::onOpen)
-        .onMessage(RelayMessage.WatchingHere.class, this::onWatchingHere)
+        .onMessage(RelayMessage.LocalWatchers.class, this::onLocalWatchers)
         .onMessage(RelayMessage.Tick.class, tick -> onTick())
         .onMessage(RelayMessage.Ask.class, this::onAsk)
         .onMessage(RelayMessage.Answered.class, this::onAnswered)
@@ -126,11 +126,11 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     return requireNonNull(view);
   }
 
-  private Behavior<RelayMessage> onWatchingHere(RelayMessage.WatchingHere change) {
-    if (watchingHere != change.watching()) {
-      watchingHere = change.watching();
+  private Behavior<RelayMessage> onLocalWatchers(RelayMessage.LocalWatchers change) {
+    if (hasLocalWatchers != change.watching()) {
+      hasLocalWatchers = change.watching();
       renewAt = System.nanoTime();
-      if (watchingHere) {
+      if (hasLocalWatchers) {
         startReporting();
         view().received(config.self().name(), view().past());
       }
@@ -142,7 +142,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   private Behavior<RelayMessage> onTick() {
     long now = System.nanoTime();
     watchers.values().removeIf(until -> until - now < 0);
-    if (!watchingHere && watchers.isEmpty()) {
+    if (!hasLocalWatchers && watchers.isEmpty()) {
       timers.cancelAll();
       view().watched(false, false);
       return this;
@@ -151,11 +151,11 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     if (report.length > 0 || keepAliveAt - now <= 0) {
       keepAliveAt = now + KEEP_ALIVE.toNanos();
       watchers.keySet().forEach(node -> send(node, RelayMessage.Kind.REPORT, 0, report));
-      if (watchingHere) {
+      if (hasLocalWatchers) {
         view().received(config.self().name(), report);
       }
     }
-    if (watchingHere) {
+    if (hasLocalWatchers) {
       if (renewAt - now <= 0) {
         renewAt = now + RENEWAL.toNanos();
         long moment = System.currentTimeMillis();
@@ -170,7 +170,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   }
 
   private void startReporting() {
-    view().watched(true, watchingHere);
+    view().watched(true, hasLocalWatchers);
     if (!timers.isTimerActive(RelayMessage.Tick.class)) {
       keepAliveAt = System.nanoTime();
       timers.startTimerWithFixedDelay(
@@ -199,7 +199,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
         view().askedForProgress(message.id());
       }
       case REPORT -> {
-        if (watchingHere) {
+        if (hasLocalWatchers) {
           view().received(message.from(), message.bytes());
         }
       }

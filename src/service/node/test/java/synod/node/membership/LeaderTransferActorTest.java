@@ -89,7 +89,7 @@ class LeaderTransferActorTest {
 
   private void expectHandover(Ballot of) {
     assertThat(proposer.receiveMessage())
-        .isEqualTo(new RoleMessage.FromHere(new Message.Handover(of)));
+        .isEqualTo(new RoleMessage.FromLocalRole(new Message.Handover(of)));
   }
 
   @Test

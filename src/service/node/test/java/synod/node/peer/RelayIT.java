@@ -35,7 +35,7 @@ class RelayIT {
       Shown first = show(cluster.start("n1"));
       Shown second = show(cluster.start("n2"));
       cluster.start("n3");
-      first.relay.tell(new RelayMessage.WatchingHere(true));
+      first.relay.tell(new RelayMessage.LocalWatchers(true));
       TestCluster.await(() -> first.seen.containsKey("n2"), "n2 is seen");
       assertThat(first.seen.get("n1")).isEqualTo("past of n1");
       assertThat(second.seen).isEmpty();
@@ -47,7 +47,7 @@ class RelayIT {
       Shown again = show(cluster.start("n2"));
       TestCluster.await(() -> first.seen.containsKey("n2"), "n2 is seen again");
 
-      first.relay.tell(new RelayMessage.WatchingHere(false));
+      first.relay.tell(new RelayMessage.LocalWatchers(false));
       TestCluster.await(() -> !again.watched && !first.watched, "nobody is watched any more");
       int reports = again.reports.get();
 
@@ -66,7 +66,7 @@ class RelayIT {
       Shown first = show(cluster.node("n1"));
       show(cluster.node("n2"));
 
-      first.relay.tell(new RelayMessage.WatchingHere(true));
+      first.relay.tell(new RelayMessage.LocalWatchers(true));
       TestCluster.await(() -> first.seen.containsKey("n2"), "n2 is seen");
       CompletableFuture<byte[]> answer = new CompletableFuture<>();
       first.relay.tell(new RelayMessage.Ask("n2", bytes("this"), answer));
@@ -80,7 +80,7 @@ class RelayIT {
     try (TestCluster cluster = new TestCluster(directory, 1, "")) {
       Shown node = show(cluster.start("n1"));
       node.failures.set(2);
-      node.relay.tell(new RelayMessage.WatchingHere(true));
+      node.relay.tell(new RelayMessage.LocalWatchers(true));
       TestCluster.await(() -> node.reports.get() >= 4, "it goes on");
       assertThat(node.failures.get()).isNegative();
     }

@@ -91,7 +91,7 @@ class LearnerActorTest {
     }
     allSent.complete(null);
     for (long slot = 1; slot <= 200; slot++) {
-      next(gateway, GatewayMessage.ResultsHere.class);
+      next(gateway, GatewayMessage.LocalResults.class);
     }
 
     assertThat(threads).allMatch(name -> name.contains("storage"));
@@ -119,7 +119,7 @@ class LearnerActorTest {
 
   private String threadThatApplies(long slot, byte[] entry) {
     learner.tell(paxos(new Message.ChosenHere(slot, Ballot.NONE, entry)));
-    next(gateway, GatewayMessage.ResultsHere.class);
+    next(gateway, GatewayMessage.LocalResults.class);
     return applier;
   }
 

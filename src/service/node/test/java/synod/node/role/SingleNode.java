@@ -105,7 +105,7 @@ public final class SingleNode implements AfterEachCallback {
 
   /** Wraps a Paxos message as if another role of this node had sent it. */
   public static RoleMessage paxos(Message message) {
-    return new RoleMessage.FromHere(message);
+    return new RoleMessage.FromLocalRole(message);
   }
 
   /** Returns the probe's next message of the given type, skipping others such as heartbeats. */
@@ -125,7 +125,7 @@ public final class SingleNode implements AfterEachCallback {
   }
 
   private static Object unwrap(Object message) {
-    return message instanceof RoleMessage.FromHere here ? here.message() : message;
+    return message instanceof RoleMessage.FromLocalRole local ? local.message() : message;
   }
 
   @Override

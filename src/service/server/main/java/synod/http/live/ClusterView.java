@@ -78,7 +78,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private Optional<ClusterHealth> lastHealth = Optional.empty();
   private long lastStatusAt;
   private long ratesAt;
-  private boolean watchedHere;
+  private boolean hasLocalWatchers;
 
   // State shared with the readers
 
@@ -138,12 +138,12 @@ public final class ClusterView implements LiveView, AutoCloseable {
   @Override
   public void watched(boolean anywhere, boolean here) {
     long now = System.nanoTime();
-    if (here && !watchedHere) {
+    if (here && !hasLocalWatchers) {
       heard.clear();
       silent.clear();
       nodeApi.monitor().members().nodes().forEach(node -> heard.put(node.name(), now));
     }
-    watchedHere = here;
+    hasLocalWatchers = here;
     lastStatus = null;
     ratesAt = now;
     progress.clear();

@@ -56,7 +56,7 @@ final class EventCollector implements AutoCloseable {
   private final NodeEvents events;
   private final Runnable stopListening;
   private volatile boolean watched;
-  private volatile boolean watchedHere;
+  private volatile boolean hasLocalWatchers;
   private long number;
 
   /** The numbers of accepted, chosen and applied slots since the last {@code drain()}. */
@@ -80,7 +80,7 @@ final class EventCollector implements AutoCloseable {
   }
 
   void watched(boolean anywhere, boolean here) {
-    watchedHere = here;
+    hasLocalWatchers = here;
     events.wantEntries(here);
     if (watched != anywhere) {
       synchronized (this) {
@@ -188,7 +188,7 @@ final class EventCollector implements AutoCloseable {
   private void takeEntries(NodeEvent.EntriesApplied applied) {
     long slot = applied.from();
     for (byte[] entry : applied.entries()) {
-      boolean isReported = watchedHere && isSampled(slot, slot);
+      boolean isReported = hasLocalWatchers && isSampled(slot, slot);
       if (isReported || keepsWrites.getAsBoolean()) {
         addOfSlot(EventJson.commands(applied.node(), nextNumber(), slot, entry), isReported);
       }

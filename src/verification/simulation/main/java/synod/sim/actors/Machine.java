@@ -149,14 +149,14 @@ final class Machine {
 
   /** Observes a message between two actors of this process, and returns whether it arrives. */
   boolean admitsHere(String actor, Object message) {
-    if (!(message instanceof RoleMessage.FromHere here)) {
+    if (!(message instanceof RoleMessage.FromLocalRole local)) {
       return true;
     }
     if (sim.trace().isReadable()) {
-      sim.trace().say("%s  %s", host, TraceFormatter.of(here.message()));
+      sim.trace().say("%s  %s", host, TraceFormatter.of(local.message()));
     }
     return host.admits(
         SimulatedTransport.addressed(
-            host.name(), Role.valueOf(actor.toUpperCase(Locale.ROOT)), here.message()));
+            host.name(), Role.valueOf(actor.toUpperCase(Locale.ROOT)), local.message()));
   }
 }
