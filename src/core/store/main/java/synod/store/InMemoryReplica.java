@@ -87,9 +87,9 @@ public final class InMemoryReplica {
     return results;
   }
 
-  public boolean neverHad(long revision) {
+  public boolean wasSkippedByRestore(long revision) {
     try (ReadView view = requireNonNull(views.pin())) {
-      return view.neverHad(revision);
+      return view.wasSkippedByRestore(revision);
     }
   }
 

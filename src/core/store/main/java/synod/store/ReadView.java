@@ -141,7 +141,7 @@ public final class ReadView implements AutoCloseable {
    * client can only have obtained such a revision from the original cluster, where it may have seen
    * changes that this store lacks. See {@link Renumbering}.
    */
-  public boolean neverHad(long aRevision) {
+  public boolean wasSkippedByRestore(long aRevision) {
     return shared.restores().leftOut(aRevision);
   }
 

@@ -29,7 +29,7 @@ import synod.store.backend.StoreKeys;
  * backup's numbers, numbering continues {@link #LEAST_GAP} above them.
  *
  * <p>All replicas must be renumbered identically, but each node restores on its own. The restore
- * therefore only {@linkplain #require marks} the state. Renumbering is {@linkplain #carryOut
+ * therefore only {@linkplain #require marks} the state. Renumbering is {@linkplain #applyIfPending
  * carried out} before anything is applied or served, using the formation time that the nodes agreed
  * on.
  */
@@ -99,7 +99,7 @@ public final class Renumbering {
    * @param formedAtMillis when the cluster formed, in milliseconds since 1970; the same on all
    *     nodes
    */
-  public static void carryOut(OrderedStore store, long formedAtMillis) {
+  public static void applyIfPending(OrderedStore store, long formedAtMillis) {
     byte[] mark = store.get(StoreKeys.renumbering());
     if (mark == null) {
       return;

@@ -46,7 +46,7 @@ class RenumberingTest {
   private InMemoryReplica restored(long formedAtMillis) {
     InMemoryReplica restored = new InMemoryReplica(backup.copy());
     Renumbering.require(restored.store, Revisions.RAISE);
-    Renumbering.carryOut(restored.store, formedAtMillis);
+    Renumbering.applyIfPending(restored.store, formedAtMillis);
     restored.restart();
     return restored;
   }
@@ -107,13 +107,13 @@ class RenumberingTest {
   @Test
   void aRevisionThatTheBackupDoesNotHaveIsNeverReached() {
     InMemoryReplica restored = restored(FORMED);
-    assertThat(restored.neverHad(0)).isFalse();
-    assertThat(restored.neverHad(4)).isFalse();
+    assertThat(restored.wasSkippedByRestore(0)).isFalse();
+    assertThat(restored.wasSkippedByRestore(4)).isFalse();
     for (long revision = 5; revision <= old.machine.revision(); revision++) {
-      assertThat(restored.neverHad(revision)).isTrue();
+      assertThat(restored.wasSkippedByRestore(revision)).isTrue();
     }
-    assertThat(restored.neverHad(restored.machine.revision())).isFalse();
-    assertThat(restored.neverHad(restored.machine.revision() + 1)).isFalse();
+    assertThat(restored.wasSkippedByRestore(restored.machine.revision())).isFalse();
+    assertThat(restored.wasSkippedByRestore(restored.machine.revision() + 1)).isFalse();
   }
 
   @Test
@@ -128,7 +128,7 @@ class RenumberingTest {
     SessionId id = first.open(TTL);
 
     assertThat(second.machine.revision()).isGreaterThan(seen);
-    assertThat(second.neverHad(seen)).isTrue();
+    assertThat(second.wasSkippedByRestore(seen)).isTrue();
     assertThat(second.open(TTL)).isGreaterThan(id);
     assertThat(second.machine.lookup(id, 1)).contains(new Result.SessionExpired());
   }
@@ -143,9 +143,9 @@ class RenumberingTest {
       InMemoryReplica again = restored(clock);
       assertThat(again.machine.revision()).isGreaterThan(before + 1_000_000);
       assertThat(again.open(TTL)).isGreaterThan(first.open(TTL));
-      assertThat(again.neverHad(before)).isFalse();
-      assertThat(again.neverHad(before + 1)).isTrue();
-      assertThat(again.neverHad(5)).isTrue();
+      assertThat(again.wasSkippedByRestore(before)).isFalse();
+      assertThat(again.wasSkippedByRestore(before + 1)).isTrue();
+      assertThat(again.wasSkippedByRestore(5)).isTrue();
       assertThat(again.isSound(100)).isTrue();
     }
   }
@@ -154,7 +154,7 @@ class RenumberingTest {
   void allReplicasAreRenumberedAlikeAndOnce() {
     InMemoryReplica one = restored(FORMED);
     InMemoryReplica other = restored(FORMED);
-    Renumbering.carryOut(other.store, FORMED + 5);
+    Renumbering.applyIfPending(other.store, FORMED + 5);
     other.restart();
 
     for (InMemoryReplica replica : List.of(one, other)) {
@@ -172,13 +172,13 @@ class RenumberingTest {
       InMemoryReplica restored = new InMemoryReplica(store.copy());
       long before = restored.machine.revision();
       Renumbering.require(restored.store, Revisions.bumpedBy(1_000));
-      Renumbering.carryOut(restored.store, formed);
+      Renumbering.applyIfPending(restored.store, formed);
       restored.restart();
 
       assertThat(restored.machine.revision()).isEqualTo(before + 1_000);
       assertThat(restored.page("", before, 10).compacted()).isEqualTo(before + 1_000);
-      assertThat(restored.neverHad(before + 999)).isTrue();
-      assertThat(restored.neverHad(before + 1_001)).isFalse();
+      assertThat(restored.wasSkippedByRestore(before + 999)).isTrue();
+      assertThat(restored.wasSkippedByRestore(before + 1_001)).isFalse();
       assertThat(restored.open(TTL).slot()).isGreaterThan(formed * 1_000);
       store = restored.store;
     }

@@ -482,7 +482,7 @@ public final class PaxosTestKit implements AutoCloseable {
     if (isClosed) {
       return;
     }
-    if (event instanceof NodeEvent.RoleFailed || event instanceof NodeEvent.RoleFailedForGood) {
+    if (event instanceof NodeEvent.RoleFailed || event instanceof NodeEvent.RoleFailedPermanently) {
       violated("a role of " + node + " has failed: " + event);
     } else if (event instanceof NodeEvent.Protocol step) {
       if (step.event() instanceof ProtocolEvent.EntryAccepted vote) {

@@ -25,7 +25,7 @@ public final class EmptyBackup {
   public static byte[] restoredAt(Instant time) {
     MemoryStore store = new MemoryStore();
     Renumbering.require(store, Renumbering.Revisions.RAISE);
-    Renumbering.carryOut(store, time.toEpochMilli());
+    Renumbering.applyIfPending(store, time.toEpochMilli());
     return of(store);
   }
 

@@ -61,7 +61,7 @@ public final class OfflineBackup {
           ReadViews views = new ReadViews()) {
         DataDirectory.requireStateAt(log, data, StoredPosition.read(state).applied());
         Optional<String> cluster = Identity.read(data).clusterId();
-        cluster.ifPresent(id -> Renumbering.carryOut(state, ClusterId.formedAtMillis(id)));
+        cluster.ifPresent(id -> Renumbering.applyIfPending(state, ClusterId.formedAtMillis(id)));
         replay(log, new KvStateMachine(state, FormatVersion.LATEST, views));
         try (ReadView view = requireNonNull(views.pin())) {
           write(view, cluster.orElse(""), file);

@@ -55,7 +55,7 @@ class RestoreTest {
       assertThat(directory.identity().membership().restoredFrom()).isEqualTo(origin);
       assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
       assertThat(wal.trimmedBelow()).isEqualTo(3);
-      Renumbering.carryOut(state, 1_000);
+      Renumbering.applyIfPending(state, 1_000);
       assertThat(StoredPosition.read(state).revision()).isEqualTo(1_000_000);
       directory.identity().save(TestRecords.formed(directory.identity().membership(), "id-2"));
     }

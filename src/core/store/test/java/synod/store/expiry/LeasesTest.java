@@ -263,7 +263,7 @@ class LeasesTest {
     for (long formedAtMillis : new long[] {1_800_000_000_000L, 1_800_000_000_001L}) {
       InMemoryReplica restored = new InMemoryReplica(replica.store.copy());
       Renumbering.require(restored.store, Revisions.RAISE);
-      Renumbering.carryOut(restored.store, formedAtMillis);
+      Renumbering.applyIfPending(restored.store, formedAtMillis);
       restored.restart();
       ids.addAll(generatedIds(restored, restored.client()));
     }

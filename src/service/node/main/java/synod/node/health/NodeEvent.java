@@ -70,7 +70,7 @@ public sealed interface NodeEvent {
   record RoleFailed(String node, Role role, String reason) implements RoleChange {}
 
   /** A role violated an invariant or lost its storage, and has stopped permanently. */
-  record RoleFailedForGood(String node, Role role, String reason) implements RoleChange {}
+  record RoleFailedPermanently(String node, Role role, String reason) implements RoleChange {}
 
   /** A role has recovered from its durable state, or has started for the first time (life 1). */
   record RoleResumed(String node, Role role, long generation) implements RoleChange {}

@@ -8,7 +8,7 @@ import java.time.Duration;
 public sealed interface ProposerMessage extends RoleProtocol
     permits RoleMessage,
         ProposerMessage.TransferLeadership,
-        ProposerMessage.LearnerWentBack,
+        ProposerMessage.LearnerRolledBack,
         ProposerMessage.StopAfterProposing {
   /**
    * Asks the proposer to transfer leadership, if it is the leader, because the node is stopping.
@@ -21,7 +21,7 @@ public sealed interface ProposerMessage extends RoleProtocol
    * otherwise assume that this node still knows the lost slots. This node may be the only one that
    * can still establish that those slots are chosen.
    */
-  record LearnerWentBack() implements ProposerMessage {}
+  record LearnerRolledBack() implements ProposerMessage {}
 
   /**
    * Makes the leader fail as soon as it has a slot in flight, so that the acceptors accept a value

@@ -66,7 +66,7 @@ public final class LocalReads {
   }
 
   private boolean start(Gateway.LocalRead read, ReadView view, Consumer<GatewayMessage> now) {
-    if (view.neverHad(read.minRevision())) {
+    if (view.wasSkippedByRestore(read.minRevision())) {
       now.accept(
           new GatewayMessage.ReadRefused(
               read.incarnation(),

@@ -99,10 +99,10 @@ public final class RoleRestartState {
   /** Counts an unexpected failure, and returns its downtime, which is zero for a single failure. */
   private synchronized Duration nextBackoff() {
     long now = node.now();
-    boolean isRepeated =
+    boolean isConsecutive =
         failedAt != null && now - failedAt < backoffNanos + BACKOFF_RESET.toNanos();
     long longer = Math.max(BACKOFF_MIN.toNanos(), 2 * backoffNanos);
-    backoffNanos = isRepeated ? Math.min(longer, BACKOFF_MAX.toNanos()) : 0;
+    backoffNanos = isConsecutive ? Math.min(longer, BACKOFF_MAX.toNanos()) : 0;
     failedAt = now;
     return Duration.ofNanos(backoffNanos);
   }
@@ -226,7 +226,7 @@ public final class RoleRestartState {
 
   public void failedPermanently(String reason) {
     publish(old -> old.failedPermanently(reason));
-    node.events().publish(new NodeEvent.RoleFailedForGood(node.name(), role, reason));
+    node.events().publish(new NodeEvent.RoleFailedPermanently(node.name(), role, reason));
   }
 
   /** Reports that the role's actor has ended, unless the actor has already reported a failure. */

@@ -150,7 +150,7 @@ public record NodeSummary(
   /**
    * Whether two summaries differ only in the log's progress, which changes constantly under load.
    */
-  public boolean isLikeButForProgress(NodeSummary other) {
+  public boolean equalsIgnoringProgress(NodeSummary other) {
     return other.equals(
         new NodeSummary(
             node,

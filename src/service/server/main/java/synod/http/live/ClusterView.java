@@ -176,7 +176,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     Map<String, AkkaStatus.Route> routes = nodeApi.monitor().routes();
     Optional<ClusterHealth> health = nodeApi.monitor().health();
     if (lastStatus == null
-        || !view.isLikeButForProgress(lastStatus)
+        || !view.equalsIgnoringProgress(lastStatus)
         || !routes.equals(lastRoutes)
         || !health.equals(lastHealth)
         || now - lastStatusAt >= STATUS_NANOS) {

@@ -181,7 +181,7 @@ final class EventJson {
     } else if (event instanceof NodeEvent.RoleFailed failed) {
       json.put("role", failed.role().label()).put("reason", shown(failed.reason()));
       return "role-failed";
-    } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
+    } else if (event instanceof NodeEvent.RoleFailedPermanently failed) {
       json.put("role", failed.role().label()).put("reason", shown(failed.reason()));
       return "role-failed-permanently";
     } else if (event instanceof NodeEvent.RoleResumed resumed) {

@@ -243,7 +243,7 @@ class BackupTest {
     MemoryStore store = new MemoryStore();
     backup.loadInto(store);
     Renumbering.require(store, Revisions.KEEP);
-    Renumbering.carryOut(store, 1_000);
+    Renumbering.applyIfPending(store, 1_000);
     return new InMemoryReplica(store);
   }
 }

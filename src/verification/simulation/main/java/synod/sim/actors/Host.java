@@ -339,7 +339,7 @@ final class Host extends Computer {
     } else if (event instanceof NodeEvent.RoleFailed failed
         && !failed.reason().equals(WatchedStore.NO_FILE)) {
       failed(failed.role(), failed.reason());
-    } else if (event instanceof NodeEvent.RoleFailedForGood failed
+    } else if (event instanceof NodeEvent.RoleFailedPermanently failed
         && !disk().hasFailed()
         && disk().damage() == SimDisk.Damage.NONE) {
       failed(failed.role(), failed.reason());
