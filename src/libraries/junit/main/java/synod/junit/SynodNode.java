@@ -55,7 +55,7 @@ public final class SynodNode {
     if (replica == null) {
       replica = Launchers.get().start(spec);
       // A test may have added members that are not in this map.
-      replica.disturb((to, transmission) -> carry(all.getOrDefault(to, this), transmission));
+      replica.injectFaults((to, transmission) -> carry(all.getOrDefault(to, this), transmission));
     }
   }
 

@@ -99,7 +99,7 @@ public final class Synod implements AutoCloseable {
   private void restart() {
     Node next = open(config, akka, endpoints.get());
     node = next;
-    Optional.ofNullable(faults).ifPresent(next::disturb);
+    Optional.ofNullable(faults).ifPresent(next::injectFaults);
     follow(next);
     if (isStopRequested) {
       next.stop(); // The request has reached only the previous node.
@@ -219,9 +219,9 @@ public final class Synod implements AutoCloseable {
    * Drops or delays the messages that this replica's roles send to other replicas, for use in
    * application tests. To affect incoming messages, call this method on the sending replica.
    */
-  public void disturb(NetworkFaults faults) {
+  public void injectFaults(NetworkFaults faults) {
     this.faults = faults;
-    node.disturb(faults);
+    node.injectFaults(faults);
   }
 
   /** Waits until the replica has stopped and its data directory is closed. */

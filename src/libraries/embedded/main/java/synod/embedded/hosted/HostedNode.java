@@ -131,8 +131,8 @@ final class HostedNode implements NodeHandle {
   }
 
   @Override
-  public void disturb(BiConsumer<String, Runnable> faults) {
-    node.disturb(faults::accept);
+  public void injectFaults(BiConsumer<String, Runnable> faults) {
+    node.injectFaults(faults::accept);
   }
 
   @Override

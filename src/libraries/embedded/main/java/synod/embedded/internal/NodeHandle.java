@@ -55,7 +55,7 @@ public interface NodeHandle {
    * @param faults receives the destination's name and an action that sends the message. The
    *     callback must not block; it may delay the action or never run it
    */
-  void disturb(BiConsumer<String, Runnable> faults);
+  void injectFaults(BiConsumer<String, Runnable> faults);
 
   /** Starts a graceful shutdown and returns immediately. */
   void stop();

@@ -47,7 +47,7 @@ class UnheardNodeIT {
     Synod other = start("n2");
     assertThat(other.awaitReady()).isTrue();
 
-    other.disturb((to, transmission) -> {});
+    other.injectFaults((to, transmission) -> {});
     try {
       await(() -> other.api().monitor().summary().ready());
       await(
@@ -59,7 +59,7 @@ class UnheardNodeIT {
           });
       await(() -> ready(leaders).statusCode() == 200);
 
-      other.disturb((to, transmission) -> transmission.run());
+      other.injectFaults((to, transmission) -> transmission.run());
       await(() -> ready(others).statusCode() == 200);
     } finally {
       for (Synod node : List.of(other, leader)) {

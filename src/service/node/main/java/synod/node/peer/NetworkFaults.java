@@ -9,5 +9,5 @@ public interface NetworkFaults {
    * @param to the name of the destination replica
    * @param transmission sends the message; may be run later, on any thread, or not at all
    */
-  void carry(String to, Runnable transmission);
+  void intercept(String to, Runnable transmission);
 }

@@ -50,7 +50,7 @@ public final class Peers {
     return akka == null ? behavior : akka.checkingSenders(role, behavior);
   }
 
-  public void disturb(NetworkFaults chosen) {
+  public void injectFaults(NetworkFaults chosen) {
     faults = chosen;
   }
 
@@ -86,7 +86,7 @@ public final class Peers {
     if (current == null) {
       transmit(to, role, message);
     } else {
-      current.carry(to, () -> transmit(to, role, message));
+      current.intercept(to, () -> transmit(to, role, message));
     }
   }
 
