@@ -64,7 +64,7 @@ abstract class EventLogParser implements Lines.Parser {
    * Records that the outcome of the process's current operation remains unknown. The process issues
    * no further operations.
    */
-  final void giveUp(String process, String part, String function) {
+  final void abort(String process, String part, String function) {
     Started started = running.get(process);
     if (started == null || !started.part().equals(part) || !started.what().startsWith(function)) {
       throw new IllegalArgumentException(

@@ -43,7 +43,7 @@ final class RegisterLogParser extends EventLogParser {
         Op failed = function.equals("cas") ? cas(Kind.FAILED_CAS, value, false) : null;
         end(process, PART, what, failed, number);
       }
-      case "info" -> giveUp(process, PART, function);
+      case "info" -> abort(process, PART, function);
       default -> throw new IllegalArgumentException("unknown type :" + line.group(2));
     }
   }

@@ -69,7 +69,7 @@ final class Internals {
   }
 
   /**
-   * Returns an unused lease without keys. Reuses a lease that was {@link #giveBack given back},
+   * Returns an unused lease without keys. Reuses a lease that was {@link #returnToPool given back},
    * which needs no request, or else grants a new lease.
    */
   static Pending<Lease> borrowLease(SynodClient client, Duration ttl) {
@@ -91,8 +91,8 @@ final class Internals {
   }
 
   /** Returns a lease without keys to the pool. It is revoked if it stays unused for a minute. */
-  static void giveBack(Lease lease) {
-    lease.giveBack();
+  static void returnToPool(Lease lease) {
+    lease.returnToPool();
   }
 
   private static final class Access

@@ -80,8 +80,8 @@ final class LockRequest {
       LockQueue queue, byte[] value, long nanos, RetryLogger retries, @Nullable Thread caller) {
     LockRequest request = new LockRequest(queue, value, nanos > 0, retries, caller);
     if (nanos > 0 && nanos != FOREVER) {
-      request.after(nanos, () -> request.blocked.thenRun(request::giveUp));
-      request.after(Math.max(nanos, FIRST_ATTEMPT.toNanos()), request::giveUp);
+      request.after(nanos, () -> request.blocked.thenRun(request::abort));
+      request.after(Math.max(nanos, FIRST_ATTEMPT.toNanos()), request::abort);
     }
     request.attempt();
     return request;
@@ -100,7 +100,7 @@ final class LockRequest {
     granted.whenComplete((result, failure) -> timer.cancel(false));
   }
 
-  private void giveUp() {
+  private void abort() {
     if (client.isClosed()
         ? granted.completeExceptionally(closed())
         : granted.complete(Optional.empty())) {
@@ -202,7 +202,7 @@ final class LockRequest {
 
   private void join(Lease lease) {
     if (granted.isDone() || client.isClosed()) {
-      Internals.giveBack(lease);
+      Internals.returnToPool(lease);
       attempt();
       return;
     }
@@ -222,7 +222,7 @@ final class LockRequest {
                 Ownership own = new Ownership(queue, lease, joined.revision());
                 queued(own, joined.succeeded());
               } else {
-                Internals.giveBack(lease);
+                Internals.returnToPool(lease);
                 granted.complete(Optional.empty());
               }
             });

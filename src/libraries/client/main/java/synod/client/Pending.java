@@ -208,7 +208,7 @@ public final class Pending<T> extends CompletableFuture<T> {
       }
       return super.get();
     } catch (RuntimeException | Error e) {
-      giveUp(e);
+      abort(e);
       return super.get();
     }
   }
@@ -227,7 +227,7 @@ public final class Pending<T> extends CompletableFuture<T> {
       }
       return super.get(timeout, unit);
     } catch (RuntimeException | Error e) {
-      giveUp(e);
+      abort(e);
       return super.get(timeout, unit);
     }
   }
@@ -245,7 +245,7 @@ public final class Pending<T> extends CompletableFuture<T> {
       }
       return super.join();
     } catch (RuntimeException | Error e) {
-      giveUp(e);
+      abort(e);
       return super.join();
     }
   }
@@ -254,7 +254,7 @@ public final class Pending<T> extends CompletableFuture<T> {
    * Fails this result after a wait has thrown, because the caller would never release a late grant.
    * A result that has already arrived is kept.
    */
-  private void giveUp(Throwable cause) {
+  private void abort(Throwable cause) {
     if (!isDone()) {
       completeExceptionally(
           new UnknownOutcomeException(

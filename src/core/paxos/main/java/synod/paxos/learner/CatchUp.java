@@ -312,7 +312,7 @@ final class CatchUp {
       state = new Idle();
     } else if (state instanceof Downloading && now >= transfer().retransmitAt()) {
       effects.addAll(transfer().retransmit(now));
-      if (transfer().isGivenUp(now)) {
+      if (transfer().isTimedOut(now)) {
         fail("no answer", now, effects);
       }
     }

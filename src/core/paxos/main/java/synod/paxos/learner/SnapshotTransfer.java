@@ -22,7 +22,7 @@ final class SnapshotTransfer {
 
   /**
    * The number of consecutive unanswered requests after which the transfer is abandoned, unless it
-   * is {@linkplain #isGivenUp worth waiting for}.
+   * is {@linkplain #isTimedOut worth waiting for}.
    */
   static final int MAX_UNANSWERED = 10;
 
@@ -105,7 +105,7 @@ final class SnapshotTransfer {
    * up loses the stored bytes. The transfer therefore waits as long as fetching them again would
    * take.
    */
-  boolean isGivenUp(long now) {
+  boolean isTimedOut(long now) {
     return unanswered > MAX_UNANSWERED && now - silentSince >= nanosFor(writtenBytes);
   }
 
@@ -176,7 +176,7 @@ final class SnapshotTransfer {
     if (asked > received && unanswered++ == 0) {
       silentSince = now;
     }
-    if (isGivenUp(now)) {
+    if (isTimedOut(now)) {
       return List.of();
     }
     asked = received;

@@ -235,7 +235,7 @@ final class Call {
   }
 
   /** Returns the outcome to report when the client stops retrying this call. */
-  Outcome givenUp(Reason reason, String detail) {
+  Outcome abortedOutcome(Reason reason, String detail) {
     if (isWrite() && (unknown || !unresolved.isEmpty())) {
       return new Outcome.Unknown("the write may or may not be applied: " + detail);
     }

@@ -172,20 +172,20 @@ public final class ClientCore {
       return;
     }
     closing = true;
-    giveUp(Reason.CLOSED, "the client was closed");
+    abort(Reason.CLOSED, "the client was closed");
     if (!sessions.close(clock.getAsLong() + CLOSING.toNanos(), outcome -> whenDone.run())) {
       whenDone.run();
     }
   }
 
   /** Aborts all unfinished operations, and includes the given reason in their outcomes. */
-  public void giveUp(String why) {
-    giveUp(Reason.UNAVAILABLE, why);
+  public void abort(String why) {
+    abort(Reason.UNAVAILABLE, why);
   }
 
-  private void giveUp(Reason reason, String why) {
+  private void abort(Reason reason, String why) {
     for (Call call : List.copyOf(calls)) {
-      finish(call, call.givenUp(reason, why));
+      finish(call, call.abortedOutcome(reason, why));
     }
     outbox.purge();
   }
@@ -238,7 +238,9 @@ public final class ClientCore {
     sessions.forget();
     for (Call call : List.copyOf(calls)) {
       if (call.isWrite()) {
-        finish(call, call.givenUp(Reason.UNAVAILABLE, "another cluster has replaced the store"));
+        finish(
+            call,
+            call.abortedOutcome(Reason.UNAVAILABLE, "another cluster has replaced the store"));
       }
     }
     outbox.purge();
@@ -309,7 +311,7 @@ public final class ClientCore {
       boolean waited = call.refused(attempt);
       if (ClientErrorMapper.isPermanent(refused)) {
         // Do not retry, because any other node would refuse the call for the same reason.
-        finish(call, call.givenUp(refused.reason(), refused.detail()));
+        finish(call, call.abortedOutcome(refused.reason(), refused.detail()));
       } else {
         onUnserved(attempt, waited, refused.detail());
       }
@@ -421,7 +423,8 @@ public final class ClientCore {
       Call.Attempt current = call.current();
       if (call.isDue(now)) {
         String detail = "timed out; the cluster may be down, overloaded or without a quorum";
-        finish(call, call.givenUp(Reason.UNAVAILABLE, detail + " (" + targets.trouble() + ")"));
+        finish(
+            call, call.abortedOutcome(Reason.UNAVAILABLE, detail + " (" + targets.trouble() + ")"));
         ended = true;
       } else if (current != null && current.isExpired(now)) {
         outbox.end(current.batch());

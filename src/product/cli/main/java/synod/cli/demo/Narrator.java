@@ -56,7 +56,7 @@ final class Narrator {
 
   private final Set<Ballot> prepared = new HashSet<>();
 
-  private final Set<Ballot> givenUp = new HashSet<>();
+  private final Set<Ballot> abandoned = new HashSet<>();
   private final Set<Ballot> endedByStop = new HashSet<>();
   private final Map<Long, ProtocolEvent.SlotChosen> chosen = new HashMap<>();
   private Followed followed = new Followed("");
@@ -163,7 +163,7 @@ final class Narrator {
     } else if (step instanceof ProtocolEvent.LeaderElected elected) {
       elect(node, elected);
     } else if (step instanceof ProtocolEvent.SteppedDown down) {
-      givenUp.add(down.ballot());
+      abandoned.add(down.ballot());
       say(Tone.ELECTION, node + " gives up ballot " + down.ballot() + ": " + down.reason());
     } else if (step instanceof ProtocolEvent.EntryAccepted vote) {
       vote(node, vote.entry());
@@ -197,7 +197,7 @@ final class Narrator {
   /** The prepared ballots that their proposers have not abandoned. */
   private Stream<Ballot> contenders() {
     return prepared.stream()
-        .filter(ballot -> !givenUp.contains(ballot) && !endedByStop.contains(ballot));
+        .filter(ballot -> !abandoned.contains(ballot) && !endedByStop.contains(ballot));
   }
 
   private void promise(String node, ProtocolEvent.PromiseSent promise) {
@@ -211,7 +211,7 @@ final class Narrator {
     }
     String report =
         report(promise.reported())
-            + (givenUp.contains(promise.ballot()) ? " (too late for that ballot)" : "");
+            + (abandoned.contains(promise.ballot()) ? " (too late for that ballot)" : "");
     reply(
         node,
         new Reply(

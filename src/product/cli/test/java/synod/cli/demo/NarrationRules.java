@@ -40,7 +40,7 @@ final class NarrationRules {
           Pattern.compile("(n\\d)'s proposer (stops|restarts)"),
           this::changeProposer,
           Pattern.compile("(n\\d) gives up ballot " + BALLOT + ".*"),
-          this::giveUp);
+          this::abort);
 
   private static final class Broken extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -99,7 +99,7 @@ final class NarrationRules {
     living.add(line.group(2));
   }
 
-  private void giveUp(Matcher line) {
+  private void abort(Matcher line) {
     require(prepared.contains(line.group(2)), "a ballot ends after its prepare");
   }
 

@@ -263,7 +263,7 @@ public final class Client {
     } else if (outcome.equals(Outcome.Unknown.PREVIOUS_LOST) && call.attempts >= maxAttempts) {
       // Even a healed cluster cannot return a value that it has compacted.
       call.mayTakeEffect = true;
-      giveUp();
+      abort();
     } else if (request == lastRequest) {
       call.mayTakeEffect |= outcome instanceof Outcome.Unknown;
       retryOrGiveUp();
@@ -283,11 +283,11 @@ public final class Client {
                 }
               });
     } else {
-      giveUp();
+      abort();
     }
   }
 
-  private void giveUp() {
+  private void abort() {
     end(call.mayTakeEffect ? new Response.Unknown("gave up") : new Response.Refused("gave up"));
   }
 

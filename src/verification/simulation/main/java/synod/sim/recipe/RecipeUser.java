@@ -95,7 +95,7 @@ public final class RecipeUser {
           kind == 1 ? 50 : 2_000,
           () -> {
             if (!hasReturned.getAndSet(true)) {
-              giveUp(name, waiter);
+              abort(name, waiter);
             }
           });
     }
@@ -116,7 +116,7 @@ public final class RecipeUser {
             process.callbacks());
   }
 
-  private void giveUp(String name, SimulatedWaiter waiter) {
+  private void abort(String name, SimulatedWaiter waiter) {
     sim.trace().say("%s gives up", process);
     if (process.bug() != RecipeMutant.REQUEST_ABANDONED) {
       waiter.withdraw();
