@@ -103,9 +103,9 @@ final class CommandExecutor implements Command.Visitor<Result> {
   Result execute(Command sent) {
     principal = sender(sent);
     hasWritten |= LeaderHistory.isWrite(sent);
-    AccessControl.Verdict verdict = access.authorize(principal, sent.bare());
+    AccessControl.Verdict verdict = access.authorize(principal, sent.unwrap());
     return verdict == AccessControl.Verdict.ALLOWED
-        ? sent.bare().accept(this)
+        ? sent.unwrap().accept(this)
         : new Result.NotPermitted(verdict);
   }
 
@@ -116,7 +116,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   boolean needsNoReads(Command sent) {
     // An ordinary user's permission for a lease is checked against the lease's stored keys.
     boolean mayUseLeases = access.isUnrestricted(sender(sent));
-    Command command = sent.bare();
+    Command command = sent.unwrap();
     if (command instanceof Command.Put put) {
       return put.lease() == 0 || mayUseLeases;
     } else if (command instanceof Command.Transact transact) {

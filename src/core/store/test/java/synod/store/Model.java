@@ -132,7 +132,7 @@ final class Model {
   private Result applyInSession(SessionCommand sent, int index, String node) {
     Principal by =
         sent.command() instanceof Command.Authorized a ? a.principal() : Principal.NOBODY;
-    if (sent.command().bare() instanceof Command.OpenSession opening) {
+    if (sent.command().unwrap() instanceof Command.OpenSession opening) {
       OpenSession session = new OpenSession();
       AccessControl.Verdict verdict = users.judge(by, opening);
       if (!opening.client().isEmpty() && verdict != AccessControl.Verdict.ALLOWED) {
@@ -164,7 +164,7 @@ final class Model {
     if (sent.sequence() <= session.acknowledged) {
       return new Result.AlreadyAcknowledged();
     }
-    if (sent.command().bare() instanceof Command.CloseSession
+    if (sent.command().unwrap() instanceof Command.CloseSession
         && !session.results.containsKey(sent.sequence())) {
       sessions.remove(sent.session());
       return new Result.Done();

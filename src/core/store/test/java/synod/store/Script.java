@@ -159,7 +159,7 @@ final class Script {
   }
 
   private SessionCommand concrete(Step step) {
-    if (step.command().bare() instanceof Command.OpenSession) {
+    if (step.command().unwrap() instanceof Command.OpenSession) {
       return new SessionCommand(tag++, null, 0, 0, step.command());
     }
     if (step.command() instanceof Command.ChangeMembers) {

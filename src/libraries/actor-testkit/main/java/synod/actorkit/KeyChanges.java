@@ -16,7 +16,7 @@ import synod.store.log.EntryCodec;
 record KeyChanges(Map<String, String> puts, Set<String> deletes) {
   static KeyChanges in(List<byte[]> values) {
     KeyChanges writes = new KeyChanges(new TreeMap<>(), new TreeSet<>());
-    values.forEach(value -> EntryCodec.commands(value).forEach(sent -> writes.add(sent.bare())));
+    values.forEach(value -> EntryCodec.commands(value).forEach(sent -> writes.add(sent.unwrap())));
     return new KeyChanges(
         Collections.unmodifiableMap(writes.puts), Collections.unmodifiableSet(writes.deletes));
   }

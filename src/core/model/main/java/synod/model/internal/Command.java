@@ -40,7 +40,7 @@ public sealed interface Command {
   }
 
   /** Returns the command without its {@link Authorized} wrapper, if it has one. */
-  default Command bare() {
+  default Command unwrap() {
     return this;
   }
 
@@ -390,7 +390,7 @@ public sealed interface Command {
 
   /**
    * A client's command together with its sender, whom the node has authenticated. See {@link
-   * AccessControl}. Ask the {@link #bare} command for its kind, keys and parts.
+   * AccessControl}. Ask the {@link #unwrap} command for its kind, keys and parts.
    *
    * @param choosesSession true if the client specified the session; false if the command uses the
    *     gateway's session, which clients may not specify
@@ -407,7 +407,7 @@ public sealed interface Command {
     }
 
     @Override
-    public Command bare() {
+    public Command unwrap() {
       return command;
     }
 

@@ -64,18 +64,18 @@ public record RequestLimits(int maxBytes, int maxOperations, int maxSteps) {
    * already have passed {@link KvLimits#check(Command)}.
    */
   public Optional<String> checkSize(Command command) {
-    Command bare = command.bare();
-    if (bare instanceof Command.KeyWrite write) {
+    Command unwrapped = command.unwrap();
+    if (unwrapped instanceof Command.KeyWrite write) {
       return tooLarge("the value", write.value().length, maxBytes)
           .or(() -> tooLarge("the key", write.key().length, keyBytesBeside(write.value())));
     }
-    if (bare instanceof Command.Transact transact) {
+    if (unwrapped instanceof Command.Transact transact) {
       return checkSteps(transact.transaction())
           .or(() -> tooLarge("the transaction", transact.payloadBytes(), maxBytes));
     }
-    return bare instanceof Command.Keyless
+    return unwrapped instanceof Command.Keyless
         ? Optional.empty()
-        : tooLarge("the command", bare.payloadBytes(), maxBytes);
+        : tooLarge("the command", unwrapped.payloadBytes(), maxBytes);
   }
 
   private int keyBytesBeside(byte[] value) {

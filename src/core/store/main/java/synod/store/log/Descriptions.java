@@ -64,9 +64,9 @@ public final class Descriptions {
    * or a launcher sends it to check a start.
    */
   public static boolean isInternal(Command sent) {
-    return switch (sent.bare().kind().effect()) {
+    return switch (sent.unwrap().kind().effect()) {
       case ADDS, REMOVES ->
-          sent.bare() instanceof Command.Put put
+          sent.unwrap() instanceof Command.Put put
               && put.condition().equals(CHECK_CONDITION)
               && Arrays.equals(put.key(), CHECK_KEY.getBytes(UTF_8));
       case RENEWS, COMPACTS, SESSION, USERS, MAINTENANCE -> true;
@@ -74,7 +74,7 @@ public final class Descriptions {
   }
 
   public static String of(Command sent) {
-    Command command = sent.bare();
+    Command command = sent.unwrap();
     if (command instanceof Command.KeyWrite write) {
       return kind(write) + " " + key(write.key());
     } else if (command instanceof Command.Transact transact) {

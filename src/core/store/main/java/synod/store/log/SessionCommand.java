@@ -28,7 +28,7 @@ public record SessionCommand(
   /** Whether the given command may be sent with the given session, which may be null. */
   static boolean fit(@Nullable SessionId session, Command command) {
     return (session == null)
-        == (command.bare() instanceof Command.OpenSession
+        == (command.unwrap() instanceof Command.OpenSession
             || command instanceof Command.ChangeMembers);
   }
 }

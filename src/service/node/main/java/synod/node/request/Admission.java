@@ -85,7 +85,7 @@ final class Admission {
     if (!(operation instanceof Operation.Write write)) {
       return 0;
     }
-    Command command = write.command().bare();
+    Command command = write.command().unwrap();
     if (command instanceof Command.OpenSession) {
       return Session.FIXED_BYTES;
     }
@@ -105,7 +105,7 @@ final class Admission {
     MemberHeaps heaps = inputs.limits().get().heaps();
     long indexBytes = inputs.size().get().indexBytes();
     MemberHeaps.Heap smallest = heaps.smallest();
-    Command command = write.command().bare();
+    Command command = write.command().unwrap();
     // Opening a session may use the reserved part of the memory budget, because a client needs a
     // session to delete keys.
     if (command instanceof Command.OpenSession

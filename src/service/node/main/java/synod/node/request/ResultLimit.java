@@ -44,7 +44,7 @@ final class ResultLimit {
         || !KvLimits.inWindow(stamp.sequence(), stamp.acknowledged())) {
       return Optional.empty();
     }
-    long needed = stamp.sequence() - window(write.command().bare());
+    long needed = stamp.sequence() - window(write.command().unwrap());
     if (stamp.acknowledged() >= needed) {
       return Optional.empty();
     }

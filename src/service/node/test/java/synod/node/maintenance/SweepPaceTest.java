@@ -43,7 +43,7 @@ class SweepPaceTest {
     gateway.expectMessageClass(GatewayMessage.RequestsQueued.class);
     Request next = queue.take().remove().request();
 
-    assertThat(((Operation.Write) next.operation()).command().bare())
+    assertThat(((Operation.Write) next.operation()).command().unwrap())
         .isInstanceOf(Command.Tick.class);
   }
 

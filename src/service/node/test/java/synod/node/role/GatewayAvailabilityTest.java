@@ -136,7 +136,7 @@ class GatewayAvailabilityTest {
       assertThat(keyBytes).isLessThan(room);
       for (RequestQueue.Call call : facts.queue.take()) {
         Operation.Write write = (Operation.Write) call.request().operation();
-        if (write.command().bare() instanceof Command.Tick) {
+        if (write.command().unwrap() instanceof Command.Tick) {
           barriers.add(call);
         } else {
           call.caller().accept(new Outcome.Unknown("timed out"));

@@ -217,7 +217,7 @@ final class EventJson {
   }
 
   private static void describe(Command sent, String gateway, ObjectNode json, Set<String> keys) {
-    Command command = sent.bare();
+    Command command = sent.unwrap();
     // For example, OPEN_SESSION becomes open-session.
     String op = command.kind().name().replace('_', '-').toLowerCase(Locale.ROOT);
     if (command instanceof Command.KeyWrite write) {

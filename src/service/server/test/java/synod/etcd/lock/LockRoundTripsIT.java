@@ -42,7 +42,7 @@ class LockRoundTripsIT {
     server.gateway.answer =
         request -> {
           if (request.operation() instanceof Operation.Write write
-              && write.command().bare() instanceof Command.Transact) {
+              && write.command().unwrap() instanceof Command.Transact) {
             unapplied.set(request);
             return new Outcome.Written(
                 new Result.Transacted(revision + 1, 1, List.of(true), List.of()), 100);

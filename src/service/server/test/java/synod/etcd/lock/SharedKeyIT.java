@@ -77,7 +77,7 @@ class SharedKeyIT {
 
   private static boolean isCleanup(Request request) {
     return request.operation() instanceof Operation.Write write
-        && write.command().bare() instanceof Command.Transact transact
+        && write.command().unwrap() instanceof Command.Transact transact
         && transact.transaction().success().get(0) instanceof Transaction.Delete;
   }
 
