@@ -186,7 +186,7 @@ public final class InMemoryReplica {
   }
 
   /** Whether a complete scrub finds the store intact. */
-  public boolean isSound(long stepBytes) {
+  public boolean isIntact(long stepBytes) {
     while (true) {
       Optional<Boolean> sound = machine.scrub(stepBytes);
       if (sound.isPresent()) {

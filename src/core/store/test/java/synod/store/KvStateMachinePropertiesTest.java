@@ -162,7 +162,7 @@ class KvStateMachinePropertiesTest {
     }
     assertThat(crashing.machine.digest()).isEqualTo(steady.machine.digest());
     assertThat(crashing.machine.report()).isEqualTo(steady.machine.report());
-    assertThat(crashing.isSound(random.nextInt(200))).isTrue();
+    assertThat(crashing.isIntact(random.nextInt(200))).isTrue();
     assertThatStateIs(script, crashing);
     crashing.restart();
     assertThatStateIs(script, crashing);
@@ -277,8 +277,8 @@ class KvStateMachinePropertiesTest {
       replica.machine.apply(i + 1, List.of(script.entries.get(i)));
       assertThat(replica.machine.scrub(random.nextInt(300)).orElse(true)).isTrue();
     }
-    assertThat(replica.isSound(100)).isTrue();
-    assertThat(replica.isSound(Long.MAX_VALUE)).isTrue();
+    assertThat(replica.isIntact(100)).isTrue();
+    assertThat(replica.isIntact(Long.MAX_VALUE)).isTrue();
   }
 
   @Property
@@ -303,7 +303,7 @@ class KvStateMachinePropertiesTest {
     damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
     boolean isLost = random.nextInt(4) == 0;
     replica.store.commit(List.of(new OrderedStore.Change(record.key(), isLost ? null : damaged)));
-    assertThat(replica.isSound(200)).isFalse();
+    assertThat(replica.isIntact(200)).isFalse();
   }
 
   private static void assertThatStateIs(Script script, InMemoryReplica replica) {

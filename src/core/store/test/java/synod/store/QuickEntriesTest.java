@@ -69,12 +69,12 @@ class QuickEntriesTest {
       }
       int before = reads;
       long revision = replica.machine.revision();
-      boolean isQuick = replica.machine.isQuick(entries);
+      boolean canApplyWithoutBlocking = replica.machine.canApplyWithoutBlocking(entries);
       replica.machine.apply(from + 1, entries);
-      assertThat(isQuick && reads > before).isFalse();
-      Statistics.collect(isQuick && replica.machine.revision() > revision);
+      assertThat(canApplyWithoutBlocking && reads > before).isFalse();
+      Statistics.collect(canApplyWithoutBlocking && replica.machine.revision() > revision);
     }
-    assertThat(replica.isSound(1 << 20)).isTrue();
+    assertThat(replica.isIntact(1 << 20)).isTrue();
     Statistics.collect(false);
     Statistics.coverage(coverage -> coverage.check(true).count(count -> count > 50));
   }
@@ -127,7 +127,7 @@ class QuickEntriesTest {
             entry(replica.time, sent(session, 3, 2, new Command.Transact(update))));
     reads = 0;
 
-    assertThat(replica.machine.isQuick(entries)).isTrue();
+    assertThat(replica.machine.canApplyWithoutBlocking(entries)).isTrue();
     replica.machine.apply(replica.machine.applied() + 1, entries);
 
     assertThat(reads).isZero();
@@ -150,15 +150,15 @@ class QuickEntriesTest {
       List<byte[]> next =
           List.of(entry(replica.time, sent(session, sequence, sequence - 1, put("k", "new"))));
       int before = reads;
-      boolean isQuick = replica.machine.isQuick(next);
+      boolean canApplyWithoutBlocking = replica.machine.canApplyWithoutBlocking(next);
       replica.machine.apply(replica.machine.applied() + 1, next);
-      assertThat(isQuick).isEqualTo(reads == before);
-      slow += isQuick ? 0 : 1;
+      assertThat(canApplyWithoutBlocking).isEqualTo(reads == before);
+      slow += canApplyWithoutBlocking ? 0 : 1;
     }
 
     assertThat(slow).isBetween(1, 10);
     assertThat(replica.machine.isSweeping()).isFalse();
-    assertThat(replica.isSound(1 << 20)).isTrue();
+    assertThat(replica.isIntact(1 << 20)).isTrue();
   }
 
   @Test
@@ -169,12 +169,12 @@ class QuickEntriesTest {
     byte[] small = entry(replica.time, sent(session, 2, 0, put("k", "2")));
     byte[] large = entry(replica.time, sent(session, 2, 0, put("k", "v".repeat(200_000))));
 
-    assertThat(replica.machine.isQuick(List.of(small))).isTrue();
-    assertThat(replica.machine.isQuick(List.of(large))).isFalse();
-    assertThat(replica.machine.isQuick(Collections.nCopies(200, small))).isFalse();
-    assertThat(replica.machine.isQuick(List.of(replica.lastEntry))).isFalse();
+    assertThat(replica.machine.canApplyWithoutBlocking(List.of(small))).isTrue();
+    assertThat(replica.machine.canApplyWithoutBlocking(List.of(large))).isFalse();
+    assertThat(replica.machine.canApplyWithoutBlocking(Collections.nCopies(200, small))).isFalse();
+    assertThat(replica.machine.canApplyWithoutBlocking(List.of(replica.lastEntry))).isFalse();
     isBacklogged = true;
-    assertThat(replica.machine.isQuick(List.of(small))).isFalse();
+    assertThat(replica.machine.canApplyWithoutBlocking(List.of(small))).isFalse();
   }
 
   @Test
@@ -188,13 +188,13 @@ class QuickEntriesTest {
       }
     }
     List<byte[]> next = List.of(entry(replica.time, sent(sessions.get(0), 701, 0, put("k", ""))));
-    assertThat(replica.machine.isQuick(next)).isFalse();
+    assertThat(replica.machine.canApplyWithoutBlocking(next)).isFalse();
 
     for (int sequence = 701; sequence <= 703; sequence++) {
       replica.apply(sent(sessions.get(2), sequence, 700, new Command.KeepAlive()));
     }
 
-    assertThat(replica.machine.isQuick(next)).isTrue();
-    assertThat(replica.isSound(1 << 20)).isTrue();
+    assertThat(replica.machine.canApplyWithoutBlocking(next)).isTrue();
+    assertThat(replica.isIntact(1 << 20)).isTrue();
   }
 }

@@ -254,7 +254,7 @@ class ReadViewsTest {
     restart();
 
     assertThat(replica.machine.report()).isEqualTo(before);
-    assertThat(replica.isSound(Long.MAX_VALUE)).isTrue();
+    assertThat(replica.isIntact(Long.MAX_VALUE)).isTrue();
     assertThat(((Result.Transacted) client.apply(DELETE_ALL)).deleted()).containsExactly(100_000);
     assertThat(seen).hasSizeGreaterThan(20).containsOnly(100_000L);
     assertThat(count()).isZero();

@@ -146,7 +146,7 @@ class RenumberingTest {
       assertThat(again.wasSkippedByRestore(before)).isFalse();
       assertThat(again.wasSkippedByRestore(before + 1)).isTrue();
       assertThat(again.wasSkippedByRestore(5)).isTrue();
-      assertThat(again.isSound(100)).isTrue();
+      assertThat(again.isIntact(100)).isTrue();
     }
   }
 
@@ -159,7 +159,7 @@ class RenumberingTest {
 
     for (InMemoryReplica replica : List.of(one, other)) {
       replica.client().put("a", "1");
-      assertThat(replica.isSound(100)).isTrue();
+      assertThat(replica.isIntact(100)).isTrue();
     }
     assertThat(other.machine.digest()).isEqualTo(one.machine.digest());
     assertThat(other.machine.report()).isEqualTo(one.machine.report());

@@ -98,7 +98,7 @@ class ReplicaComparisonTest {
     replica.store.crash(0);
     assertThat(DamageMark.read(replica.store)).contains("why");
     assertThat(replica.machine.digest()).isEqualTo(digest);
-    assertThat(replica.isSound(10)).isTrue();
+    assertThat(replica.isIntact(10)).isTrue();
   }
 
   private static Command.ReportState other(Command.ReportState report) {

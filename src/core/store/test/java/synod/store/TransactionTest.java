@@ -166,7 +166,7 @@ class TransactionTest {
     client.put("left", "1");
     assertThat(((Result.Transacted) apply(new Transaction.Delete(ALL, false))).deleted())
         .containsExactly(1);
-    assertThat(replica.isSound(1 << 20)).isTrue();
+    assertThat(replica.isIntact(1 << 20)).isTrue();
   }
 
   @Test

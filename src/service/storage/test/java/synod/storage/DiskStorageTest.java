@@ -208,10 +208,10 @@ class DiskStorageTest {
 
       machine = new KvStateMachine(storage.state());
       assertThat(machine.applied()).isEqualTo(earlier.slot());
-      assertThat(LongLog.isSound(machine)).isTrue();
+      assertThat(LongLog.isIntact(machine)).isTrue();
     }
     LongLog.apply(machine, 20);
-    assertThat(LongLog.isSound(machine)).isTrue();
+    assertThat(LongLog.isIntact(machine)).isTrue();
     KvStateMachine steady = new KvStateMachine(new MemoryStore());
     LongLog.apply(steady, (int) machine.applied());
     assertThat(machine.digest()).isEqualTo(steady.digest());

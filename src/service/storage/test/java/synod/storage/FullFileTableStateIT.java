@@ -102,7 +102,7 @@ class FullFileTableStateIT {
     }
 
     private static void requireSound() {
-      if (!LongLog.isSound(machine)) {
+      if (!LongLog.isIntact(machine)) {
         throw new IllegalStateException("unsound at slot " + machine.applied());
       }
     }

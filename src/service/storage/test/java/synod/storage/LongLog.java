@@ -29,7 +29,7 @@ public final class LongLog {
   }
 
   /** Whether the stored records match the log. */
-  public static boolean isSound(KvStateMachine machine) {
+  public static boolean isIntact(KvStateMachine machine) {
     Optional<Boolean> sound = machine.scrub(1 << 20);
     while (sound.isEmpty()) {
       sound = machine.scrub(1 << 20);

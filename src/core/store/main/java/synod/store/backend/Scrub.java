@@ -55,7 +55,7 @@ public final class Scrub {
       if (Arrays.compareUnsigned(position, end) >= 0) {
         continue;
       }
-      try (OrderedStore.Cursor cursor = store.scan(behind(position, space), end)) {
+      try (OrderedStore.Cursor cursor = store.scan(resumeKey(position, space), end)) {
         while (cursor.next()) {
           if (bytes > 0 && bytes >= maxBytes) {
             return Optional.empty();
@@ -68,13 +68,13 @@ public final class Scrub {
       }
       position = end;
     }
-    boolean isSound = counted == sum;
+    boolean isIntact = counted == sum;
     position = new byte[0];
     counted = 0;
-    return Optional.of(isSound);
+    return Optional.of(isIntact);
   }
 
-  private static byte[] behind(byte[] position, byte space) {
+  private static byte[] resumeKey(byte[] position, byte space) {
     byte[] start = StoreKeys.start(space);
     return Arrays.compareUnsigned(position, start) < 0
         ? start

@@ -111,7 +111,7 @@ class LeasesTest {
       assertThat(replica.machine.nextLeaseEnd()).isEqualTo(steady.machine.nextLeaseEnd());
       assertThat(replica.keys()).hasSize(new int[] {1, 1, 0, 0}[entries]);
     }
-    assertThat(replica.isSound(100)).isTrue();
+    assertThat(replica.isIntact(100)).isTrue();
   }
 
   /**
@@ -254,7 +254,7 @@ class LeasesTest {
                 InMemoryReplica.bytes("k" + i), new byte[1], Command.Condition.NONE, false, 7));
     assertThat(client.apply(new Command.RevokeLease(7))).isEqualTo(new Result.LeaseRevoked(12_002));
     assertThat(replica.keys()).isEmpty();
-    assertThat(replica.isSound(1 << 20)).isTrue();
+    assertThat(replica.isIntact(1 << 20)).isTrue();
   }
 
   @Test

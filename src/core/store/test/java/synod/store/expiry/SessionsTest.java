@@ -430,7 +430,7 @@ class SessionsTest {
       assertThat(++entries).isLessThan(12);
     }
     assertThat(entries).isGreaterThan(7);
-    assertThat(restarting.isSound(1_000)).isTrue();
+    assertThat(restarting.isIntact(1_000)).isTrue();
   }
 
   @Test
@@ -477,7 +477,7 @@ class SessionsTest {
       }
     }
     assertThat(sessionRecords()).as("those of the last commands are left").isEqualTo(1 + 5);
-    assertThat(replica.isSound(100)).isTrue();
+    assertThat(replica.isIntact(100)).isTrue();
   }
 
   @Test

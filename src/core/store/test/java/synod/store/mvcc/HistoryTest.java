@@ -130,7 +130,7 @@ class HistoryTest {
     sweep();
     assertThat(replica.machine.isSweeping()).isFalse();
     assertThat(records()).isEqualTo(10);
-    assertThat(replica.isSound(1_000)).isTrue();
+    assertThat(replica.isIntact(1_000)).isTrue();
     assertThat(replica.get("k").value()).isEqualTo(bytes("v" + changes));
     assertThat(replica.machine.historyBytes()).isEqualTo(recordBytes() + 10 * "v123".length());
   }
@@ -224,7 +224,7 @@ class HistoryTest {
     sweep();
     assertThat(records(StoreKeys.VALUES)).isZero();
     assertThat(replica.machine.historyBytes()).isZero();
-    assertThat(replica.isSound(1_000)).isTrue();
+    assertThat(replica.isIntact(1_000)).isTrue();
   }
 
   @Test

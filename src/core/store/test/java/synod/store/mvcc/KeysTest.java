@@ -48,7 +48,7 @@ class KeysTest {
     restored.client().put("b", "2");
 
     assertThat(restored.get("a")).isEqualTo(keyValue("a", "new", 3, 3, 1));
-    assertThat(restored.isSound(MIB)).isTrue();
+    assertThat(restored.isIntact(MIB)).isTrue();
   }
 
   @Test
@@ -68,7 +68,7 @@ class KeysTest {
     restored.client().delete("absent");
 
     assertThat(restored.keys()).containsExactly(keyValue("a", "2", 2, 5, 6));
-    assertThat(restored.isSound(MIB)).isTrue();
+    assertThat(restored.isIntact(MIB)).isTrue();
   }
 
   @Test

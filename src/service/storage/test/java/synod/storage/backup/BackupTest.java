@@ -70,7 +70,7 @@ class BackupTest {
     assertThat(restored.machine.compactedThrough()).isEqualTo(compacted);
     assertThat(restored.keys()).isEqualTo(old.keys());
     assertThat(history(restored)).isEqualTo(history(old)).hasSize(1_500 - Math.max(1, compacted));
-    assertThat(restored.isSound(Long.MAX_VALUE)).isTrue();
+    assertThat(restored.isIntact(Long.MAX_VALUE)).isTrue();
     InMemoryReplica.Client next = restored.client();
     assertThat(next.session).isGreaterThan(old.client().session);
     next.apply(new Command.Compact(1_500));
@@ -79,7 +79,7 @@ class BackupTest {
     }
     assertThat(restored.machine.historyBytes()).isZero();
     assertThat(restored.keys()).isEqualTo(old.keys());
-    assertThat(restored.isSound(Long.MAX_VALUE)).isTrue();
+    assertThat(restored.isIntact(Long.MAX_VALUE)).isTrue();
   }
 
   private static List<KeyChange> history(InMemoryReplica replica) {
@@ -109,7 +109,7 @@ class BackupTest {
     assertThat(restored.machine.compactedThrough()).isEqualTo(3);
     assertThat(history(restored)).containsExactly(later);
     assertThat(recreated.entry()).contains(restored.get("a"));
-    assertThat(restored.isSound(1 << 20)).isTrue();
+    assertThat(restored.isIntact(1 << 20)).isTrue();
   }
 
   @Test
@@ -223,7 +223,7 @@ class BackupTest {
       InMemoryReplica restored = restore(backup);
       restored.client().apply(new Command.Compact(restored.machine.revision()));
       restored.client().put("a", "3");
-      assertThat(restored.isSound(Long.MAX_VALUE)).as("byte %d", at).isTrue();
+      assertThat(restored.isIntact(Long.MAX_VALUE)).as("byte %d", at).isTrue();
     }
     assertThat(refused).isGreaterThan(100);
   }
