@@ -35,10 +35,10 @@ final class Bootstrap {
   }
 
   /** Checks the statement of a node without a cluster. Returns a result if it has ended. */
-  Optional<BootstrapResult> step(StepInputs inputs, boolean hasListened, long now) {
+  Optional<BootstrapResult> step(StepInputs inputs, boolean isDiscoveryDone, long now) {
     if (now - deadline >= 0) {
       return result(Status.ABANDONED, BootstrapResult.Simple.NO_AGREEMENT_IN_TIME);
-    } else if (!disks.isEmpty() || !hasListened) {
+    } else if (!disks.isEmpty() || !isDiscoveryDone) {
       return Optional.empty();
     }
     MemberState state = Formation.state(inputs);

@@ -16,10 +16,13 @@ final class StartupCheck {
   /** The nodes that have connected to this node while it was starting. */
   private final Set<Address> callers = new HashSet<>();
 
-  private boolean hasListened;
+  private boolean isDiscoveryDone;
   private boolean isDone;
 
-  /** The last time, on the clock of {@link PeerTable#awake}, at which the log was not replayed. */
+  /**
+   * The last time, on the clock of {@link PeerTable#activeNanos}, at which the log was not
+   * replayed.
+   */
   private long replayingAt;
 
   StartupCheck(NodeRecord loaded, long listensSince) {
@@ -28,8 +31,8 @@ final class StartupCheck {
   }
 
   /** Whether every node that could know better has reported, or has been silent. Never reset. */
-  boolean hasListened() {
-    return hasListened;
+  boolean isDiscoveryDone() {
+    return isDiscoveryDone;
   }
 
   /** Whether nothing that the peers have reported keeps the disk from voting. Never reset. */
@@ -37,27 +40,27 @@ final class StartupCheck {
     return isDone;
   }
 
-  void called(Address from) {
-    if (!hasListened) {
+  void peerConnected(Address from) {
+    if (!isDiscoveryDone) {
       callers.add(from);
     }
   }
 
-  /** Updates {@link #hasListened}. */
+  /** Updates {@link #isDiscoveryDone}. */
   void listen(StepInputs inputs, long now) {
     if (inputs.progress().leaderHistory() == null) {
-      replayingAt = inputs.table().awake();
+      replayingAt = inputs.table().activeNanos();
     }
     Quorums quorums =
         inputs.nodeRecord().isFormed()
             ? inputs.latest().quorums()
             : inputs.settings().initialQuorums();
     boolean isAlone = quorums != null && quorums.size() == 1;
-    if (hasListened || (isAlone && now - listensSince < Membership.LISTEN)) {
+    if (isDiscoveryDone || (isAlone && now - listensSince < Membership.LISTEN)) {
       return;
     }
-    hasListened =
-        inputs.table().awake() >= inputs.settings().silence()
+    isDiscoveryDone =
+        inputs.table().activeNanos() >= inputs.settings().suspectTimeout()
             || Stream.concat(inputs.contacts().stream(), callers.stream())
                 .allMatch(address -> isAccountedFor(inputs, address));
   }
@@ -84,7 +87,7 @@ final class StartupCheck {
   void conclude(StepInputs inputs) {
     isDone =
         isDone
-            || (hasListened
+            || (isDiscoveryDone
                 && inputs.progress().leaderHistory() != null
                 && !awaitsComparison(inputs)
                 && !canLearnLaterEpoch(inputs)
@@ -94,7 +97,7 @@ final class StartupCheck {
 
   /** Logs are compared only after the replay, which may have used up the time for listening. */
   private boolean awaitsComparison(StepInputs inputs) {
-    return inputs.table().awake() - replayingAt < inputs.settings().silence()
+    return inputs.table().activeNanos() - replayingAt < inputs.settings().suspectTimeout()
         && inputs.ownPeers().stream()
             .filter(peer -> peer.isConnected && peer.progress().leaderHistory() != null)
             .anyMatch(

@@ -61,7 +61,7 @@ class PeerEvidenceTest {
             MEMBERS.addedAs());
     core = start(NodeRecord.empty("empty"));
 
-    for (; now <= 2 * settings().silence(); now += settings().reportInterval()) {
+    for (; now <= 2 * settings().suspectTimeout(); now += settings().reportInterval()) {
       receive(heard, N2, MemberState.Kind.VOTING, progress(AUTHOR, 10));
       receive(heard, N3, MemberState.Kind.VOTING, progress(AUTHOR, 10));
     }
@@ -93,7 +93,7 @@ class PeerEvidenceTest {
   /** The clock of a suspended machine may stop, so n3 reports its old leader for a silence. */
   @Test
   void onlyALeaderThatIsReportedWithoutABreakProvesThatAnotherClusterServes() {
-    long silence = settings().silence();
+    long silence = settings().suspectTimeout();
     hearOtherCluster(silence, true);
     hearOtherCluster(2 * silence, false);
     hearOtherCluster(silence, true);

@@ -158,7 +158,7 @@ public final class TestFacts {
                         ? NodeRecord.empty(view.durable().disk())
                         : view.durable(),
                     view.members(),
-                    view.reached(),
+                    view.appliedMembers(),
                     view.peers(),
                     view.reports(),
                     view.contacts()));

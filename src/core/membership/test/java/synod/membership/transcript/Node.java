@@ -222,7 +222,7 @@ final class Node {
     boolean isCalled = other.view().contacts().contains(address());
     if (isCalled || view().contacts().contains(other.address())) {
       if (connections.put(other, next) == null && isCalled) {
-        core.called(other.address());
+        core.peerConnected(other.address());
       }
       perform(core.received(other.address(), next, local(), cluster.now()));
     }

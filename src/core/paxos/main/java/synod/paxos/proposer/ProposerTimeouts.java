@@ -65,7 +65,7 @@ final class ProposerTimeouts {
   }
 
   /** The minimum time without a message after which a node is suspected to be down. */
-  long silence() {
+  long suspectTimeout() {
     return Math.max(settings.electionTimeoutMin().toNanos(), adaptive);
   }
 
@@ -98,7 +98,7 @@ final class ProposerTimeouts {
    * is sending.
    */
   long quorumTimeout() {
-    return Math.max(silence(), 2 * adaptive) * backoff.factor();
+    return Math.max(suspectTimeout(), 2 * adaptive) * backoff.factor();
   }
 
   /** The time until an unanswered message is first sent again: at least 1.5 round trips. */
@@ -113,7 +113,8 @@ final class ProposerTimeouts {
   }
 
   private long scaled(long configured) {
-    return (long) (configured * ((double) silence() / settings.electionTimeoutMin().toNanos()));
+    return (long)
+        (configured * ((double) suspectTimeout() / settings.electionTimeoutMin().toNanos()));
   }
 
   /**
@@ -164,7 +165,7 @@ final class ProposerTimeouts {
   void expired(Set<String> silent, Predicate<Message> isLate, long now) {
     // A node that stays silent for much longer than the timeout has really failed, even if it comes
     // back later.
-    alarm = new Alarm(silent, isLate, now + 2 * silence());
+    alarm = new Alarm(silent, isLate, now + 2 * suspectTimeout());
   }
 
   /** Doubles the timeouts if the message shows that the latest timeout was a false alarm. */
@@ -174,7 +175,7 @@ final class ProposerTimeouts {
         && alarm.silent().contains(from)
         && alarm.isLate().test(message)) {
       alarm = null;
-      extend(2 * silence(), isLeaderlessSinceAlarm ? longest() : afterStalls());
+      extend(2 * suspectTimeout(), isLeaderlessSinceAlarm ? longest() : afterStalls());
       isLeaderlessSinceAlarm = true;
     }
   }
@@ -191,7 +192,7 @@ final class ProposerTimeouts {
 
   /** A single observation at most doubles the timeouts, so that an outlier has little effect. */
   private void extend(long needed, long limit) {
-    long allowed = Math.min(2 * silence(), Math.min(limit, longest()));
+    long allowed = Math.min(2 * suspectTimeout(), Math.min(limit, longest()));
     adaptive = Math.max(adaptive, Math.min(needed, allowed));
   }
 

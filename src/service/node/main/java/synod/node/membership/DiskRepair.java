@@ -167,7 +167,7 @@ public final class DiskRepair {
               port,
               config.self().address(),
               config.fingerprint(),
-              config.membership().silence(),
+              config.membership().suspectTimeout(),
               listener)
           .contact(peers);
       return next.completeOnTimeout(

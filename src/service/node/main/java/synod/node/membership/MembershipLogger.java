@@ -92,9 +92,11 @@ final class MembershipLogger {
               new NodeEvent.MembershipChanged(
                   node.name(), reachability.up(), reachability.unreachable()));
     }
-    Members reached = view.reached();
-    if (reached != null && before.reached() != null && reached.epoch() > before.reached().epoch()) {
-      node.events().publish(new NodeEvent.EpochBegan(node.name(), reached));
+    Members appliedMembers = view.appliedMembers();
+    if (appliedMembers != null
+        && before.appliedMembers() != null
+        && appliedMembers.epoch() > before.appliedMembers().epoch()) {
+      node.events().publish(new NodeEvent.EpochBegan(node.name(), appliedMembers));
     }
     if (state.kind() == MemberState.Kind.CATCHING_UP && pending == null) {
       boolean isReplaced = members.hasLostDisk(node.name(), view.durable().disk());

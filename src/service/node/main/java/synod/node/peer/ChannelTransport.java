@@ -95,7 +95,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
             port,
             node.config().self().address(),
             node.config().fingerprint(),
-            node.config().membership().silence(),
+            node.config().membership().suspectTimeout(),
             received);
   }
 
