@@ -9,7 +9,8 @@ import synod.paxos.ProtocolEvent;
  * One phase of a {@link Proposer}, with the data that exists only during that phase. A method that
  * can end the phase returns the next state, or {@code this} if the phase continues.
  */
-sealed interface ProposerState permits Following, PreCampaign, Campaign, Leadership {
+sealed interface ProposerState
+    permits FollowerState, PreCandidateState, CandidateState, LeaderState {
   Proposer.Phase phase();
 
   /** When {@link #tick} is next due. */

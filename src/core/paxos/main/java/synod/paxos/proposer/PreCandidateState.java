@@ -11,12 +11,12 @@ import synod.paxos.ProtocolEvent;
 /**
  * The phase in which a proposer asks the acceptors whether they have also lost contact with the
  * leader, and asks the learners how far the log is chosen. These requests write nothing to disk and
- * do not depose a leader. A {@link Campaign} begins only if a phase-1 quorum has lost contact with
- * the leader.
+ * do not depose a leader. A {@link CandidateState} begins only if a phase-1 quorum has lost contact
+ * with the leader.
  *
  * <p>"Paxos Made Simple" does not specify the election (§2.4). Raft calls this step pre-vote.
  */
-final class PreCampaign implements ProposerState {
+final class PreCandidateState implements ProposerState {
   private final ProposerContext context;
   private final long nonce;
 
@@ -45,7 +45,7 @@ final class PreCampaign implements ProposerState {
   private long deadline;
   private long retransmitAt;
 
-  private PreCampaign(ProposerContext context, long now) {
+  private PreCandidateState(ProposerContext context, long now) {
     this.context = context;
     this.nonce = context.nextNonce();
     this.postponedBeforeAt = context.takePostponedAt();
@@ -53,11 +53,11 @@ final class PreCampaign implements ProposerState {
     this.deadline = now + context.timeouts.electionTimeout();
   }
 
-  static PreCampaign start(ProposerContext context, long now, List<Effect> effects) {
-    PreCampaign preCampaign = new PreCampaign(context, now);
+  static PreCandidateState start(ProposerContext context, long now, List<Effect> effects) {
+    PreCandidateState preCandidate = new PreCandidateState(context, now);
     effects.add(new Effect.Publish(new ProtocolEvent.PreCampaignStarted(context.node)));
-    preCampaign.ask(now, effects);
-    return preCampaign;
+    preCandidate.ask(now, effects);
+    return preCandidate;
   }
 
   private void ask(long now, List<Effect> effects) {
@@ -88,7 +88,7 @@ final class PreCampaign implements ProposerState {
     }
     if (isNewRival && context.timeouts.backoff.factor() > 1) {
       // Large promises may still be in flight to the rival candidate, so wait a full timeout.
-      return new Following(context, now);
+      return new FollowerState(context, now);
     }
     answered.add(acceptor);
     if (reply.missesLeader()) {
@@ -123,7 +123,7 @@ final class PreCampaign implements ProposerState {
       context.postponeCampaign(now);
       return this;
     }
-    return Campaign.start(context, now, effects);
+    return CandidateState.start(context, now, effects);
   }
 
   private boolean haveReported(Set<String> nodes) {
@@ -152,8 +152,8 @@ final class PreCampaign implements ProposerState {
       return this;
     }
     hasWaited = true;
-    if (campaignIfMissed(now, effects) instanceof Campaign campaign) {
-      return campaign;
+    if (campaignIfMissed(now, effects) instanceof CandidateState candidate) {
+      return candidate;
     }
     if (now >= deadline) {
       context.timeouts.expired(
@@ -161,7 +161,9 @@ final class PreCampaign implements ProposerState {
           late -> late instanceof Message.PreCampaignReply reply && reply.nonce() <= nonce,
           now);
       // A replica that is far behind gets a full timeout to catch up.
-      return context.isFarBehind() ? new Following(context, now) : Following.briefly(context, now);
+      return context.isFarBehind()
+          ? new FollowerState(context, now)
+          : FollowerState.briefly(context, now);
     }
     ask(now, effects);
     return this;

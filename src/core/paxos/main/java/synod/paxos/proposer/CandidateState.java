@@ -13,10 +13,10 @@ import synod.paxos.ProtocolEvent;
 
 /**
  * The phase in which a proposer runs phase 1 with a new ballot ("Paxos Made Simple" §2.2). The
- * ballot's round is made durable before any prepare is sent (§2.5). {@link Leadership} begins when
+ * ballot's round is made durable before any prepare is sent (§2.5). {@link LeaderState} begins when
  * a phase-1 quorum has promised.
  */
-final class Campaign implements ProposerState {
+final class CandidateState implements ProposerState {
   private final ProposerContext context;
   private final PiecewisePhase1 phase1;
 
@@ -28,7 +28,7 @@ final class Campaign implements ProposerState {
   private long deadline;
   private long retransmitAt;
 
-  private Campaign(ProposerContext context, PiecewisePhase1 phase1, long write, long now) {
+  private CandidateState(ProposerContext context, PiecewisePhase1 phase1, long write, long now) {
     this.context = context;
     this.phase1 = phase1;
     this.write = write;
@@ -37,7 +37,7 @@ final class Campaign implements ProposerState {
     this.retransmitAt = now + context.timeouts.prepareInterval();
   }
 
-  static Campaign start(ProposerContext context, long now, List<Effect> effects) {
+  static CandidateState start(ProposerContext context, long now, List<Effect> effects) {
     Configuration configuration = context.configuration();
     long from = context.firstUnchosen();
     Invariant.check(
@@ -56,7 +56,7 @@ final class Campaign implements ProposerState {
     long write = context.nextWrite();
     effects.add(
         new Effect.Persist(write, List.of(new DurableRecord.Round(ballot.round())), release));
-    return new Campaign(context, phase1, write, now);
+    return new CandidateState(context, phase1, write, now);
   }
 
   Ballot ballot() {
@@ -73,7 +73,7 @@ final class Campaign implements ProposerState {
     if (phase1.promise(acceptor, promise)) {
       effects.addAll(phase1.prepares());
     }
-    return phase1.isComplete() ? Leadership.start(context, phase1, now, effects) : this;
+    return phase1.isComplete() ? LeaderState.start(context, phase1, now, effects) : this;
   }
 
   @Override
@@ -99,7 +99,7 @@ final class Campaign implements ProposerState {
           context.acceptorsExcept(phase1.promisedBy()),
           late -> late instanceof Message.Promise promise && promise.ballot().equals(ballot),
           now);
-      return Following.stepDown(context, ballot, "no quorum of promises in time", now, effects);
+      return FollowerState.stepDown(context, ballot, "no quorum of promises in time", now, effects);
     }
     if (now >= retransmitAt) {
       retransmitAt = now + context.timeouts.prepareInterval();

@@ -10,10 +10,10 @@ import synod.paxos.ProtocolEvent;
 
 /**
  * The phase in which a proposer follows the leader and proposes nothing itself ("Paxos Made Simple"
- * §2.4). Each heartbeat restarts the phase. A {@link PreCampaign} begins when there is evidence
- * that the leader is down, or when no heartbeat arrives within the election timeout.
+ * §2.4). Each heartbeat restarts the phase. A {@link PreCandidateState} begins when there is
+ * evidence that the leader is down, or when no heartbeat arrives within the election timeout.
  */
-final class Following implements ProposerState {
+final class FollowerState implements ProposerState {
   private final ProposerContext context;
 
   /** When the election timeout expires. */
@@ -34,29 +34,29 @@ final class Following implements ProposerState {
    */
   private boolean hasLeader;
 
-  Following(ProposerContext context, long now) {
+  FollowerState(ProposerContext context, long now) {
     this(context, context.timeouts.electionTimeout(), now);
   }
 
-  private Following(ProposerContext context, long timeout, long now) {
+  private FollowerState(ProposerContext context, long timeout, long now) {
     this.context = context;
     this.since = now;
     this.deadline = now + timeout;
     this.checkAt = now + checkInterval();
   }
 
-  static Following afterHeartbeat(ProposerContext context, long now) {
-    Following following = new Following(context, now);
-    following.hasLeader = true;
-    return following;
+  static FollowerState afterHeartbeat(ProposerContext context, long now) {
+    FollowerState follower = new FollowerState(context, now);
+    follower.hasLeader = true;
+    return follower;
   }
 
   /**
    * Returns a state that waits only briefly before the next pre-campaign. A short wait is safe
    * because a pre-campaign cannot disrupt a healthy leader.
    */
-  static Following briefly(ProposerContext context, long now) {
-    return new Following(context, context.timeouts.shortWait(), now);
+  static FollowerState briefly(ProposerContext context, long now) {
+    return new FollowerState(context, context.timeouts.shortWait(), now);
   }
 
   /**
@@ -79,11 +79,11 @@ final class Following implements ProposerState {
   }
 
   /** Abandons the proposer's ballot as a candidate or leader, and returns to following. */
-  static Following stepDown(
+  static FollowerState stepDown(
       ProposerContext context, Ballot ballot, String reason, long now, List<Effect> effects) {
     effects.add(new Effect.Publish(new ProtocolEvent.SteppedDown(ballot, reason)));
     context.setCause("ballot " + ballot + " was abandoned (" + reason + ")");
-    return new Following(context, now);
+    return new FollowerState(context, now);
   }
 
   @Override
@@ -114,8 +114,8 @@ final class Following implements ProposerState {
       context.timeouts.expired(Set.of(leader), any -> !(any instanceof Message.ProposerDown), now);
     }
     return context.mayLead()
-        ? PreCampaign.start(context, now, effects)
-        : new Following(context, now);
+        ? PreCandidateState.start(context, now, effects)
+        : new FollowerState(context, now);
   }
 
   @Override
