@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.server.RequestMemory.Account;
-import synod.server.RequestMemory.Turn;
+import synod.server.RequestMemory.AdmissionDecision;
 import synod.server.net.FakeNetwork;
 
 class RequestMemoryTest {
@@ -64,14 +64,15 @@ class RequestMemoryTest {
   void expensiveRequestsWaitForTheirExecutionWhileShortOnesPass() {
     List<Account> all = accounts(64);
     for (Account account : all) {
-      if (account.beginExecution(LARGE, () -> continued.add(account)) == Turn.NOW) {
+      if (account.beginExecution(LARGE, () -> continued.add(account)) == AdmissionDecision.NOW) {
         continued.add(account);
       }
     }
     Account shortOne = memory.account("a", true);
 
     assertThat(continued).as("one in its own stage, and three that borrow").hasSize(4);
-    assertThat(shortOne.beginExecution(RequestMemory.SHORT_BYTES, () -> {})).isEqualTo(Turn.NOW);
+    assertThat(shortOne.beginExecution(RequestMemory.SHORT_BYTES, () -> {}))
+        .isEqualTo(AdmissionDecision.NOW);
     shortOne.close();
     closeInOrder(all);
     assertThat(continued).isEqualTo(all);
@@ -135,7 +136,8 @@ class RequestMemoryTest {
     other.close();
 
     for (int i = 0; i < all.size(); i++) {
-      assertThat(continued.get(i).beginExecution(2L * bytes, () -> {})).isEqualTo(Turn.NOW);
+      assertThat(continued.get(i).beginExecution(2L * bytes, () -> {}))
+          .isEqualTo(AdmissionDecision.NOW);
       assertThat(memory.used()).isLessThanOrEqualTo(SIZE);
       continued.get(i).close();
       network.runFor(Duration.ofMillis(50));

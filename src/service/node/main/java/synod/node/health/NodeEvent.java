@@ -56,7 +56,7 @@ public sealed interface NodeEvent {
    *
    * @param isClients whether the loop serves the clients instead of the roles
    */
-  record LongTurn(String node, boolean isClients, long nanos) implements Tally {}
+  record EventLoopStall(String node, boolean isClients, long nanos) implements Tally {}
 
   /** A role has stopped, failed or resumed. */
   sealed interface RoleChange extends NodeEvent {

@@ -60,7 +60,7 @@ public final class Server {
         new Backlog(
             loop,
             pools.limits(),
-            () -> connections.turns.newcomers() + handshakes.queued(),
+            () -> connections.timeSlices.newcomers() + handshakes.queued(),
             connections::freeDescriptors);
   }
 

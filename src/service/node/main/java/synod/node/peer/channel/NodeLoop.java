@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * message is received, processed and answered without a thread switch. Tasks must not block.
  *
  * <p>Writes to a peer connection are flushed together at the end of each turn (loop iteration). A
- * slow turn delays everything on the loop, so it is reported, and {@link TurnWatchdog} logs its
- * cause.
+ * slow turn delays everything on the loop, so it is reported, and {@link EventLoopWatchdog} logs
+ * its cause.
  */
 public final class NodeLoop extends SingleThreadIoEventLoop {
   /** How long tasks may run before the loop polls the network again. */
@@ -46,7 +46,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   /** Connections that were written to during the current loop iteration. */
   private final Set<Channel> written = new LinkedHashSet<>();
 
-  private volatile LongConsumer onLongTurn = nanos -> {};
+  private volatile LongConsumer onStall = nanos -> {};
 
   /** When the current loop iteration stopped waiting for the network. */
   private long turnBegan = System.nanoTime();
@@ -55,14 +55,14 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   private long tasksBegan;
 
   private final CompletableFuture<Boolean> exited;
-  private final TurnWatchdog watchdog;
+  private final EventLoopWatchdog watchdog;
   private final String name;
 
   public NodeLoop(String name) {
-    this(name, new CompletableFuture<>(), new TurnWatchdog());
+    this(name, new CompletableFuture<>(), new EventLoopWatchdog());
   }
 
-  private NodeLoop(String name, CompletableFuture<Boolean> exited, TurnWatchdog watchdog) {
+  private NodeLoop(String name, CompletableFuture<Boolean> exited, EventLoopWatchdog watchdog) {
     super(
         null,
         (ThreadFactory)
@@ -91,8 +91,8 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
    * @param listener called on the loop's thread with the duration, in nanoseconds, of each slow
    *     turn; must not block
    */
-  public void onLongTurn(LongConsumer listener) {
-    onLongTurn = listener;
+  public void onStall(LongConsumer listener) {
+    onStall = listener;
   }
 
   /** Whether the current turn has taken five seconds or more. Thread-safe. */
@@ -112,7 +112,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
    * only on the loop's thread.
    */
   public void markBusy() {
-    if (watchdog.busySince == TurnWatchdog.IDLE) {
+    if (watchdog.busySince == EventLoopWatchdog.IDLE) {
       turnBegan = System.nanoTime();
       watchdog.busySince = turnBegan;
     }
@@ -120,7 +120,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
 
   @Override
   protected int runIo() {
-    watchdog.busySince = TurnWatchdog.IDLE;
+    watchdog.busySince = EventLoopWatchdog.IDLE;
     int handled = super.runIo();
     markBusy();
     return handled;
@@ -146,7 +146,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
     }
     long took = System.nanoTime() - turnBegan;
     if (took >= LONG_TURN_NANOS) {
-      onLongTurn.accept(took);
+      onStall.accept(took);
     }
   }
 

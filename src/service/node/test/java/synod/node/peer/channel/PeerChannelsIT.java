@@ -67,7 +67,7 @@ class PeerChannelsIT {
     NodeLoop loop = new NodeLoop("a");
     running.add(loop);
     List<Long> turns = new CopyOnWriteArrayList<>();
-    loop.onLongTurn(turns::add);
+    loop.onStall(turns::add);
     long tooLong = TimeUnit.MILLISECONDS.toNanos(110);
     loop.submit(() -> keepBusy(0)).get();
     loop.submit(() -> keepBusy(tooLong)).get();

@@ -12,8 +12,8 @@ import synod.log.Log;
  * instead of time, because a pause of the whole process says nothing about the code that it
  * interrupted.
  */
-final class TurnWatchdog {
-  private static final Log LOG = Log.of(TurnWatchdog.class);
+final class EventLoopWatchdog {
+  private static final Log LOG = Log.of(EventLoopWatchdog.class);
 
   /** The value of {@link #busySince} while the loop waits for the network. */
   static final long IDLE = Long.MIN_VALUE;
@@ -133,10 +133,10 @@ final class TurnWatchdog {
             Arrays.stream(stack).limit(INNERMOST_FRAMES),
             Arrays.stream(stack)
                 .skip(INNERMOST_FRAMES)
-                .takeWhile(frame -> !frame.getClassName().equals(TurnWatchdog.class.getName()))
+                .takeWhile(frame -> !frame.getClassName().equals(EventLoopWatchdog.class.getName()))
                 .filter(frame -> frame.getClassName().startsWith("synod."))
                 .limit(OWN_FRAMES))
-        .map(TurnWatchdog::describe)
+        .map(EventLoopWatchdog::describe)
         .collect(Collectors.joining(" < "));
   }
 

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.node.CapturedLog;
-import synod.node.peer.channel.TurnWatchdog.Finding;
+import synod.node.peer.channel.EventLoopWatchdog.Finding;
 
-class TurnWatchdogIT {
-  private final TurnWatchdog watchdog = new TurnWatchdog();
+class EventLoopWatchdogIT {
+  private final EventLoopWatchdog watchdog = new EventLoopWatchdog();
 
   private List<Finding> turn(long since, int samples) {
     watchdog.busySince = since;
@@ -22,25 +22,25 @@ class TurnWatchdogIT {
 
   @Test
   void aStartingNodeReportsOnlyAStall() {
-    assertThat(turn(1, TurnWatchdog.STALLED_SAMPLES + 1)).containsExactly(Finding.STALLED);
+    assertThat(turn(1, EventLoopWatchdog.STALLED_SAMPLES + 1)).containsExactly(Finding.STALLED);
   }
 
   @Test
   void longTurnsAreReportedAtALimitedRate() {
-    assertThat(turn(TurnWatchdog.IDLE, TurnWatchdog.QUIET_SAMPLES)).isEmpty();
-    assertThat(turn(1, TurnWatchdog.LONG_SAMPLES)).isEmpty();
-    assertThat(turn(2, TurnWatchdog.LONG_SAMPLES + 1)).containsExactly(Finding.LONG);
-    assertThat(turn(3, TurnWatchdog.STALLED_SAMPLES + 1)).containsExactly(Finding.STALLED);
-    assertThat(turn(4, TurnWatchdog.STALLED_SAMPLES + 1)).isEmpty();
-    assertThat(turn(TurnWatchdog.IDLE, TurnWatchdog.QUIET_SAMPLES)).isEmpty();
-    assertThat(turn(5, 2 * TurnWatchdog.QUIET_SAMPLES))
+    assertThat(turn(EventLoopWatchdog.IDLE, EventLoopWatchdog.QUIET_SAMPLES)).isEmpty();
+    assertThat(turn(1, EventLoopWatchdog.LONG_SAMPLES)).isEmpty();
+    assertThat(turn(2, EventLoopWatchdog.LONG_SAMPLES + 1)).containsExactly(Finding.LONG);
+    assertThat(turn(3, EventLoopWatchdog.STALLED_SAMPLES + 1)).containsExactly(Finding.STALLED);
+    assertThat(turn(4, EventLoopWatchdog.STALLED_SAMPLES + 1)).isEmpty();
+    assertThat(turn(EventLoopWatchdog.IDLE, EventLoopWatchdog.QUIET_SAMPLES)).isEmpty();
+    assertThat(turn(5, 2 * EventLoopWatchdog.QUIET_SAMPLES))
         .containsExactly(Finding.LONG, Finding.STALLED, Finding.STALLED);
   }
 
   @Test
   void aLoopIsStuckOnlyDuringAVeryLongTurn() {
-    turn(TurnWatchdog.IDLE, 2 * TurnWatchdog.STUCK_SAMPLES);
-    turn(1, TurnWatchdog.STUCK_SAMPLES);
+    turn(EventLoopWatchdog.IDLE, 2 * EventLoopWatchdog.STUCK_SAMPLES);
+    turn(1, EventLoopWatchdog.STUCK_SAMPLES);
     assertThat(watchdog.isStuck()).isFalse();
     turn(1, 1);
     assertThat(watchdog.isStuck()).isTrue();
@@ -51,14 +51,14 @@ class TurnWatchdogIT {
   @Test
   void stackFramesAreLoggedOnlyAtTheDebugLevel() {
     turn(System.nanoTime(), 1);
-    String logger = TurnWatchdog.class.getName();
+    String logger = EventLoopWatchdog.class.getName();
     Runnable report = () -> watchdog.report(Finding.STALLED, Thread.currentThread());
 
     assertThat(CapturedLog.during(logger, Level.INFO, report))
         .isNotEmpty()
         .allMatch(line -> line.endsWith(" ms, which delays its other work"));
     assertThat(CapturedLog.during(logger, Level.DEBUG, report))
-        .anyMatch(line -> line.contains(" < TurnWatchdogIT."));
+        .anyMatch(line -> line.contains(" < EventLoopWatchdogIT."));
   }
 
   @Test
@@ -69,7 +69,7 @@ class TurnWatchdogIT {
         Stream.concat(Stream.generate(() -> library).limit(50), Stream.of(own))
             .toArray(StackTraceElement[]::new);
 
-    assertThat(TurnWatchdog.describe(stack))
+    assertThat(EventLoopWatchdog.describe(stack))
         .isEqualTo("String.join < ".repeat(4) + "Routes.find:7");
   }
 }

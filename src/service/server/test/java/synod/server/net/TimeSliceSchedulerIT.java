@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Connections take turns in small steps, and their limits hold. */
-class TurnSchedulerIT {
+class TimeSliceSchedulerIT {
   static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0, "");
   private static final String REQUEST = "GET /single HTTP/1.1\r\nHost: x\r\n\r\n";
 

@@ -27,7 +27,7 @@ import synod.server.FairQueue;
  * <p>Invariant: between two polls of the network, the connections that are ready, each queue of
  * readers and each round of writes take at most {@link #SHARE_NANOS} each, plus one step.
  */
-final class TurnScheduler {
+final class TimeSliceScheduler {
   private static final long SHARE_NANOS = Duration.ofMillis(2).toNanos();
 
   /**
@@ -67,7 +67,7 @@ final class TurnScheduler {
   /**
    * @param afterWriting runs after each round of writes
    */
-  TurnScheduler(EventLoop loop, Runnable afterWriting) {
+  TimeSliceScheduler(EventLoop loop, Runnable afterWriting) {
     this.loop = loop;
     this.afterWriting = afterWriting;
   }
