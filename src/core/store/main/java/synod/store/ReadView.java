@@ -14,8 +14,8 @@ import synod.store.expiry.ExpiryQueries;
 import synod.store.mvcc.KeyQueries;
 import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.RangePage;
-import synod.store.mvcc.ReadPace;
 import synod.store.mvcc.ScanBudget;
+import synod.store.mvcc.StepBudget;
 import synod.store.mvcc.TransactionPath;
 
 /**
@@ -83,11 +83,11 @@ public final class ReadView implements AutoCloseable {
   }
 
   /** Like {@link #pin}, but the scans of the returned view proceed in the steps of a pace. */
-  public ReadView paced(ReadPace pace) {
+  public ReadView withBudget(StepBudget stepBudget) {
     return new ReadView(
         new Shared(
             shared.store(),
-            keys().paced(pace),
+            keys().withBudget(stepBudget),
             applied(),
             shared.logTime(),
             access(),

@@ -16,7 +16,7 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.ReadView;
 import synod.store.backend.NotInMemoryException;
-import synod.store.mvcc.ReadPace;
+import synod.store.mvcc.StepBudget;
 
 /**
  * One response that is being sent from a read view to a client. A transfer is owned by a reader
@@ -73,7 +73,7 @@ final class ResponseTransfer<T> {
   private final Function<ReadView, Slices<T>> open;
 
   /** Divides the scans of a long read into steps; null for a short read. */
-  private final @Nullable ReadPace pace;
+  private final @Nullable StepBudget stepBudget;
 
   private @Nullable ReadView view;
   private @Nullable Slices<T> slices;
@@ -116,7 +116,7 @@ final class ResponseTransfer<T> {
     this.pin = pin;
     this.open = open;
     this.sink = sink;
-    pace = isShort ? null : new ReadPace(shared.sorts().size());
+    stepBudget = isShort ? null : new StepBudget(shared.sorts().size());
     startedAt = shared.loop().now();
   }
 
@@ -126,7 +126,7 @@ final class ResponseTransfer<T> {
   }
 
   boolean isShort() {
-    return pace == null;
+    return stepBudget == null;
   }
 
   String client() {
@@ -210,8 +210,8 @@ final class ResponseTransfer<T> {
       continueLater();
     } else if (needed != Slices.UNPLANNED) {
       awaitMemory(shared.responses(), needed, reserved -> memory = reserved);
-    } else if (pace != null && pace.wanted() > 0) {
-      long bytes = pace.wanted();
+    } else if (stepBudget != null && stepBudget.wanted() > 0) {
+      long bytes = stepBudget.wanted();
       sortIn(null, 0);
       awaitMemory(shared.sorts(), bytes, reserved -> sortIn(reserved, bytes));
     } else {
@@ -326,11 +326,11 @@ final class ResponseTransfer<T> {
   private void use(@Nullable ReadView pinned) {
     if (pinned == null) {
       failure = new ViewLostException("this node's replica is not open");
-    } else if (pace == null) {
+    } else if (stepBudget == null) {
       view = pinned;
     } else {
       try (pinned) {
-        view = pinned.paced(pace);
+        view = pinned.withBudget(stepBudget);
       }
     }
   }
@@ -346,8 +346,8 @@ final class ResponseTransfer<T> {
     if (view == null) {
       use(requireNonNull(pin).get());
     }
-    if (pace != null) {
-      pace.beginStep(sortBytes);
+    if (stepBudget != null) {
+      stepBudget.beginStep(sortBytes);
     }
     if (view != null) {
       step(view);
@@ -398,8 +398,8 @@ final class ResponseTransfer<T> {
         isComplete = slices.isLast();
         slice = slices.read();
         hasSlice = true;
-        if (pace != null) {
-          pace.beginStep(sortBytes); // The work of reading a slice is bounded by its size.
+        if (stepBudget != null) {
+          stepBudget.beginStep(sortBytes); // The work of reading a slice is bounded by its size.
         }
         needed = isComplete ? 0 : slices.plan();
       }

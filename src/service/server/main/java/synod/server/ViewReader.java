@@ -25,7 +25,7 @@ import synod.server.read.ViewLostException;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.mvcc.KeySpace;
-import synod.store.mvcc.ReadPace;
+import synod.store.mvcc.StepBudget;
 
 /**
  * Sends responses of any length, each from one pinned view. Work on a response alternates between a
@@ -34,7 +34,7 @@ import synod.store.mvcc.ReadPace;
  * and short reads that arrive together share one task. A small response with one key needs no
  * reader thread if its value is in memory. Confined to the event loop.
  *
- * <p>Each step of a long read does the bounded work of a {@link ReadPace}, and {@link LongReads}
+ * <p>Each step of a long read does the bounded work of a {@link StepBudget}, and {@link LongReads}
  * lets client addresses take turns. A read whose client has gone ends after its current step, and
  * does no more work if it is still queued at the next tick.
  *

@@ -39,7 +39,7 @@ import synod.store.InMemoryReplica;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.mvcc.KeyVersion;
-import synod.store.mvcc.PacedIterator;
+import synod.store.mvcc.ResumableIterator;
 
 /** Tests how reads are scheduled, and the limits on the views that reads may pin. */
 class ViewReaderTest {
@@ -327,7 +327,7 @@ class ViewReaderTest {
     AtomicInteger steps = new AtomicInteger();
     Function<ReadView, Slices<String>> open =
         view -> {
-          PacedIterator<KeyVersion> found = view.keys().range(sorted).iterator();
+          ResumableIterator<KeyVersion> found = view.keys().range(sorted).iterator();
           return Slices.after(
               () -> steps.incrementAndGet() > 0 && found.isReady(),
               () -> Slices.single(0, () -> "sorted"));

@@ -23,7 +23,7 @@ final class KeySort {
 
   private final Selection selection;
   private final Function<byte[], byte[]> valueOfKey;
-  private final ReadPace pace;
+  private final StepBudget stepBudget;
   private final int words;
 
   // One more entry than the capacity, for the key that is being added.
@@ -39,25 +39,31 @@ final class KeySort {
   /**
    * @param capacity the number of keys to keep; positive
    */
-  KeySort(Selection selection, int capacity, Function<byte[], byte[]> valueOfKey, ReadPace pace) {
+  KeySort(
+      Selection selection,
+      int capacity,
+      Function<byte[], byte[]> valueOfKey,
+      StepBudget stepBudget) {
     this.selection = selection;
     this.valueOfKey = valueOfKey;
-    this.pace = pace;
-    words = words(selection, capacity, pace);
+    this.stepBudget = stepBudget;
+    words = words(selection, capacity, stepBudget);
     keys = new byte[capacity + 1][];
     ranks = new long[Math.multiplyExact(capacity + 1, words)];
     ordinals = new int[capacity + 1];
   }
 
   /** The memory of a sort. With one word per key, it is at most a fifth of the keys' index. */
-  static long bytes(Selection selection, int capacity, ReadPace pace) {
-    return (capacity + 1L) * (2 * Integer.BYTES + Long.BYTES * words(selection, capacity, pace));
+  static long bytes(Selection selection, int capacity, StepBudget stepBudget) {
+    return (capacity + 1L)
+        * (2 * Integer.BYTES + Long.BYTES * words(selection, capacity, stepBudget));
   }
 
   /** Longer ranks save reads of values, so they may take up to half of the memory for sorts. */
-  private static int words(Selection selection, int capacity, ReadPace pace) {
+  private static int words(Selection selection, int capacity, StepBudget stepBudget) {
     return selection.sortTarget() == Selection.SortTarget.VALUE
-        ? (int) Math.max(1, Math.min(MAX_WORDS, pace.sortBytes() / 2 / Long.BYTES / capacity - 1))
+        ? (int)
+            Math.max(1, Math.min(MAX_WORDS, stepBudget.sortBytes() / 2 / Long.BYTES / capacity - 1))
         : 1;
   }
 
@@ -92,7 +98,7 @@ final class KeySort {
 
   /** Sorts the keys once all have been added. Returns false if that needs another step. */
   boolean finish() {
-    while (heap > 1 && !pace.isStepOver()) {
+    while (heap > 1 && !stepBudget.isStepOver()) {
       swap(0, --heap);
       sinkRoot();
     }
@@ -123,7 +129,7 @@ final class KeySort {
   }
 
   private int compare(int a, int b) {
-    pace.spend(1);
+    stepBudget.spend(1);
     int end = (a + 1) * words;
     int order = Arrays.compareUnsigned(ranks, a * words, end, ranks, b * words, (b + 1) * words);
     if (order == 0

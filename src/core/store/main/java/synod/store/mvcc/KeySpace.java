@@ -27,7 +27,7 @@ public final class KeySpace {
   private final long compactedThrough;
   private final long swept;
   private final IndexUse use;
-  private final ReadPace pace;
+  private final StepBudget stepBudget;
 
   /**
    * The heap usage of a key index.
@@ -50,9 +50,9 @@ public final class KeySpace {
       long compactedThrough,
       long swept,
       IndexUse use,
-      ReadPace pace) {
+      StepBudget stepBudget) {
     this.use = use;
-    this.pace = pace;
+    this.stepBudget = stepBudget;
     this.store = store;
     this.recent = recent;
     this.index = index;
@@ -63,16 +63,16 @@ public final class KeySpace {
 
   /** Returns the same keys, but throws {@link NotInMemoryException} instead of using the disk. */
   public KeySpace inMemory() {
-    return new KeySpace(NO_DISK, recent, index, revision, compactedThrough, swept, use, pace);
+    return new KeySpace(NO_DISK, recent, index, revision, compactedThrough, swept, use, stepBudget);
   }
 
   /** Returns the same keys, whose scans proceed in the steps of a pace and on one thread. */
-  public KeySpace paced(ReadPace steps) {
-    return new KeySpace(store, recent, index, revision, compactedThrough, swept, use, steps);
+  public KeySpace withBudget(StepBudget stepBudget) {
+    return new KeySpace(store, recent, index, revision, compactedThrough, swept, use, stepBudget);
   }
 
-  ReadPace pace() {
-    return pace;
+  StepBudget stepBudget() {
+    return stepBudget;
   }
 
   public long revision() {

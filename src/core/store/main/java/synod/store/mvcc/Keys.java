@@ -107,7 +107,7 @@ public final class Keys {
         history.compactedThrough(),
         history.swept(),
         new KeySpace.IndexUse(indexIdentity, indexBytes, replacedBytes),
-        ReadPace.UNLIMITED);
+        StepBudget.UNLIMITED);
   }
 
   /** Returns the key's current version; null if the key does not exist. */

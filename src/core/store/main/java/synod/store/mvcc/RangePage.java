@@ -13,7 +13,7 @@ import synod.model.internal.Selection.SortTarget;
 /**
  * Answers a range query with at most one page. If the selected keys do not fit, the answer covers
  * only the first part of the range, and the client merges the parts. The page is planned from
- * metadata, in the steps of the key space's {@link ReadPace}. Not thread-safe; may block on disk
+ * metadata, in the steps of the key space's {@link StepBudget}. Not thread-safe; may block on disk
  * I/O.
  */
 public final class RangePage {
@@ -34,7 +34,7 @@ public final class RangePage {
   /** A scan, and the index's copies of those of its keys that fit in a page. */
   private final class Attempt {
     final RangeScan scan;
-    final PacedIterator<KeyVersion> versions;
+    final ResumableIterator<KeyVersion> versions;
     final List<byte[]> planned = new ArrayList<>();
 
     /** Whether the scan only searches for the end of the first part. */

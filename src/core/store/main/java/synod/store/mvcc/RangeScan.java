@@ -14,7 +14,7 @@ import synod.model.internal.Selection;
  * selection's sort order and limit. Values are read only when sorting by value. The scan may be
  * iterated more than once, for example first to compute the length of a response.
  *
- * <p>All work proceeds in the steps of the key space's {@link ReadPace}. In key order, the index
+ * <p>All work proceeds in the steps of the key space's {@link StepBudget}. In key order, the index
  * yields one page of keys at a time. Any other order takes one pass over the range and a {@link
  * KeySort}, whose memory the pace must grant.
  *
@@ -34,7 +34,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
   private final KeyIndex index;
   private final Selection selection;
   private final HistoryPosition asOf;
-  private final ReadPace pace;
+  private final StepBudget stepBudget;
   private final byte[] from;
   private final byte @Nullable [] to;
   private final long limit;
@@ -64,7 +64,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
     this.index = index;
     this.selection = selection;
     this.asOf = asOf;
-    this.pace = keys.pace();
+    this.stepBudget = keys.stepBudget();
     this.from = selection.range().key();
     this.to = KeyIndex.end(selection.range());
     this.limit = selection.limit() == 0 ? Long.MAX_VALUE : selection.limit();
@@ -110,7 +110,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
   }
 
   private boolean advanceCount() {
-    if (isCounted || pace.isStepOver()) {
+    if (isCounted || stepBudget.isStepOver()) {
       return isCounted;
     }
     if (selection.range().isOneKey()) {
@@ -127,10 +127,10 @@ public final class RangeScan implements Iterable<KeyVersion> {
   }
 
   private boolean count(KeyVersion latest) {
-    pace.spend(latest.createRevision() <= asOf.completed() ? 1 : cost(latest));
+    stepBudget.spend(latest.createRevision() <= asOf.completed() ? 1 : cost(latest));
     count += keys.existed(latest, asOf) ? 1 : 0;
     countedUpTo = latest.key();
-    return !pace.isStepOver();
+    return !stepBudget.isStepOver();
   }
 
   /** The cost of finding a key's version at the scan's point in history. */
@@ -141,18 +141,18 @@ public final class RangeScan implements Iterable<KeyVersion> {
   /** Returns the version of a key that this scan has selected. */
   KeyVersion versionOf(byte[] key) {
     KeyVersion latest = requireNonNull(index.get(key));
-    pace.spend(LOOKUP_UNITS + cost(latest));
+    stepBudget.spend(LOOKUP_UNITS + cost(latest));
     return requireNonNull(keys.at(latest, asOf));
   }
 
   private byte[] valueOf(byte[] key) {
     KeyVersion version = versionOf(key);
-    pace.spend(ScanBudget.ofValue(version.valueBytes()));
+    stepBudget.spend(ScanBudget.ofValue(version.valueBytes()));
     return keys.value(version);
   }
 
   @Override
-  public PacedIterator<KeyVersion> iterator() {
+  public ResumableIterator<KeyVersion> iterator() {
     return new Cursor();
   }
 
@@ -174,22 +174,22 @@ public final class RangeScan implements Iterable<KeyVersion> {
      * or the step is over. Returns whether the pass has reached the end of the range.
      */
     boolean advance(Predicate<KeyVersion> visitor) {
-      if (!isDone && !pace.isStepOver()) {
-        pace.spend(LOOKUP_UNITS);
+      if (!isDone && !stepBudget.isStepOver()) {
+        stepBudget.spend(LOOKUP_UNITS);
         isDone =
             index.visit(
                 last == null || descending ? from : KeyIndex.successor(last),
                 last == null || !descending ? to : last,
                 descending,
                 asOf.completed(),
-                latest -> visit(latest, visitor) && !pace.isStepOver());
+                latest -> visit(latest, visitor) && !stepBudget.isStepOver());
       }
       return isDone;
     }
 
     private boolean visit(KeyVersion latest, Predicate<KeyVersion> visitor) {
       last = latest.key();
-      pace.spend(cost(latest));
+      stepBudget.spend(cost(latest));
       KeyVersion version = keys.at(latest, asOf);
       return version == null
           || !selection.modified().contains(version.modRevision())
@@ -198,7 +198,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
     }
   }
 
-  private final class Cursor implements PacedIterator<KeyVersion> {
+  private final class Cursor implements ResumableIterator<KeyVersion> {
     private final boolean isInKeyOrder =
         selection.sortTarget() == Selection.SortTarget.KEY || selection.range().isOneKey();
     private final Pass pass = new Pass(isInKeyOrder && selection.descending());
@@ -238,7 +238,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
     // Each of these methods adds to the page, and returns whether no keys remain.
 
     private boolean fill(byte[][] all) {
-      while (found < all.length && !pace.isStepOver()) {
+      while (found < all.length && !stepBudget.isStepOver()) {
         add(only == null ? versionOf(all[found]) : only);
       }
       return found == all.length;
@@ -257,10 +257,10 @@ public final class RangeScan implements Iterable<KeyVersion> {
         return true;
       }
       if (sort == null) {
-        if (!pace.tryReserve(KeySort.bytes(selection, capacity, pace))) {
+        if (!stepBudget.tryReserve(KeySort.bytes(selection, capacity, stepBudget))) {
           return false;
         }
-        sort = new KeySort(selection, capacity, RangeScan.this::valueOf, pace);
+        sort = new KeySort(selection, capacity, RangeScan.this::valueOf, stepBudget);
       }
       return fillFrom(sort);
     }
@@ -274,7 +274,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
       if (!pass.advance(collect) || !sorting.finish()) {
         return false;
       }
-      while (found < sorting.size() && page.size() < PAGE && !pace.isStepOver()) {
+      while (found < sorting.size() && page.size() < PAGE && !stepBudget.isStepOver()) {
         add(versionOf(sorting.key(found)));
       }
       sort = found < sorting.size() ? sorting : null;

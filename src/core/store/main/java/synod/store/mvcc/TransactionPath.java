@@ -15,7 +15,7 @@ import synod.model.internal.Transaction;
 
 /**
  * Determines which branches a transaction takes by evaluating its comparisons against one state of
- * the store, in the steps of the key space's {@link ReadPace}. May block on disk I/O.
+ * the store, in the steps of the key space's {@link StepBudget}. May block on disk I/O.
  */
 public final class TransactionPath {
   private final KeySpace keys;
@@ -137,7 +137,7 @@ public final class TransactionPath {
 
   private Verdict compareAll(List<Transaction.Comparison> comparisons) {
     for (; held < comparisons.size(); held++) {
-      if (keys.pace().isStepOver()) {
+      if (keys.stepBudget().isStepOver()) {
         return Verdict.UNFINISHED;
       }
       Verdict verdict = isTooExpensive ? Verdict.FAILS : evaluate(comparisons.get(held));
@@ -180,10 +180,10 @@ public final class TransactionPath {
         version -> {
           heldUpTo = version.key();
           long cost = cost(version, comparison);
-          keys.pace().spend(cost);
+          keys.stepBudget().spend(cost);
           isTooExpensive |= !budget.spend(cost);
           holds[0] = !isTooExpensive && comparison.relation().holds(compare(version, comparison));
-          return holds[0] && !keys.pace().isStepOver();
+          return holds[0] && !keys.stepBudget().isStepOver();
         };
     boolean isAtEnd;
     if (heldUpTo == null) {

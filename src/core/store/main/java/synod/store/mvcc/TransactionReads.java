@@ -36,7 +36,7 @@ public final class TransactionReads {
   private long partBytes;
 
   /** The remaining keys of the current query; null between queries. */
-  private @Nullable PacedIterator<KeyVersion> rest;
+  private @Nullable ResumableIterator<KeyVersion> rest;
 
   private boolean withValues;
 
@@ -52,7 +52,7 @@ public final class TransactionReads {
 
   /**
    * Adds entries to the planned page until it reaches the given size or no entries remain. Returns
-   * false if that needs another step of the key space's {@link ReadPace}.
+   * false if that needs another step of the key space's {@link StepBudget}.
    */
   public boolean plan(long targetBytes) {
     while (pageBytes < targetBytes && !isLast()) {
@@ -67,7 +67,7 @@ public final class TransactionReads {
     return true;
   }
 
-  private boolean planPart(PacedIterator<KeyVersion> remaining, long targetBytes) {
+  private boolean planPart(ResumableIterator<KeyVersion> remaining, long targetBytes) {
     while (remaining.isReady()) {
       if (pageBytes + partBytes >= targetBytes || !remaining.hasNext()) {
         rest = remaining.hasNext() ? remaining : null;

@@ -220,15 +220,17 @@ class KeySpacePropertiesTest {
             .sorted(selection.comparator())
             .toList();
     int limit = selection.limit() == 0 ? Integer.MAX_VALUE : selection.limit();
-    ReadPace pace = new ReadPace(oneOf(0, 1 << 20));
-    RangeScan scan = view.paced(pace).range(query);
-    finish(pace, scan::summarize);
+    StepBudget stepBudget = new StepBudget(oneOf(0, 1 << 20));
+    RangeScan scan = view.withBudget(stepBudget).range(query);
+    finish(stepBudget, scan::summarize);
     assertThat(scan.count()).as("count of %s", query).isEqualTo(inRange.size());
     assertThat(scan.more()).as("more of %s", query).isEqualTo(matching.size() > limit);
     for (int pass = 0; pass < 2; pass++) {
       List<KeyValue> read = new ArrayList<>();
-      PacedIterator<KeyVersion> found = scan.iterator();
-      for (finish(pace, found::isReady); found.hasNext(); finish(pace, found::isReady)) {
+      ResumableIterator<KeyVersion> found = scan.iterator();
+      for (finish(stepBudget, found::isReady);
+          found.hasNext();
+          finish(stepBudget, found::isReady)) {
         read.add(view.keyValue(found.next()));
       }
       assertThat(read).as("%s", query).isEqualTo(matching.stream().limit(limit).toList());
@@ -236,10 +238,10 @@ class KeySpacePropertiesTest {
   }
 
   /** Takes tiny steps, so that a scan is suspended at every possible point. */
-  private void finish(ReadPace pace, BooleanSupplier step) {
+  private void finish(StepBudget stepBudget, BooleanSupplier step) {
     while (!step.getAsBoolean()) {
-      pace.beginStep(Long.MAX_VALUE);
-      pace.spend(ReadPace.STEP_UNITS - 1 - random.nextInt(40));
+      stepBudget.beginStep(Long.MAX_VALUE);
+      stepBudget.spend(StepBudget.STEP_UNITS - 1 - random.nextInt(40));
     }
   }
 

@@ -8,7 +8,7 @@ import synod.etcd.messages.HashKVResponse;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
-import synod.store.mvcc.PacedIterator;
+import synod.store.mvcc.ResumableIterator;
 
 /**
  * Hashes the keys of a range in several steps. Each step produces a response with the hash of all
@@ -16,7 +16,7 @@ import synod.store.mvcc.PacedIterator;
  */
 final class KeyHash implements Slices<HashKVResponse> {
   private final KeySpace keys;
-  private final PacedIterator<KeyVersion> versions;
+  private final ResumableIterator<KeyVersion> versions;
   private final HashKVResponse.Builder response;
   private final List<KeyVersion> planned = new ArrayList<>();
   private final CRC32C hash = new CRC32C();

@@ -10,8 +10,8 @@ import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.RangeStreamResponse;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeyVersion;
-import synod.store.mvcc.PacedIterator;
 import synod.store.mvcc.RangeScan;
+import synod.store.mvcc.ResumableIterator;
 
 /**
  * The responses of {@code RangeStream}, one gRPC message per slice. Only the last message has the
@@ -20,7 +20,7 @@ import synod.store.mvcc.RangeScan;
  */
 public final class RangeStreamSlices implements Slices<byte[]> {
   private final RangeResponse summary;
-  private final PacedIterator<KeyVersion> versions;
+  private final ResumableIterator<KeyVersion> versions;
   private final Function<KeyVersion, Element> element;
   private List<Element> entries = new ArrayList<>();
   private long bytes;

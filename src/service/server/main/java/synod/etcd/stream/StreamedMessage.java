@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import synod.etcd.rpc.RpcResponder;
 import synod.server.read.Slices;
-import synod.store.mvcc.PacedIterator;
+import synod.store.mvcc.ResumableIterator;
 
 /**
  * The description of a message that need not fit into memory: its small fields as an ordinary
@@ -33,7 +33,7 @@ public final class StreamedMessage implements Element {
   final List<Field> fields = new ArrayList<>(1);
   private long length = UNMEASURED;
 
-  record Field(FieldDescriptor descriptor, Supplier<PacedIterator<Element>> elements) {}
+  record Field(FieldDescriptor descriptor, Supplier<ResumableIterator<Element>> elements) {}
 
   private StreamedMessage(Message fixed) {
     this.fixed = fixed;
@@ -55,14 +55,14 @@ public final class StreamedMessage implements Element {
   /** Adds a repeated field, or an optional field if the source has at most one item. */
   public <E> StreamedMessage with(
       int field, Iterable<E> source, Function<? super E, ? extends Element> element) {
-    Supplier<PacedIterator<Element>> elements =
+    Supplier<ResumableIterator<Element>> elements =
         () ->
-            new PacedIterator<>() {
+            new ResumableIterator<>() {
               private final Iterator<E> items = source.iterator();
 
               @Override
               public boolean isReady() {
-                return !(items instanceof PacedIterator<E> paced) || paced.isReady();
+                return !(items instanceof ResumableIterator<E> paced) || paced.isReady();
               }
 
               @Override

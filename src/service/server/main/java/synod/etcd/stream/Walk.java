@@ -4,7 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
-import synod.store.mvcc.PacedIterator;
+import synod.store.mvcc.ResumableIterator;
 
 /** Visits a {@link StreamedMessage} depth first, and can be suspended after any token. */
 final class Walk {
@@ -28,7 +28,7 @@ final class Walk {
     final StreamedMessage message;
     int fieldsBegun;
     @Nullable FieldDescriptor field;
-    @Nullable PacedIterator<Element> elements;
+    @Nullable ResumableIterator<Element> elements;
 
     Frame(@Nullable FieldDescriptor container, StreamedMessage message) {
       this.container = container;

@@ -2,11 +2,11 @@ package synod.store.mvcc;
 
 /**
  * Divides one long read into steps of bounded work, and limits the memory that it uses for sorting.
- * The read's scheduler calls {@link #beginStep}; a scan that {@linkplain KeySpace#paced uses this
- * pace} then works until the step is over, and continues in the next step. Work is counted in the
- * units of {@link ScanBudget}. Used by one thread at a time.
+ * The read's scheduler calls {@link #beginStep}; a scan that {@linkplain KeySpace#withBudget uses
+ * this pace} then works until the step is over, and continues in the next step. Work is counted in
+ * the units of {@link ScanBudget}. Used by one thread at a time.
  */
-public final class ReadPace {
+public final class StepBudget {
   /** The work of one step, which takes a few milliseconds. */
   public static final long STEP_UNITS = 1 << 15;
 
@@ -14,7 +14,7 @@ public final class ReadPace {
   static final long FREE_BYTES = 32 << 10;
 
   /** Never ends a step and grants all memory. It has no state, so any thread may use it. */
-  static final ReadPace UNLIMITED = new ReadPace(32 << 20);
+  static final StepBudget UNLIMITED = new StepBudget(32 << 20);
 
   private final long sortBytes;
   private long spent;
@@ -24,7 +24,7 @@ public final class ReadPace {
   /**
    * @param sortBytes the memory that all sorts share; a sort uses it to choose its size
    */
-  public ReadPace(long sortBytes) {
+  public StepBudget(long sortBytes) {
     this.sortBytes = sortBytes;
   }
 

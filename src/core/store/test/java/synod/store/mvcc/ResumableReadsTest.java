@@ -21,7 +21,7 @@ import synod.store.InMemoryReplica;
 import synod.store.ReadView;
 
 /** Long reads proceed in bounded steps, and their counted work is at most n log n. */
-class PacedReadsTest {
+class ResumableReadsTest {
   private static final int KEYS = 40_000;
   private static final InMemoryReplica REPLICA = new InMemoryReplica();
   private static final long PAST;
@@ -35,9 +35,9 @@ class PacedReadsTest {
     client.putMany(KEYS / 10);
   }
 
-  private final ReadPace pace = new ReadPace(1 << 20);
+  private final StepBudget stepBudget = new StepBudget(1 << 20);
   private final ReadView latest = REPLICA.views.pin();
-  private final ReadView view = latest.paced(pace);
+  private final ReadView view = latest.withBudget(stepBudget);
   private long granted;
   private long work;
   private int steps;
@@ -51,7 +51,7 @@ class PacedReadsTest {
   @ParameterizedTest
   @EnumSource(names = {"MOD_REVISION", "VALUE"})
   void aSortTakesLogarithmicWorkAndConstantMemoryPerKey(SortTarget target) {
-    PacedIterator<KeyVersion> found = scan(select(0, target, Bounds.NONE)).iterator();
+    ResumableIterator<KeyVersion> found = scan(select(0, target, Bounds.NONE)).iterator();
     int[] count = {0};
     run(
         () -> {
@@ -63,7 +63,7 @@ class PacedReadsTest {
 
     assertThat(count[0]).isEqualTo(KEYS);
     assertThat(work).isLessThan(KEYS * (3 * 16 + 2 * ScanBudget.ofValue(0)));
-    assertThat(granted).isBetween(ReadPace.FREE_BYTES, 17L * KEYS);
+    assertThat(granted).isBetween(StepBudget.FREE_BYTES, 17L * KEYS);
   }
 
   @Test
@@ -114,11 +114,11 @@ class PacedReadsTest {
 
   private void run(BooleanSupplier step) {
     for (boolean isDone = false; !isDone; steps++) {
-      pace.beginStep(granted);
+      stepBudget.beginStep(granted);
       isDone = step.getAsBoolean();
-      assertThat(pace.spent()).isLessThan(ReadPace.STEP_UNITS + 3_000);
-      work += pace.spent();
-      granted = Math.max(granted, pace.wanted());
+      assertThat(stepBudget.spent()).isLessThan(StepBudget.STEP_UNITS + 3_000);
+      work += stepBudget.spent();
+      granted = Math.max(granted, stepBudget.wanted());
     }
   }
 
