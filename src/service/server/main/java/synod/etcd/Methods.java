@@ -63,8 +63,8 @@ import synod.etcd.rpc.Method;
 import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.rpc.MethodTable;
 import synod.etcd.rpc.RpcResponder;
-import synod.etcd.watch.WatchCall;
-import synod.etcd.watch.Watches;
+import synod.etcd.watch.ServerWatchStream;
+import synod.etcd.watch.WatchDispatcher;
 import synod.node.health.NodeMonitor;
 import synod.server.SharedResources;
 
@@ -72,7 +72,8 @@ import synod.server.SharedResources;
 final class Methods {
   private Methods() {}
 
-  static MethodTable create(SharedResources resources, EtcdOptions options, Watches watches) {
+  static MethodTable create(
+      SharedResources resources, EtcdOptions options, WatchDispatcher dispatcher) {
     NodeMonitor monitor = resources.nodeApi().monitor();
     MemberIds ids = new MemberIds(monitor);
     ViewResponses views = new ViewResponses(resources);
@@ -80,8 +81,8 @@ final class Methods {
     LeaseService leases = new LeaseService(resources, keys, views, ids);
     Function<RpcResponder<WatchResponse>, CallHandler<WatchRequest>> watching =
         answers ->
-            new WatchCall(
-                watches,
+            new ServerWatchStream(
+                dispatcher,
                 resources.answers(),
                 ids::header,
                 resources.nodeApi().monitor().access()::latest,

@@ -28,20 +28,20 @@ import synod.server.SharedResources;
 public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<WatchResponse> {
   private final PrefixWatches.Subscriber subscriber;
   private final Duration timeout;
-  private final WatchCall call;
+  private final ServerWatchStream stream;
 
   /** Starts the watch, as described in {@link PrefixWatches#open}. */
   public PrefixWatch(
       SharedResources shared,
-      Watches watches,
+      WatchDispatcher dispatcher,
       byte[] prefix,
       long from,
       PrefixWatches.Subscriber subscriber) {
     this.subscriber = subscriber;
     timeout = shared.nodeApi().config().timing().requestTimeout();
-    call =
-        new WatchCall(
-            watches,
+    stream =
+        new ServerWatchStream(
+            dispatcher,
             shared.answers(),
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
             shared.nodeApi().monitor().access()::latest,
@@ -53,7 +53,8 @@ public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<Watc
             .setRangeEnd(Conversion.shared(range.end()))
             .setStartRevision(from)
             .setFragment(true);
-    call.accept(WatchRequest.newBuilder().setCreateRequest(create).build())
+    stream
+        .accept(WatchRequest.newBuilder().setCreateRequest(create).build())
         .exceptionally(
             failure -> {
               fail(failure);
@@ -63,7 +64,7 @@ public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<Watc
 
   @Override
   public void requestProgress() {
-    call.accept(
+    stream.accept(
         WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
             .build());
@@ -71,7 +72,7 @@ public final class PrefixWatch implements PrefixWatches.Watch, RpcResponder<Watc
 
   @Override
   public void close() {
-    call.close();
+    stream.close();
   }
 
   @Override

@@ -78,11 +78,11 @@ final class SortedChanges {
    *
    * @return null if the group needs a value that was not loaded
    */
-  @Nullable Events events(WatchGroup group) {
+  @Nullable EventBatch events(WatchGroup group) {
     LoadedChange[] inRange =
         Arrays.copyOfRange(byKey, indexOf(group.start()), indexOf(group.end()));
     Arrays.sort(inRange, BY_TIME);
-    Events events = new Events();
+    EventBatch events = new EventBatch();
     for (LoadedChange change : inRange) {
       LoadedChange.Need need = group.filter().need(change.version());
       if (need != LoadedChange.Need.NOTHING) {

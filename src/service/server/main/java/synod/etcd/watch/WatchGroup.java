@@ -27,7 +27,7 @@ final class WatchGroup {
   private final long number;
 
   /** These collections shrink, because only the current watches count against the budget. */
-  private final Map<WatchCall, Set<Watcher>> ofCalls = new ShrinkingMap<>();
+  private final Map<ServerWatchStream, Set<Watcher>> ofCalls = new ShrinkingMap<>();
 
   WatchGroup(WatchFilter filter, long number) {
     this.filter = filter;
@@ -60,14 +60,14 @@ final class WatchGroup {
 
   void add(Watcher watcher) {
     watcher.share(filter);
-    ofCalls.computeIfAbsent(watcher.call(), first -> new TreeSet<>(BY_ID)).add(watcher);
+    ofCalls.computeIfAbsent(watcher.stream(), first -> new TreeSet<>(BY_ID)).add(watcher);
   }
 
   void remove(Watcher watcher) {
-    Set<Watcher> ofCall = requireNonNull(ofCalls.get(watcher.call()));
+    Set<Watcher> ofCall = requireNonNull(ofCalls.get(watcher.stream()));
     ofCall.remove(watcher);
     if (ofCall.isEmpty()) {
-      ofCalls.remove(watcher.call());
+      ofCalls.remove(watcher.stream());
     }
   }
 
@@ -76,12 +76,12 @@ final class WatchGroup {
   }
 
   /** Returns a copy of the calls that have watches in this group. */
-  List<WatchCall> calls() {
+  List<ServerWatchStream> streams() {
     return new ArrayList<>(ofCalls.keySet());
   }
 
   /** Returns a copy of a call's watches in this group. */
-  List<Watcher> watchers(WatchCall call) {
-    return new ArrayList<>(ofCalls.getOrDefault(call, Set.of()));
+  List<Watcher> watchers(ServerWatchStream stream) {
+    return new ArrayList<>(ofCalls.getOrDefault(stream, Set.of()));
   }
 }

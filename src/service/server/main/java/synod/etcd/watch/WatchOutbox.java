@@ -84,10 +84,10 @@ final class WatchOutbox {
   }
 
   /** Sends events that {@link #admitSmall} has admitted to each of the given watches. */
-  void sendSmall(List<WatchResponse> ids, Events events, LongFunction<ResponseHeader> headers) {
+  void sendSmall(List<WatchResponse> ids, EventBatch events, LongFunction<ResponseHeader> headers) {
     // Like etcd, send one response per revision. Clients that are not lagging may rely on this
     // behavior.
-    for (Events one : events.byRevision()) {
+    for (EventBatch one : events.byRevision()) {
       long bytes = one.bytes() * ids.size();
       drained = answers.sendEach(one.asAnswer(headers), ids).thenRun(() -> waiting -= bytes);
     }

@@ -26,13 +26,13 @@ final class WatchProgress {
   private final Duration interval;
 
   /** The calls that have an up-to-date watch. */
-  private final Set<WatchCall> calls = new LinkedHashSet<>();
+  private final Set<ServerWatchStream> streams = new LinkedHashSet<>();
 
   /** Calls with a pending request, mapped to the revision that each call is waiting for. */
-  private final Map<WatchCall, Long> asked = new LinkedHashMap<>();
+  private final Map<ServerWatchStream, Long> asked = new LinkedHashMap<>();
 
   /** The calls whose periodic notifications have not all been sent. */
-  private final Set<WatchCall> notifying = new HashSet<>();
+  private final Set<ServerWatchStream> notifying = new HashSet<>();
 
   /** Summarizes a call's up-to-date watches, so that a request need not visit them. */
   static final class Positions {
@@ -63,30 +63,30 @@ final class WatchProgress {
 
   /** Records that a watch has become up to date. */
   void joined(Watcher watcher) {
-    watcher.call().positions().count(watcher, 1);
-    calls.add(watcher.call());
+    watcher.stream().positions().count(watcher, 1);
+    streams.add(watcher.stream());
   }
 
   /** Records that a watch is no longer up to date, and drops its call's pending request. */
   void left(Watcher watcher) {
-    WatchCall call = watcher.call();
-    call.positions().count(watcher, -1);
-    asked.remove(call);
-    if (call.positions().watches == 0) {
-      calls.remove(call);
+    ServerWatchStream stream = watcher.stream();
+    stream.positions().count(watcher, -1);
+    asked.remove(stream);
+    if (stream.positions().watches == 0) {
+      streams.remove(stream);
     }
   }
 
   /** Whether a call has watches, and all of them are up to date. */
-  static boolean isCurrent(WatchCall call) {
-    return !call.watchers().isEmpty() && call.positions().watches == call.watchers().size();
+  static boolean isCurrent(ServerWatchStream stream) {
+    return !stream.watchers().isEmpty() && stream.positions().watches == stream.watchers().size();
   }
 
   /** Answers a request once the given revision has been delivered. Must be called from a step. */
-  CompletionStage<Void> ask(WatchCall call, long revision) {
-    if (isCurrent(call)) {
-      asked.put(call, revision);
-      answerIfReached(call);
+  CompletionStage<Void> ask(ServerWatchStream stream, long revision) {
+    if (isCurrent(stream)) {
+      asked.put(stream, revision);
+      answerIfReached(stream);
     }
     return CallHandler.DONE;
   }
@@ -98,13 +98,13 @@ final class WatchProgress {
     }
   }
 
-  private void answerIfReached(WatchCall call) {
+  private void answerIfReached(ServerWatchStream stream) {
     long revision = delivered.getAsLong();
-    if (asked.getOrDefault(call, Long.MAX_VALUE) <= revision) {
-      asked.remove(call);
+    if (asked.getOrDefault(stream, Long.MAX_VALUE) <= revision) {
+      asked.remove(stream);
       // The client may have created more watches since it requested a progress notification.
-      if (isCurrent(call) && call.positions().earliest.lastKey() <= revision) {
-        call.sendProgress(WatchCall.ALL, revision);
+      if (isCurrent(stream) && stream.positions().earliest.lastKey() <= revision) {
+        stream.sendProgress(ServerWatchStream.ALL, revision);
       }
     }
   }
@@ -114,10 +114,10 @@ final class WatchProgress {
     scheduler.add(
         () ->
             scheduler.forEach(
-                List.copyOf(calls),
-                call -> {
-                  if (notifying.add(call)) {
-                    notifyIdle(call, Long.MIN_VALUE);
+                List.copyOf(streams),
+                stream -> {
+                  if (notifying.add(stream)) {
+                    notifyIdle(stream, Long.MIN_VALUE);
                   }
                 }));
   }
@@ -126,12 +126,12 @@ final class WatchProgress {
    * Notifies some of a call's watches, and continues when the client has taken the responses. Only
    * an ID is kept meanwhile, because a list would retain the watches that are cancelled.
    */
-  private void notifyIdle(WatchCall call, long firstId) {
+  private void notifyIdle(ServerWatchStream stream, long firstId) {
     long revision = delivered.getAsLong();
     CompletionStage<Void> sent = CallHandler.DONE;
     List<Watcher> part = new ArrayList<>();
-    Iterator<Watcher> rest = call.watchersFrom(firstId).iterator();
-    while (part.size() < Watches.WATCHES_PER_STEP && rest.hasNext()) {
+    Iterator<Watcher> rest = stream.watchersFrom(firstId).iterator();
+    while (part.size() < WatchDispatcher.WATCHES_PER_STEP && rest.hasNext()) {
       part.add(rest.next());
     }
     Long nextId = rest.hasNext() ? rest.next().id() : null;
@@ -140,15 +140,15 @@ final class WatchProgress {
         if (watcher.wantsProgress()
             && !watcher.isActive()
             && watcher.earliestProgress() <= revision) {
-          sent = call.sendProgress(watcher.id(), revision);
+          sent = stream.sendProgress(watcher.id(), revision);
         }
         watcher.setActive(false);
       }
     }
     if (nextId != null) {
-      sent.thenRun(() -> scheduler.add(() -> notifyIdle(call, nextId)));
+      sent.thenRun(() -> scheduler.add(() -> notifyIdle(stream, nextId)));
     } else {
-      sent.thenRun(() -> notifying.remove(call));
+      sent.thenRun(() -> notifying.remove(stream));
     }
   }
 }

@@ -15,7 +15,7 @@ final class Watcher {
   private static final int OVERHEAD_BYTES = 880;
 
   private final WatchResponse id;
-  private final WatchCall call;
+  private final ServerWatchStream stream;
   private final long start;
   private final boolean wantsProgress;
   private final boolean allowsFragments;
@@ -41,9 +41,9 @@ final class Watcher {
   /**
    * @param next the first revision to watch
    */
-  Watcher(long id, WatchCall call, WatchCreateRequest request, long next) {
+  Watcher(long id, ServerWatchStream stream, WatchCreateRequest request, long next) {
     this.id = WatchResponse.newBuilder().setWatchId(id).build();
-    this.call = call;
+    this.stream = stream;
     start = request.getStartRevision();
     wantsProgress = request.getProgressNotify();
     allowsFragments = request.getFragment();
@@ -68,8 +68,8 @@ final class Watcher {
     return id;
   }
 
-  WatchCall call() {
-    return call;
+  ServerWatchStream stream() {
+    return stream;
   }
 
   WatchFilter filter() {
@@ -162,6 +162,6 @@ final class Watcher {
   }
 
   boolean isClosed() {
-    return isClosed || call.isClosed();
+    return isClosed || stream.isClosed();
   }
 }

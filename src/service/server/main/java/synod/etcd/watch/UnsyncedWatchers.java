@@ -22,7 +22,7 @@ import synod.store.mvcc.KeySpace;
  * delays mostly itself. Each page is shared with the other lagging watches that have the same
  * filter. The reads use the memory budget for large responses. Confined to the event loop.
  */
-final class LaggingWatches {
+final class UnsyncedWatchers {
   /**
    * Maximum number of concurrent short reads. A short read covers only a small {@link
    * ChangeIndexRange}.
@@ -38,12 +38,12 @@ final class LaggingWatches {
    */
   private static final int MAX_DECLINED = 256;
 
-  private final Watches watches;
+  private final WatchDispatcher dispatcher;
   private final ChangeSource source;
   private final WatchScheduler scheduler;
 
   /** The watches that wait for their turn to read, by call, oldest first. No set is empty. */
-  private final Map<WatchCall, Set<Watcher>> byCall = new HashMap<>();
+  private final Map<ServerWatchStream, Set<Watcher>> byCall = new HashMap<>();
 
   /** The same watches, by filter. No set is empty. */
   private final Map<WatchFilter, Set<Watcher>> byFilter = new TreeMap<>();
@@ -52,37 +52,37 @@ final class LaggingWatches {
    * The calls of {@link #byCall} by client, in the order of their turns. A call is absent while it
    * waits for its client to read. No set is empty.
    */
-  private final Map<String, Set<WatchCall>> turns = new LinkedHashMap<>();
+  private final Map<String, Set<ServerWatchStream>> turns = new LinkedHashMap<>();
 
   private int load;
   private boolean isStartingReads;
 
-  LaggingWatches(Watches watches, ChangeSource source, WatchScheduler scheduler) {
-    this.watches = watches;
+  UnsyncedWatchers(WatchDispatcher dispatcher, ChangeSource source, WatchScheduler scheduler) {
+    this.dispatcher = dispatcher;
     this.source = source;
     this.scheduler = scheduler;
   }
 
   void remove(Watcher watcher) {
-    WatchCall call = watcher.call();
+    ServerWatchStream stream = watcher.stream();
     remove(byFilter, watcher.filter(), watcher);
-    remove(byCall, call, watcher);
-    if (!byCall.containsKey(call)) {
-      remove(turns, call.client(), call);
+    remove(byCall, stream, watcher);
+    if (!byCall.containsKey(stream)) {
+      remove(turns, stream.client(), stream);
     }
   }
 
   void add(Watcher watcher) {
     if (!watcher.isClosed()) {
-      boolean isFirst = !byCall.containsKey(watcher.call());
+      boolean isFirst = !byCall.containsKey(watcher.stream());
       Set<Watcher> alike = byFilter.get(watcher.filter());
       if (alike != null) {
         watcher.share(alike.iterator().next().filter());
       }
-      add(byCall, watcher.call(), watcher);
+      add(byCall, watcher.stream(), watcher);
       add(byFilter, watcher.filter(), watcher);
       if (isFirst) {
-        awaitTurn(watcher.call());
+        awaitTurn(watcher.stream());
       }
     }
   }
@@ -95,9 +95,9 @@ final class LaggingWatches {
     sets.computeIfPresent(key, (same, set) -> set.remove(value) && set.isEmpty() ? null : set);
   }
 
-  private void awaitTurn(WatchCall call) {
-    if (byCall.containsKey(call) && !call.isClosed()) {
-      add(turns, call.client(), call);
+  private void awaitTurn(ServerWatchStream stream) {
+    if (byCall.containsKey(stream) && !stream.isClosed()) {
+      add(turns, stream.client(), stream);
       startReads();
     }
   }
@@ -108,13 +108,13 @@ final class LaggingWatches {
     }
     isStartingReads = true;
     while (load < MAX_LOAD && !turns.isEmpty()) {
-      WatchCall call = takeTurn();
-      if (call.isBackedUp()) {
-        call.whenDrained().thenRun(() -> awaitTurn(call));
-      } else if (!call.isClosed()) {
-        Watcher watcher = requireNonNull(byCall.get(call)).iterator().next();
+      ServerWatchStream stream = takeTurn();
+      if (stream.isBackedUp()) {
+        stream.whenDrained().thenRun(() -> awaitTurn(stream));
+      } else if (!stream.isClosed()) {
+        Watcher watcher = requireNonNull(byCall.get(stream)).iterator().next();
         remove(watcher);
-        awaitTurn(call);
+        awaitTurn(stream);
         read(watcher);
       }
     }
@@ -122,15 +122,15 @@ final class LaggingWatches {
   }
 
   /** Removes the first call of the first client, and moves that client to the end. */
-  private WatchCall takeTurn() {
+  private ServerWatchStream takeTurn() {
     String client = turns.keySet().iterator().next();
-    Set<WatchCall> calls = requireNonNull(turns.remove(client));
-    WatchCall call = calls.iterator().next();
-    calls.remove(call);
-    if (!calls.isEmpty()) {
-      turns.put(client, calls);
+    Set<ServerWatchStream> streams = requireNonNull(turns.remove(client));
+    ServerWatchStream stream = streams.iterator().next();
+    streams.remove(stream);
+    if (!streams.isEmpty()) {
+      turns.put(client, streams);
     }
-    return call;
+    return stream;
   }
 
   private void read(Watcher watcher) {
@@ -142,9 +142,11 @@ final class LaggingWatches {
     load += added;
     // Attribute the read to the node, not to the client. A read that waited for one client's share
     // of the pinned views would block the watches of all other clients.
-    LastSliceSink<Page> result = new LastSliceSink<>("", watcher::isClosed);
-    Function<KeySpace, Slices<Page>> page =
-        keys -> new Page(keys, from, span, each -> select(each, filter), watcher.call()::memoryFor);
+    LastSliceSink<ChangePage> result = new LastSliceSink<>("", watcher::isClosed);
+    Function<KeySpace, Slices<ChangePage>> page =
+        keys ->
+            new ChangePage(
+                keys, from, span, each -> select(each, filter), watcher.stream()::memoryFor);
     watcher
         .usedBy(source.send(isShort, page, result))
         .whenComplete(
@@ -157,7 +159,7 @@ final class LaggingWatches {
                   };
               if (failure != null) {
                 add(watcher);
-                source.after(Watches.RETRY, endRead);
+                source.after(WatchDispatcher.RETRY, endRead);
               } else {
                 scheduler.add(() -> take(watcher, result));
                 scheduler.add(endRead);
@@ -170,7 +172,7 @@ final class LaggingWatches {
     return need == LoadedChange.Need.NOTHING ? null : new LoadedChange(change, need);
   }
 
-  private void take(Watcher watcher, LastSliceSink<Page> result) {
+  private void take(Watcher watcher, LastSliceSink<ChangePage> result) {
     MemoryBudget.Reservation reserved = result.memory();
     if (watcher.isClosed()) {
       if (reserved != null) {
@@ -178,16 +180,16 @@ final class LaggingWatches {
       }
       return;
     }
-    Page page = result.last();
-    watches.observe(page.revision());
-    WatchCall call = watcher.call();
-    Events events = new Events();
+    ChangePage page = result.last();
+    dispatcher.observe(page.revision());
+    ServerWatchStream stream = watcher.stream();
+    EventBatch events = new EventBatch();
     page.changes()
         .forEach(change -> events.add(requireNonNull(change.event(watcher.filter().need()))));
-    if (!events.isEmpty() && !call.isBackedUp()) {
+    if (!events.isEmpty() && !stream.isBackedUp()) {
       watcher.advance(page.next());
       watcher
-          .usedBy(call.catchUp(watcher, events, page.next() - 1, reserved))
+          .usedBy(stream.catchUp(watcher, events, page.next() - 1, reserved))
           .thenRun(() -> proceed(watcher));
       share(watcher.filter(), events, page);
       return;
@@ -195,15 +197,15 @@ final class LaggingWatches {
     if (reserved != null) {
       reserved.release();
     }
-    if (call.isBackedUp()) {
+    if (stream.isBackedUp()) {
       add(watcher);
     } else if (page.from() <= page.compacted()) {
-      call.endCompacted(watcher, page.compacted());
+      stream.endCompacted(watcher, page.compacted());
     } else if (page.isAtLargeRevision()) {
       sendLarge(watcher, page.from());
     } else {
       watcher.advance(page.next());
-      watches.proceed(watcher);
+      dispatcher.proceed(watcher);
       share(watcher.filter(), events, page);
     }
   }
@@ -211,21 +213,21 @@ final class LaggingWatches {
   /** The response may wait for long, so it must not refer to a page and thus to an old index. */
   private void sendLarge(Watcher watcher, long revision) {
     watcher
-        .usedBy(watcher.call().sendLarge(watcher, source))
+        .usedBy(watcher.stream().sendLarge(watcher, source))
         .thenAccept(
             isSent -> {
               if (isSent) {
                 watcher.advance(revision + 1);
                 proceed(watcher);
               } else if (!watcher.isClosed()) {
-                source.after(Watches.RETRY, () -> proceed(watcher));
+                source.after(WatchDispatcher.RETRY, () -> proceed(watcher));
               }
             });
   }
 
   /** Continues in a step, because a callback's exception would leave the watch stale unnoticed. */
   private void proceed(Watcher watcher) {
-    scheduler.add(() -> watches.proceed(watcher));
+    scheduler.add(() -> dispatcher.proceed(watcher));
   }
 
   /**
@@ -235,7 +237,7 @@ final class LaggingWatches {
    *
    * @param events all events of the page's revisions that match the filter
    */
-  private void share(WatchFilter filter, Events events, Page page) {
+  private void share(WatchFilter filter, EventBatch events, ChangePage page) {
     Sharing sharing = new Sharing(filter, events, page);
     scheduler.repeat(sharing::hasNext, sharing::offerNext);
   }
@@ -243,12 +245,12 @@ final class LaggingWatches {
   /** Offers a page to the waiting watches of its filter, from the front of their queue. */
   private final class Sharing {
     private final WatchFilter filter;
-    private final Events events;
-    private final Page page;
+    private final EventBatch events;
+    private final ChangePage page;
     private int unvisited;
     private int mayDecline = MAX_DECLINED;
 
-    Sharing(WatchFilter filter, Events events, Page page) {
+    Sharing(WatchFilter filter, EventBatch events, ChangePage page) {
       this.filter = filter;
       this.events = events;
       this.page = page;
@@ -265,20 +267,20 @@ final class LaggingWatches {
       Watcher other = queue.iterator().next();
       queue.remove(other);
       queue.add(other);
-      WatchCall call = other.call();
+      ServerWatchStream stream = other.stream();
       if (other.isClosed()
           || other.next() < page.from()
           || other.next() >= page.next()
-          || (!events.isEmpty() && call.isBackedUp())) {
+          || (!events.isEmpty() && stream.isBackedUp())) {
         mayDecline--;
         return;
       }
       // Sending can start reads, which must not include this watch.
       remove(other);
-      if (events.isEmpty() || call.offer(List.of(other), events, page.next() - 1).isEmpty()) {
+      if (events.isEmpty() || stream.offer(List.of(other), events, page.next() - 1).isEmpty()) {
         mayDecline++;
         other.advance(page.next());
-        watches.proceed(other);
+        dispatcher.proceed(other);
       } else {
         mayDecline--;
         add(other);

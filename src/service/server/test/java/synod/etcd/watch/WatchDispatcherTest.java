@@ -51,14 +51,14 @@ import synod.server.SliceSink;
 import synod.testsupport.Allocation;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
-class WatchesTest {
+class WatchDispatcherTest {
   private static final EventLoop LOOP = new EventLoop(new NodeLoop("test"));
 
   private final FakeChanges changes = new FakeChanges();
   private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20, refusal -> {});
   private final ConnectionMemoryPool retained = new ConnectionMemoryPool(14 << 20, refusal -> {});
-  private final Watches watches =
-      new Watches(changes, retained, new AtomicLong(), EtcdOptions.PROGRESS_INTERVAL);
+  private final WatchDispatcher dispatcher =
+      new WatchDispatcher(changes, retained, new AtomicLong(), EtcdOptions.PROGRESS_INTERVAL);
 
   @AfterAll
   static void stop() {
@@ -69,9 +69,9 @@ class WatchesTest {
 
   /** A client that reads its responses either immediately or when the test asks it to. */
   private class Client implements RpcResponder<WatchResponse> {
-    private final WatchCall call =
-        new WatchCall(
-            watches,
+    private final ServerWatchStream stream =
+        new ServerWatchStream(
+            dispatcher,
             memory,
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
             () -> access,
@@ -89,18 +89,18 @@ class WatchesTest {
     }
 
     void watch(WatchCreateRequest.Builder request) {
-      call.accept(WatchRequest.newBuilder().setCreateRequest(request).build());
+      stream.accept(WatchRequest.newBuilder().setCreateRequest(request).build());
     }
 
     void cancel(long id) {
-      call.accept(
+      stream.accept(
           WatchRequest.newBuilder()
               .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
               .build());
     }
 
     void askForProgress() {
-      call.accept(
+      stream.accept(
           WatchRequest.newBuilder()
               .setProgressRequest(WatchProgressRequest.getDefaultInstance())
               .build());
@@ -257,7 +257,7 @@ class WatchesTest {
     Client client = new Client();
     client.watch(of("a", "").setStartRevision(1));
     changes.answerAll();
-    client.call.close();
+    client.stream.close();
     changes.answerAll();
     return new WeakReference<>(client);
   }
@@ -277,8 +277,10 @@ class WatchesTest {
 
           assertThat(client.received.get(0).getCreated()).isTrue();
           assertThat(client.received.get(0).getHeader().getRevision()).isEqualTo(2);
-          assertThat(client.events(0)).map(WatchesTest::text).containsExactly("3 a=1");
-          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("3 a=1", "4 b=2");
+          assertThat(client.events(0)).map(WatchDispatcherTest::text).containsExactly("3 a=1");
+          assertThat(client.events(1))
+              .map(WatchDispatcherTest::text)
+              .containsExactly("3 a=1", "4 b=2");
         });
   }
 
@@ -297,8 +299,10 @@ class WatchesTest {
           changes.put("b", "2");
           changes.answerAll();
 
-          assertThat(client.events(0)).map(WatchesTest::text).containsExactly("2 a=1", "3 b=2");
-          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("3 b=2");
+          assertThat(client.events(0))
+              .map(WatchDispatcherTest::text)
+              .containsExactly("2 a=1", "3 b=2");
+          assertThat(client.events(1)).map(WatchDispatcherTest::text).containsExactly("3 b=2");
           assertThat(client.events(2)).isEmpty();
           assertThat(client.events(3)).isEmpty();
           assertThat(client.events(4)).isEqualTo(client.events(0));
@@ -321,10 +325,12 @@ class WatchesTest {
           changes.answerAll();
 
           assertThat(changes.reads - toCreate).isLessThan(10);
-          assertThat(client.events(97)).map(WatchesTest::text).containsExactly("4 a=3");
-          assertThat(client.events(98)).map(WatchesTest::text).containsExactly("3 b=2", "4 a=3");
+          assertThat(client.events(97)).map(WatchDispatcherTest::text).containsExactly("4 a=3");
+          assertThat(client.events(98))
+              .map(WatchDispatcherTest::text)
+              .containsExactly("3 b=2", "4 a=3");
           assertThat(client.events(99)).hasSize(3);
-          assertThat(client.events(100)).map(WatchesTest::text).containsExactly("3 b=2");
+          assertThat(client.events(100)).map(WatchDispatcherTest::text).containsExactly("3 b=2");
         });
   }
 
@@ -338,15 +344,15 @@ class WatchesTest {
             greedy.watch(of(key, ""));
           }
           changes.answerAll();
-          assertThat(greedy.call.watchers()).hasSizeBetween(1_000, 1_500);
+          assertThat(greedy.stream.watchers()).hasSizeBetween(1_000, 1_500);
 
-          greedy.call.close();
+          greedy.stream.close();
           Client next = new Client();
           for (int i = 0; i < 10_000; i++) {
             next.watch(of("/registry/pods/" + i, ""));
           }
           changes.answerAll();
-          assertThat(next.call.watchers()).hasSize(10_000);
+          assertThat(next.stream.watchers()).hasSize(10_000);
         });
   }
 
@@ -410,14 +416,15 @@ class WatchesTest {
           changes.holdsReads = true;
           IntStream.range(0, 4).forEach(i -> client.watch(of("a", "c").setStartRevision(1)));
           changes.answerAll();
-          List<WatchFilter> filters = client.call.watchers().stream().map(Watcher::filter).toList();
+          List<WatchFilter> filters =
+              client.stream.watchers().stream().map(Watcher::filter).toList();
           assertThat(List.of(filters.get(0) == filters.get(1), filters.get(4) == filters.get(5)))
               .containsExactly(true, true);
         });
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {10, Page.MAX_BYTES})
+  @ValueSource(ints = {10, ChangePage.MAX_BYTES})
   void aCancelledWatchCountsUntilItsEventsHaveBeenWritten(int valueBytes) {
     onLoop(
         () -> {
@@ -454,7 +461,7 @@ class WatchesTest {
   void aLargeRevisionThatWaitsKeepsNoOldIndex() {
     onLoop(
         () -> {
-          changes.put("a", "x".repeat(Page.MAX_BYTES));
+          changes.put("a", "x".repeat(ChangePage.MAX_BYTES));
           new Client().watch(of("a", "").setStartRevision(2));
           while (changes.lastRead == null) {
             assertThat(changes.answerNext()).isTrue();
@@ -478,8 +485,8 @@ class WatchesTest {
           client.watch(of("b", ""));
           changes.answerAll();
           WeakReference<WatchGroup> second =
-              new WeakReference<>(client.call.watchersFrom(1).iterator().next().group());
-          changes.put("a", "x".repeat(Page.MAX_BYTES));
+              new WeakReference<>(client.stream.watchersFrom(1).iterator().next().group());
+          changes.put("a", "x".repeat(ChangePage.MAX_BYTES));
           changes.reads = 0;
           // The first read finds that the revision is large, and the second searches it.
           while (changes.reads < reads) {
@@ -495,7 +502,7 @@ class WatchesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {Page.MAX_BYTES - 1_000, Page.MAX_BYTES})
+  @ValueSource(ints = {ChangePage.MAX_BYTES - 1_000, ChangePage.MAX_BYTES})
   void aPageOrFragmentReservesTheMemoryThatItsCallNeeds(int bytes) {
     onLoop(
         () -> {
@@ -506,7 +513,7 @@ class WatchesTest {
           changes.answerAll();
           assertThat(client.events(0)).hasSize(1);
           assertThat(changes.largestSlice)
-              .isGreaterThan(bytes + (bytes < Page.MAX_BYTES ? bytes * 4L / 3 : 4 << 20));
+              .isGreaterThan(bytes + (bytes < ChangePage.MAX_BYTES ? bytes * 4L / 3 : 4 << 20));
         });
   }
 
@@ -540,7 +547,7 @@ class WatchesTest {
               .forEach(i -> client.watch(of("a" + i, "").setProgressNotify(true)));
           changes.answerAll();
           WeakReference<Watcher> first =
-              new WeakReference<>(client.call.watchers().iterator().next());
+              new WeakReference<>(client.stream.watchers().iterator().next());
           client.isSlow = true;
           changes.progressTimer.run();
           changes.answerAll();
@@ -606,7 +613,7 @@ class WatchesTest {
           access = access();
           changes.put("a", "secret");
           changes.answerAll();
-          assertThat(client.events(0)).map(WatchesTest::text).containsExactly("2 a=1");
+          assertThat(client.events(0)).map(WatchDispatcherTest::text).containsExactly("2 a=1");
           WatchResponse last = client.received.get(client.received.size() - 1);
           assertThat(last.getCanceled()).isTrue();
           assertThat(last.getCancelReason())
@@ -634,7 +641,7 @@ class WatchesTest {
 
           WatchResponse answer = client.received.get(1);
           assertThat(answer.getEventsList())
-              .map(WatchesTest::text)
+              .map(WatchDispatcherTest::text)
               .containsExactly("3 b=2", "3 a deleted");
           assertThat(answer.getEvents(0).hasPrevKv()).isFalse();
           assertThat(answer.getEvents(1).getPrevKv().getValue().toStringUtf8()).isEqualTo("1");
@@ -722,11 +729,13 @@ class WatchesTest {
               .allMatch(e -> e.getPrevKv().getValue().size() == 200_000);
           assertThat(client.events(0))
               .hasSize(41)
-              .map(WatchesTest::text)
+              .map(WatchDispatcherTest::text)
               .endsWith("42 k49 deleted", "44 k10=2");
-          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("42 k20 deleted");
+          assertThat(client.events(1))
+              .map(WatchDispatcherTest::text)
+              .containsExactly("42 k20 deleted");
           assertThat(client.events(2)).hasSize(101);
-          assertThat(client.call.watchers()).hasSize(103);
+          assertThat(client.stream.watchers()).hasSize(103);
           assertThat(changes.largestSlice).isLessThan(1 << 20);
         });
   }
@@ -736,7 +745,7 @@ class WatchesTest {
     for (int steps = 0; steps < 16; steps++) {
       for (int size : new int[] {10, 1_000_000}) {
         int before = steps;
-        onLoop(() -> new WatchesTest().joinAfter(before, "x".repeat(size)));
+        onLoop(() -> new WatchDispatcherTest().joinAfter(before, "x".repeat(size)));
       }
     }
   }
@@ -763,7 +772,9 @@ class WatchesTest {
     changes.answerLast();
     changes.answerAll();
 
-    assertThat(late.events(0)).map(WatchesTest::text).containsExactly("4 b=new", "4 a deleted");
+    assertThat(late.events(0))
+        .map(WatchDispatcherTest::text)
+        .containsExactly("4 b=new", "4 a deleted");
     assertThat(late.events(0)).allMatch(e -> e.getPrevKv().getValue().size() == value.length());
   }
 
@@ -777,7 +788,7 @@ class WatchesTest {
           }
           changes.answerAll();
 
-          assertThat(client.call.watchers()).hasSize(100);
+          assertThat(client.stream.watchers()).hasSize(100);
           assertThat(changes.reads).isEqualTo(2);
         });
   }
@@ -796,7 +807,7 @@ class WatchesTest {
           keys.forEach(key -> changes.put(key, ""));
           changes.answerAll();
 
-          for (Watcher watcher : client.call.watchers()) {
+          for (Watcher watcher : client.stream.watchers()) {
             assertThat(client.events(watcher.id()))
                 .map(event -> event.getKv().getKey().toStringUtf8())
                 .isEqualTo(keys.stream().filter(k -> watcher.range().contains(bytes(k))).toList());
@@ -826,7 +837,7 @@ class WatchesTest {
             int reads = changes.reads;
             changes.answerAll();
 
-            for (Watcher watcher : client.call.watchers()) {
+            for (Watcher watcher : client.stream.watchers()) {
               assertThat(client.events(watcher.id()))
                   .map(event -> event.getKv().getKey().toStringUtf8())
                   .isEqualTo(
@@ -902,7 +913,7 @@ class WatchesTest {
             changes.progressTimer.run();
             changes.answerAll();
           }
-          assertThat(client.received).hasSize(Watches.WATCHES_PER_STEP);
+          assertThat(client.received).hasSize(WatchDispatcher.WATCHES_PER_STEP);
 
           client.isSlow = false;
           client.takeAll();
@@ -918,7 +929,7 @@ class WatchesTest {
   void progressNeverOvertakesADeliveryThatIsInterrupted() {
     for (int steps = 0; steps < 30; steps++) {
       int before = steps;
-      onLoop(() -> new WatchesTest().askForProgressAfter(before));
+      onLoop(() -> new WatchDispatcherTest().askForProgressAfter(before));
     }
   }
 
@@ -955,7 +966,9 @@ class WatchesTest {
           assertThat(client.received.get(0).getCreated()).isTrue();
           assertThat(client.received.get(1).getCanceled()).isTrue();
           assertThat(client.received.get(1).getCompactRevision()).isEqualTo(5);
-          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("5 a=3", "6 a=4");
+          assertThat(client.events(1))
+              .map(WatchDispatcherTest::text)
+              .containsExactly("5 a=3", "6 a=4");
         });
   }
 
@@ -974,7 +987,7 @@ class WatchesTest {
           changes.answerAll();
 
           WatchResponse progress = client.received.get(client.received.size() - 1);
-          assertThat(progress.getWatchId()).isEqualTo(WatchCall.ALL);
+          assertThat(progress.getWatchId()).isEqualTo(ServerWatchStream.ALL);
           assertThat(progress.getHeader().getRevision()).isEqualTo(3);
           assertThat(client.received.get(0).getHeader().getRevision()).isEqualTo(1);
           assertThat(client.events(0)).hasSize(2);
@@ -993,7 +1006,7 @@ class WatchesTest {
           changes.answerAll();
 
           WatchResponse progress = client.received.get(client.received.size() - 1);
-          assertThat(progress.getWatchId()).isEqualTo(WatchCall.ALL);
+          assertThat(progress.getWatchId()).isEqualTo(ServerWatchStream.ALL);
           assertThat(progress.getHeader().getRevision()).isEqualTo(2);
         });
   }
@@ -1014,7 +1027,7 @@ class WatchesTest {
           }
           assertThat(client.received.stream().filter(answer -> !answer.getCreated()))
               .map(answer -> tuple(answer.getWatchId(), answer.getHeader().getRevision()))
-              .containsExactly(tuple(WatchCall.ALL, 4L), tuple(0L, 4L));
+              .containsExactly(tuple(ServerWatchStream.ALL, 4L), tuple(0L, 4L));
         });
   }
 
@@ -1032,7 +1045,8 @@ class WatchesTest {
           client.watch(of("b", "").setStartRevision(1));
           changes.answerAll();
 
-          assertThat(client.received).noneMatch(answer -> answer.getWatchId() == WatchCall.ALL);
+          assertThat(client.received)
+              .noneMatch(answer -> answer.getWatchId() == ServerWatchStream.ALL);
         });
   }
 
@@ -1049,7 +1063,7 @@ class WatchesTest {
           changes.answerAll();
 
           assertThat(client.received).hasSize(3);
-          assertThat(client.received.get(1).getWatchId()).isEqualTo(WatchCall.ALL);
+          assertThat(client.received.get(1).getWatchId()).isEqualTo(ServerWatchStream.ALL);
           assertThat(client.received.get(1).getCancelReason()).contains("duplicate watch ID");
           assertThat(client.received.get(2).getCanceled()).isTrue();
           assertThat(client.received.get(2).getHeader().getRevision()).isEqualTo(2);
@@ -1059,7 +1073,8 @@ class WatchesTest {
   /** Clients slow down at random, reads complete late, and the replica is sometimes unavailable. */
   @Test
   void noEventIsLostOrDuplicatedUnderRandomDelays() {
-    LongStream.rangeClosed(1, 50).forEach(seed -> onLoop(() -> new WatchesTest().run(seed)));
+    LongStream.rangeClosed(1, 50)
+        .forEach(seed -> onLoop(() -> new WatchDispatcherTest().run(seed)));
   }
 
   private void run(long seed) {
@@ -1101,7 +1116,7 @@ class WatchesTest {
     }
     for (int i = 0; i < clients.size(); i++) {
       Client client = clients.get(i);
-      Watcher watcher = client.call.watchers().iterator().next();
+      Watcher watcher = client.stream.watchers().iterator().next();
       List<Long> expected = new ArrayList<>();
       for (long revision = Math.max(2, starts.get(i)); revision <= changes.revision(); revision++) {
         if (watcher.range().contains(changes.keyAt(revision))) {
@@ -1119,7 +1134,7 @@ class WatchesTest {
         }
         complete = answer.getHeader().getRevision();
       }
-      client.call.close();
+      client.stream.close();
     }
   }
 

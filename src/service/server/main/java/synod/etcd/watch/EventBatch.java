@@ -13,7 +13,7 @@ import synod.etcd.rpc.CommonFields;
  * An ordered list of events for the watches that share a filter. The list contains either all of a
  * revision's matching events or none of them.
  */
-final class Events {
+final class EventBatch {
   /** The minimum heap size of an event. */
   private static final int OVERHEAD_BYTES = 100;
 
@@ -24,7 +24,7 @@ final class Events {
    * The events grouped by revision. Computed when the events are first sent; no events are added
    * after that.
    */
-  private @Nullable List<Events> byRevision;
+  private @Nullable List<EventBatch> byRevision;
 
   private @Nullable CommonFields<WatchResponse> answer;
 
@@ -34,19 +34,19 @@ final class Events {
   }
 
   /** Splits the events into one group per revision. */
-  List<Events> byRevision() {
+  List<EventBatch> byRevision() {
     if (byRevision == null) {
       byRevision = firstRevision() == lastRevision() ? List.of(this) : split();
     }
     return byRevision;
   }
 
-  private List<Events> split() {
-    List<Events> parts = new ArrayList<>();
-    Events part = null;
+  private List<EventBatch> split() {
+    List<EventBatch> parts = new ArrayList<>();
+    EventBatch part = null;
     for (Event event : list) {
       if (part == null || part.lastRevision() != event.getKv().getModRevision()) {
-        part = new Events();
+        part = new EventBatch();
         parts.add(part);
       }
       part.add(event);
@@ -70,11 +70,11 @@ final class Events {
   }
 
   /** Returns the events at or after the given revision. Requires at least one event. */
-  Events from(long revision) {
+  EventBatch from(long revision) {
     if (revision <= firstRevision()) {
       return this;
     }
-    Events later = new Events();
+    EventBatch later = new EventBatch();
     if (revision <= lastRevision()) {
       list.stream().filter(event -> event.getKv().getModRevision() >= revision).forEach(later::add);
     }

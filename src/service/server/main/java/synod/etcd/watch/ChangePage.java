@@ -14,7 +14,7 @@ import synod.store.mvcc.KeySpace;
  * The changes of consecutive whole revisions, read as one slice of bounded size. A revision that is
  * too large for a single page is handled as a {@link LargeRevision}.
  */
-final class Page implements Slices<Page> {
+final class ChangePage implements Slices<ChangePage> {
   /** Maximum size of a page. This is also the size at which etcd starts to fragment responses. */
   static final int MAX_BYTES = 3 * 512 * 1024;
 
@@ -43,7 +43,7 @@ final class Page implements Slices<Page> {
    * @param select returns null for a change that the page omits
    * @param memoryFor the memory that is needed to send changes of a given size
    */
-  Page(
+  ChangePage(
       KeySpace keys,
       long from,
       @Nullable ChangeIndexRange span,
@@ -109,7 +109,7 @@ final class Page implements Slices<Page> {
   }
 
   @Override
-  public Page read() {
+  public ChangePage read() {
     changes.forEach(change -> change.load(keys));
     return this;
   }

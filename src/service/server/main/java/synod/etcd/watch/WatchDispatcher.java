@@ -22,14 +22,14 @@ import synod.server.LastSliceSink;
 /**
  * Delivers key changes to all watches of a node. Up-to-date watches share one reader of the
  * history, which loads only the values that they need. A watch lags if it starts in the past, if
- * its client reads slowly, or if it has reached a {@link LargeRevision}. {@link LaggingWatches}
+ * its client reads slowly, or if it has reached a {@link LargeRevision}. {@link UnsyncedWatchers}
  * serves such a watch until it has caught up. Confined to the event loop.
  *
  * <p>All work that grows with the number of watches runs in {@link WatchScheduler}. Events are
  * selected for one group of watches at a time, and only if a client can take them, so their memory
  * does not grow with the number of watches.
  */
-public final class Watches {
+public final class WatchDispatcher {
 
   /** Delay before a failed read of the replica is retried. */
   static final Duration RETRY = Duration.ofMillis(200);
@@ -39,7 +39,7 @@ public final class Watches {
 
   private final ChangeSource source;
   private final WatchScheduler scheduler;
-  private final LaggingWatches lagging;
+  private final UnsyncedWatchers unsynced;
   private final WatchProgress progress;
 
   /**
@@ -72,7 +72,7 @@ public final class Watches {
   private final ConnectionMemoryPool retained;
 
   /** The calls that have had a watch and are still open. */
-  private final Set<WatchCall> calls = new HashSet<>();
+  private final Set<ServerWatchStream> streams = new HashSet<>();
 
   /** The number of open watches on this node, for metrics. */
   private final AtomicLong open;
@@ -82,7 +82,7 @@ public final class Watches {
    * @param progressInterval the interval between progress notifications for idle watches that
    *     request them
    */
-  public Watches(
+  public WatchDispatcher(
       ChangeSource source,
       ConnectionMemoryPool retained,
       AtomicLong open,
@@ -91,7 +91,7 @@ public final class Watches {
     this.source = source;
     this.retained = retained;
     scheduler = new WatchScheduler(source, this::failAll);
-    lagging = new LaggingWatches(this, source, scheduler);
+    unsynced = new UnsyncedWatchers(this, source, scheduler);
     progress = new WatchProgress(source, scheduler, () -> next - 1, progressInterval);
   }
 
@@ -146,7 +146,7 @@ public final class Watches {
   boolean reserve(Watcher watcher) {
     boolean isHeld = retained.hold(watcher.bytes());
     if (isHeld) {
-      calls.add(watcher.call());
+      streams.add(watcher.stream());
       open.incrementAndGet();
     }
     return isHeld;
@@ -156,13 +156,13 @@ public final class Watches {
     watcher.whenUnused().whenComplete((done, failure) -> retained.count(-watcher.bytes()));
     open.decrementAndGet();
     watcher.close();
-    lagging.remove(watcher);
+    unsynced.remove(watcher);
     leave(watcher);
   }
 
   /** Removes the watches of a closed call. */
-  void removeAll(WatchCall call, List<Watcher> watchers) {
-    calls.remove(call);
+  void removeAll(ServerWatchStream stream, List<Watcher> watchers) {
+    streams.remove(stream);
     if (!watchers.isEmpty()) {
       scheduler.add(() -> scheduler.forEach(watchers, this::remove));
     }
@@ -173,7 +173,7 @@ public final class Watches {
    * Clients resume a watch after the last revision that they have received.
    */
   private void failAll() {
-    List.copyOf(calls).forEach(call -> call.fail(EtcdError.WATCHES_FAILED));
+    List.copyOf(streams).forEach(stream -> stream.fail(EtcdError.WATCHES_FAILED));
   }
 
   // Watches that are up to date
@@ -187,7 +187,7 @@ public final class Watches {
       next = revision + 1;
     }
     if (watcher.next() < next) {
-      lagging.add(watcher);
+      unsynced.add(watcher);
     } else {
       join(watcher);
       read();
@@ -248,8 +248,9 @@ public final class Watches {
         .read(
             true,
             keys -> {
-              Page page =
-                  new Page(keys, from, null, each -> current.select(each), bytes -> 2 * bytes);
+              ChangePage page =
+                  new ChangePage(
+                      keys, from, null, each -> current.select(each), bytes -> 2 * bytes);
               page.plan();
               return new SortedPage(page.read(), new SortedChanges(page.changes()));
             })
@@ -262,7 +263,7 @@ public final class Watches {
             });
   }
 
-  private record SortedPage(Page page, SortedChanges changes) {}
+  private record SortedPage(ChangePage page, SortedChanges changes) {}
 
   private void deliver(SortedPage read) {
     long from = next;
@@ -287,7 +288,7 @@ public final class Watches {
     private final SortedPage read;
     private final WatchGroup group;
     private final long from;
-    private @Nullable Events events;
+    private @Nullable EventBatch events;
 
     /** A group that was created during the read may need values that were not loaded. */
     private boolean lacksValues;
@@ -299,15 +300,15 @@ public final class Watches {
     }
 
     void offer(List<Watcher> part) {
-      WatchCall call = part.get(0).call();
-      if (events == null && !lacksValues && !call.isBackedUp()) {
+      ServerWatchStream stream = part.get(0).stream();
+      if (events == null && !lacksValues && !stream.isBackedUp()) {
         events = read.changes().events(group);
         lacksValues = events == null;
       }
       fallBehind(
-          events == null || call.isBackedUp()
+          events == null || stream.isBackedUp()
               ? part
-              : call.offer(part, events, read.page().next() - 1),
+              : stream.offer(part, events, read.page().next() - 1),
           from);
     }
   }
@@ -351,9 +352,9 @@ public final class Watches {
   /** Adds a step for each part of a group. A part is a non-empty list of one call's watches. */
   private void forEachPart(WatchGroup group, Consumer<List<Watcher>> step) {
     scheduler.forEach(
-        group.calls(),
-        call -> {
-          Iterator<Watcher> rest = group.watchers(call).iterator();
+        group.streams(),
+        stream -> {
+          Iterator<Watcher> rest = group.watchers(stream).iterator();
           scheduler.repeat(
               rest::hasNext,
               () -> {
@@ -380,7 +381,7 @@ public final class Watches {
     for (Watcher watcher : slow) {
       leave(watcher);
       watcher.advance(from);
-      lagging.add(watcher);
+      unsynced.add(watcher);
     }
   }
 
@@ -389,9 +390,9 @@ public final class Watches {
    * so it includes the client's own writes. If any of the call's watches lags, no response is sent,
    * and the client asks again.
    */
-  CompletionStage<Void> reportProgress(WatchCall call) {
-    return WatchProgress.isCurrent(call)
-        ? withRevisions(now -> progress.ask(call, now.revision()))
+  CompletionStage<Void> reportProgress(ServerWatchStream stream) {
+    return WatchProgress.isCurrent(stream)
+        ? withRevisions(now -> progress.ask(stream, now.revision()))
         : CallHandler.DONE;
   }
 }

@@ -24,14 +24,14 @@ import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
 
 /** A watch stream, which carries any number of one client's watches. Confined to the event loop. */
-public final class WatchCall implements CallHandler<WatchRequest> {
+public final class ServerWatchStream implements CallHandler<WatchRequest> {
   /** The watch ID used in a response that applies to no watch, or to all watches of the call. */
   static final long ALL = -1;
 
   /** Approximate heap size of a queued response without events. */
   private static final int NOTICE_BYTES = 256;
 
-  private final Watches watches;
+  private final WatchDispatcher dispatcher;
   private final MemoryBudget memory;
   private final LongFunction<ResponseHeader> headers;
   private final Supplier<AccessControl> access;
@@ -48,13 +48,13 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    * @param headers builds the header for a revision
    * @param access supplies users and roles that are at least as recent as the watched replica
    */
-  public WatchCall(
-      Watches watches,
+  public ServerWatchStream(
+      WatchDispatcher dispatcher,
       MemoryBudget memory,
       LongFunction<ResponseHeader> headers,
       Supplier<AccessControl> access,
       RpcResponder<WatchResponse> answers) {
-    this.watches = watches;
+    this.dispatcher = dispatcher;
     this.memory = memory;
     this.headers = headers;
     this.access = access;
@@ -102,19 +102,19 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   public CompletionStage<Void> accept(WatchRequest request) {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> {
-        return watches.withRevisions(
+        return dispatcher.withRevisions(
             now -> create(request.getCreateRequest(), now.revision(), now.compacted()));
       }
       case CANCEL_REQUEST -> {
         Watcher watcher = watchers.remove(request.getCancelRequest().getWatchId());
         if (watcher != null) {
-          watches.remove(watcher);
-          return watches.withRevisions(
+          dispatcher.remove(watcher);
+          return dispatcher.withRevisions(
               now -> send(answer(watcher.id(), now.revision()).setCanceled(true)));
         }
       }
       case PROGRESS_REQUEST -> {
-        return watches.reportProgress(this);
+        return dispatcher.reportProgress(this);
       }
       case REQUESTUNION_NOT_SET -> {
         // Ignore unknown request types from newer clients, as etcd does.
@@ -138,7 +138,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
     long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
     long from = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
     Watcher watcher = new Watcher(id, this, request, from);
-    if (from > compacted && !watches.reserve(watcher)) {
+    if (from > compacted && !dispatcher.reserve(watcher)) {
       return refuse(EtcdError.TOO_MANY_REQUESTS.getMessage(), revision);
     }
     // A client that reconnects may resume from the revision in this response, so the response must
@@ -149,7 +149,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
       return send(compacted(id, compacted));
     }
     watchers.put(id, watcher);
-    watches.proceed(watcher);
+    dispatcher.proceed(watcher);
     return created;
   }
 
@@ -191,9 +191,9 @@ public final class WatchCall implements CallHandler<WatchRequest> {
       answers.fail(EtcdError.RECONNECT);
     } else if (watchers.remove(watcher.id()) != null) {
       answers.refused(reason);
-      watches.remove(watcher);
+      dispatcher.remove(watcher);
       sendCancellation(
-          answer(watcher.id(), watches.revision())
+          answer(watcher.id(), dispatcher.revision())
               .setCanceled(true)
               .setCancelReason(reason.asCancelReason()));
     }
@@ -219,7 +219,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   public void close() {
     if (!isClosed()) {
       outbox.close();
-      watches.removeAll(this, List.copyOf(watchers.values()));
+      dispatcher.removeAll(this, List.copyOf(watchers.values()));
       watchers.clear();
     }
   }
@@ -240,7 +240,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    * @param revision see {@link #send}
    * @return the watches that were skipped because the client is too slow
    */
-  List<Watcher> offer(List<Watcher> alike, Events events, long revision) {
+  List<Watcher> offer(List<Watcher> alike, EventBatch events, long revision) {
     Optional<EtcdError> reason = whyForbidden(alike.get(0).range());
     if (reason.isPresent()) {
       alike.forEach(watcher -> endForbidden(watcher, reason.get()));
@@ -259,7 +259,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
     return slow;
   }
 
-  private boolean offer(Watcher watcher, Events events, long revision) {
+  private boolean offer(Watcher watcher, EventBatch events, long revision) {
     if (events.isEmpty()) {
       return true;
     }
@@ -282,7 +282,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   }
 
   /** Sends events to each of the given watches. The outbox must have admitted the events. */
-  private void sendSmall(List<Watcher> alike, Events events) {
+  private void sendSmall(List<Watcher> alike, EventBatch events) {
     if (alike.isEmpty()) {
       return;
     }
@@ -300,7 +300,10 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    * @param revision as for {@link #send}
    */
   CompletionStage<Void> catchUp(
-      Watcher watcher, Events events, long revision, MemoryBudget.@Nullable Reservation reserved) {
+      Watcher watcher,
+      EventBatch events,
+      long revision,
+      MemoryBudget.@Nullable Reservation reserved) {
     Optional<EtcdError> reason = whyForbidden(watcher.range());
     if (reason.isPresent()) {
       endForbidden(watcher, reason.get());
@@ -338,7 +341,10 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    * @return a stage that completes when the events have been written to the connection or dropped
    */
   private CompletionStage<Void> send(
-      Watcher watcher, Events events, long revision, MemoryBudget.@Nullable Reservation reserved) {
+      Watcher watcher,
+      EventBatch events,
+      long revision,
+      MemoryBudget.@Nullable Reservation reserved) {
     watcher.setActive(true);
     WatchResponse response = answer(watcher.id(), revision).addAllEvents(events.list()).build();
     return outbox.send(response, events.bytes(), reserved);
@@ -362,13 +368,13 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    */
   void endCompacted(Watcher watcher, long compacted) {
     watchers.remove(watcher.id());
-    watches.remove(watcher);
+    dispatcher.remove(watcher);
     sendCancellation(compacted(watcher.id(), compacted));
   }
 
   private WatchResponse.Builder compacted(long id, long compacted) {
     // The compact revision is the earliest revision at which a new watch can start.
-    return answer(id, watches.revision()).setCanceled(true).setCompactRevision(compacted + 1);
+    return answer(id, dispatcher.revision()).setCanceled(true).setCompactRevision(compacted + 1);
   }
 
   private WatchResponse.Builder answer(long id, long revision) {
