@@ -14,9 +14,9 @@ import synod.model.internal.Transaction;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.expiry.Leases;
-import synod.store.mvcc.History;
+import synod.store.mvcc.HistoryStore;
 import synod.store.mvcc.KeyVersion;
-import synod.store.mvcc.Keys;
+import synod.store.mvcc.MvccWriter;
 import synod.store.mvcc.RunningTransaction;
 import synod.store.mvcc.ScanBudget;
 import synod.store.mvcc.TransactionPath;
@@ -28,8 +28,8 @@ import synod.store.mvcc.TransactionPath;
  */
 final class CommandExecutor implements Command.Visitor<Result> {
   private final ChecksummedStore records;
-  private final Keys keys;
-  private final History history;
+  private final MvccWriter keys;
+  private final HistoryStore history;
   private final Leases leases;
   private final int knownVersion;
 
@@ -51,8 +51,8 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   CommandExecutor(
       ChecksummedStore records,
-      Keys keys,
-      History history,
+      MvccWriter keys,
+      HistoryStore history,
       Leases leases,
       int version,
       int knownVersion) {

@@ -12,7 +12,7 @@ import synod.store.backend.NotInMemoryException;
 import synod.store.backend.OrderedStore;
 import synod.store.expiry.ExpiryQueries;
 import synod.store.mvcc.KeyQueries;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 import synod.store.mvcc.RangePage;
 import synod.store.mvcc.ScanBudget;
 import synod.store.mvcc.StepBudget;
@@ -41,7 +41,7 @@ public final class ReadView implements AutoCloseable {
 
   record Shared(
       OrderedStore.Snapshot store,
-      KeySpace keys,
+      MvccView keys,
       long applied,
       long logTime,
       AccessControl access,
@@ -112,7 +112,7 @@ public final class ReadView implements AutoCloseable {
   }
 
   /** The keys and their history. Valid until this view is closed. */
-  public KeySpace keys() {
+  public MvccView keys() {
     return shared.keys();
   }
 

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.OptionalLong;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.Scrub;
 import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
+import synod.store.backend.WriteBuffer;
 
 /**
  * Assigns new revisions and session ids to a store that was restored from a backup. This prevents a
@@ -111,7 +111,7 @@ public final class Renumbering {
     long now = revisionAt(formedAtMillis);
     long base = now > highest ? now : highest + LEAST_GAP;
 
-    Changes changes = new Changes(store);
+    WriteBuffer changes = new WriteBuffer(store);
     ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), state);
     long revision = bump.isPresent() ? bumped : base;
     boolean skips = revision > state.revision();

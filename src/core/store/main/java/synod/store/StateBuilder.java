@@ -3,14 +3,14 @@ package synod.store;
 import synod.model.KeyChange;
 import synod.model.internal.AccessControl;
 import synod.model.internal.FormatVersion;
-import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.Scrub;
 import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
+import synod.store.backend.WriteBuffer;
 import synod.store.expiry.Leases;
-import synod.store.mvcc.History;
+import synod.store.mvcc.HistoryStore;
 import synod.store.mvcc.KeyLoader;
 
 /**
@@ -21,9 +21,9 @@ import synod.store.mvcc.KeyLoader;
 public final class StateBuilder {
   private final OrderedStore store;
   private final long logTime;
-  private final Changes changes;
+  private final WriteBuffer changes;
   private final ChecksummedStore records;
-  private final History history;
+  private final HistoryStore history;
   private final KeyLoader keys;
 
   /**
@@ -46,9 +46,9 @@ public final class StateBuilder {
             0,
             0,
             0);
-    changes = new Changes(store);
+    changes = new WriteBuffer(store);
     records = new ChecksummedStore(changes, new Scrub(store), empty);
-    history = new History(records, empty);
+    history = new HistoryStore(records, empty);
     keys = new KeyLoader(records, history, Leases.load(records, logTime));
   }
 

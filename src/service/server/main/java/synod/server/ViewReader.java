@@ -24,7 +24,7 @@ import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.store.ReadView;
 import synod.store.ReadViews;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 import synod.store.mvcc.StepBudget;
 
 /**
@@ -194,7 +194,7 @@ public final class ViewReader {
       Transaction transaction,
       Supplier<CompletionStage<Outcome>> submit,
       Function<Outcome, Result.Transacted> result,
-      BiFunction<Result.Transacted, KeySpace, Slices<T>> open,
+      BiFunction<Result.Transacted, MvccView, Slices<T>> open,
       SliceSink<T> sink) {
     assert loop.inEventLoop();
     if (!TransactionAnalysis.mayRead(transaction)) {

@@ -23,7 +23,7 @@ import synod.bench.capacity.CapacityRun;
 import synod.bench.capacity.DataSet;
 import synod.bench.cluster.EtcdServers;
 import synod.node.config.HeapBudget;
-import synod.store.mvcc.Keys;
+import synod.store.mvcc.MvccWriter;
 
 /** {@code synod bench capacity}: measures the operation of a cluster with a large data set. */
 @Command(
@@ -156,7 +156,7 @@ final class CapacityCommand implements Callable<Integer> {
   /** Reports a heap that is too small now, because a node would do so only late in the load. */
   private void checkHeap(long count) {
     int versionBytes = 28; // the encoded version of a key that has been updated
-    long needed = count * (DataSet.KEY_BYTES + versionBytes + Keys.INDEX_OVERHEAD_BYTES);
+    long needed = count * (DataSet.KEY_BYTES + versionBytes + MvccWriter.INDEX_OVERHEAD_BYTES);
     long enough = HeapBudget.MINIMUM_HEAP;
     while (HeapBudget.indexLimit(enough) < needed) {
       enough += 64L << 20;

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * Replicas with the same records therefore have the same sum, regardless of the order of writes.
  */
 public final class ChecksummedStore implements StoreReader {
-  private final Changes changes;
+  private final WriteBuffer changes;
   private final Scrub scrub;
   private long sum;
   private long bytes;
 
-  public ChecksummedStore(Changes changes, Scrub scrub, StateRecord state) {
+  public ChecksummedStore(WriteBuffer changes, Scrub scrub, StateRecord state) {
     this.changes = changes;
     this.scrub = scrub;
     this.sum = state.sum();

@@ -8,16 +8,16 @@ import synod.store.expiry.Leases;
 
 /**
  * Writes the keys and the history of a new store from the changes in a backup, preserving their
- * revisions and versions. Unlike {@link Keys}, this class keeps no index in memory.
+ * revisions and versions. Unlike {@link MvccWriter}, this class keeps no index in memory.
  */
 public final class KeyLoader {
   private final ChecksummedStore records;
-  private final History history;
+  private final HistoryStore history;
   private final Leases leases;
   private long revision;
   private int position;
 
-  public KeyLoader(ChecksummedStore records, History history, Leases leases) {
+  public KeyLoader(ChecksummedStore records, HistoryStore history, Leases leases) {
     this.records = records;
     this.history = history;
     this.leases = leases;

@@ -19,7 +19,7 @@ public final class KeyQueries {
 
   private KeyQueries() {}
 
-  public static Query.Answer get(KeySpace keys, Query.Get query) {
+  public static Query.Answer get(MvccView keys, Query.Get query) {
     KeyVersion found = keys.get(query.key());
     return new Query.KeyAnswer(found == null ? null : keys.keyValue(found), keys.revision());
   }
@@ -32,7 +32,7 @@ public final class KeyQueries {
    * Returns a page of changes, which may end inside a revision. The first change is included
    * regardless of its size.
    */
-  public static Query.ChangesAnswer changes(KeySpace keys, Query.ListChanges query) {
+  public static Query.ChangesAnswer changes(MvccView keys, Query.ListChanges query) {
     long from = Math.max(1, query.from());
     List<KeyChange> changes = new ArrayList<>();
     if (from <= keys.compactedThrough() || from > keys.revision()) {

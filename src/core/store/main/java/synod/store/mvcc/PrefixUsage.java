@@ -63,7 +63,7 @@ public final class PrefixUsage {
    */
   public record Group(byte[] name, boolean isFolder, Amount size) {}
 
-  private final KeySpace keys;
+  private final MvccView keys;
   private final int prefixLength;
   private final KeyRange range;
   private final int limit;
@@ -86,7 +86,7 @@ public final class PrefixUsage {
   /**
    * @param limit the number of groups that are reported individually, at least 1
    */
-  public PrefixUsage(KeySpace keys, byte[] prefix, int limit) {
+  public PrefixUsage(MvccView keys, byte[] prefix, int limit) {
     this.keys = keys;
     this.limit = limit;
     prefixLength = prefix.length;

@@ -20,7 +20,7 @@ public final class RangePage {
   private static final int MAX_ENTRIES = KvLimits.MAX_PAGE_BYTES / KeyQueries.ENTRY_OVERHEAD_BYTES;
   private static final byte[] NO_VALUE = {};
 
-  private final KeySpace keys;
+  private final MvccView keys;
   private final Query.Range query;
   private final long revision;
   private final boolean hasValues;
@@ -49,7 +49,7 @@ public final class RangePage {
     }
   }
 
-  public RangePage(KeySpace keys, Query.Range query) {
+  public RangePage(MvccView keys, Query.Range query) {
     this.keys = keys;
     this.query = query;
     Selection selection = query.selection();

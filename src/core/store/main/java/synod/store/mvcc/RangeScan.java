@@ -30,7 +30,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
   /** The cost of finding a key in the index, in the units of {@link ScanBudget}. */
   private static final int LOOKUP_UNITS = 4;
 
-  private final KeySpace keys;
+  private final MvccView keys;
   private final KeyIndex index;
   private final Selection selection;
   private final HistoryPosition asOf;
@@ -59,7 +59,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
 
   private long matches;
 
-  RangeScan(KeySpace keys, KeyIndex index, Selection selection, HistoryPosition asOf) {
+  RangeScan(MvccView keys, KeyIndex index, Selection selection, HistoryPosition asOf) {
     this.keys = keys;
     this.index = index;
     this.selection = selection;

@@ -13,7 +13,7 @@ import synod.model.internal.Transaction;
  * branches are validated. Only then are the steps applied, so no step can fail.
  */
 public final class RunningTransaction {
-  private final Keys keys;
+  private final MvccWriter keys;
   private final LeaseCheck leaseCheck;
 
   /** Decides whether the sender may move a key from one lease to another (0 for none). */
@@ -22,7 +22,7 @@ public final class RunningTransaction {
     Optional<Result> refusal(long from, long to);
   }
 
-  public RunningTransaction(Keys keys, LeaseCheck leaseCheck) {
+  public RunningTransaction(MvccWriter keys, LeaseCheck leaseCheck) {
     this.keys = keys;
     this.leaseCheck = leaseCheck;
   }

@@ -18,7 +18,7 @@ import synod.model.internal.Transaction;
  * the store, in the steps of the key space's {@link StepBudget}. May block on disk I/O.
  */
 public final class TransactionPath {
-  private final KeySpace keys;
+  private final MvccView keys;
   private final LongPredicate isLeaseOpen;
   private final ScanBudget budget;
 
@@ -59,7 +59,7 @@ public final class TransactionPath {
   }
 
   public TransactionPath(
-      Transaction transaction, KeySpace keys, LongPredicate isLeaseOpen, ScanBudget budget) {
+      Transaction transaction, MvccView keys, LongPredicate isLeaseOpen, ScanBudget budget) {
     this.budget = budget;
     this.keys = keys;
     this.isLeaseOpen = isLeaseOpen;

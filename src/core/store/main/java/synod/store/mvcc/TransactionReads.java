@@ -25,7 +25,7 @@ public final class TransactionReads {
 
   private static final byte[] NO_VALUE = {};
 
-  private final KeySpace keys;
+  private final MvccView keys;
   private final ListIterator<Query.Range> queries;
   private final List<Planned> page = new ArrayList<>();
   private long pageBytes;
@@ -45,7 +45,7 @@ public final class TransactionReads {
   /**
    * @param queries from {@link synod.model.internal.TransactionAnalysis#reads}
    */
-  public TransactionReads(KeySpace keys, List<Query.Range> queries) {
+  public TransactionReads(MvccView keys, List<Query.Range> queries) {
     this.keys = keys;
     this.queries = queries.listIterator();
   }

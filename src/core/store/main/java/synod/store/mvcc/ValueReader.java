@@ -11,12 +11,12 @@ import synod.store.backend.StoreReader;
  * evicts nothing from the caches. Not thread-safe; may block on disk I/O.
  */
 public final class ValueReader {
-  private final KeySpace keys;
+  private final MvccView keys;
 
   /** The scan, positioned on the value that it read last; null if none is open. */
   private StoreReader.@Nullable Cursor scan;
 
-  public ValueReader(KeySpace keys) {
+  public ValueReader(MvccView keys) {
     this.keys = keys;
   }
 
@@ -37,7 +37,7 @@ public final class ValueReader {
     }
     scan.seek(key);
     if (!movesTo(scan, key)) {
-      throw KeySpace.lost(key);
+      throw MvccView.lost(key);
     }
     return scan.value();
   }

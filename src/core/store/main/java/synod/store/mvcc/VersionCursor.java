@@ -43,7 +43,7 @@ public final class VersionCursor {
     }
   }
 
-  private final KeySpace keys;
+  private final MvccView keys;
   private final int batchSize;
 
   /** The compacted versions that are still current, in order. Shared with copies of the cursor. */
@@ -65,18 +65,18 @@ public final class VersionCursor {
    *
    * @param batchSize the maximum number of replaced versions that are sorted in memory at once
    */
-  public VersionCursor(KeySpace keys, int batchSize) {
+  public VersionCursor(MvccView keys, int batchSize) {
     this(keys, batchSize, sortedCurrent(keys));
   }
 
-  private VersionCursor(KeySpace keys, int batchSize, List<Current> current) {
+  private VersionCursor(MvccView keys, int batchSize, List<Current> current) {
     this.keys = keys;
     this.batchSize = batchSize;
     this.current = current;
     hasMoreReplaced = keys.compactedThrough() > 0 && keys.compactedThrough() < keys.revision();
   }
 
-  private static List<Current> sortedCurrent(KeySpace keys) {
+  private static List<Current> sortedCurrent(MvccView keys) {
     List<Current> versions = new ArrayList<>();
     keys.visit(
         KeyRange.ALL,

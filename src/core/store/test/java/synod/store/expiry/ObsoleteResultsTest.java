@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.KvLimits;
 import synod.model.internal.SessionId;
-import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.Scrub;
 import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
+import synod.store.backend.WriteBuffer;
 
 class ObsoleteResultsTest {
   private final MemoryStore store = new MemoryStore();
   private final ChecksummedStore records =
-      new ChecksummedStore(new Changes(store), new Scrub(store), StateRecord.load(store));
+      new ChecksummedStore(new WriteBuffer(store), new Scrub(store), StateRecord.load(store));
   private final ObsoleteResults obsolete = new ObsoleteResults(records);
 
   @Test

@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
-import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.Scrub;
 import synod.store.backend.StateRecord;
+import synod.store.backend.WriteBuffer;
 import synod.store.expiry.Leases;
 import synod.store.mvcc.PrefixUsage.Amount;
 
 class PrefixUsageTest {
   private final MemoryStore store = new MemoryStore();
-  private final Changes changes = new Changes(store);
+  private final WriteBuffer changes = new WriteBuffer(store);
   private final StateRecord empty = StateRecord.load(store);
   private final ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), empty);
-  private final History history = new History(records, empty);
-  private final Keys keys =
-      new Keys(records, history, Leases.load(records, 0), new RecentValues(500), 1, 0);
+  private final HistoryStore history = new HistoryStore(records, empty);
+  private final MvccWriter keys =
+      new MvccWriter(records, history, Leases.load(records, 0), new ValueCache(500), 1, 0);
 
   private int steps;
 
@@ -121,7 +121,7 @@ class PrefixUsageTest {
 
   /** Computes the size from the changes in the order of their revisions. */
   private Amount expected(KeyRange range) {
-    KeySpace view = keys.view(store.snapshot());
+    MvccView view = keys.view(store.snapshot());
     long[] sums = new long[4];
     view.visit(
         range,

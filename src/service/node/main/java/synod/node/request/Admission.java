@@ -19,8 +19,8 @@ import synod.paxos.Role;
 import synod.store.ReadView;
 import synod.store.expiry.Leases;
 import synod.store.expiry.Session;
-import synod.store.mvcc.KeySpace;
-import synod.store.mvcc.Keys;
+import synod.store.mvcc.MvccView;
+import synod.store.mvcc.MvccWriter;
 
 /**
  * Rejects all requests while the learner is stopped, and writes that exceed this node's configured
@@ -29,7 +29,7 @@ import synod.store.mvcc.Keys;
  */
 final class Admission {
   /** The approximate heap of a key in the index beyond its length, including its version. */
-  private static final int BYTES_PER_KEY = Keys.INDEX_OVERHEAD_BYTES + 24;
+  private static final int BYTES_PER_KEY = MvccWriter.INDEX_OVERHEAD_BYTES + 24;
 
   private static final Outcome.Refused TOO_MANY_KEYS =
       new Outcome.Refused(Reason.OVERLOADED, "too many keys are on their way to the key index");
@@ -163,7 +163,7 @@ final class Admission {
   /** The length of the longest key that a command may create; 0 if it creates none. */
   private long longestNewKey(Command command) {
     try (ReadView view = inputs.views().pin()) {
-      KeySpace current = view == null ? null : view.keys();
+      MvccView current = view == null ? null : view.keys();
       return measurePuts(
           command, key -> current == null || current.get(key) == null ? key.length : 0, Math::max);
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.RequestLimits;
 import synod.paxos.PaxosSettings;
-import synod.store.mvcc.Keys;
+import synod.store.mvcc.MvccWriter;
 import synod.testsupport.Repository;
 
 class HeapBudgetTest {
@@ -29,7 +29,7 @@ class HeapBudgetTest {
     int keyBytes = 44;
     int versionBytes = 28;
     assertThat(HeapBudget.indexLimit(4L << 30))
-        .isGreaterThan(10_000_000L * (keyBytes + versionBytes + Keys.INDEX_OVERHEAD_BYTES));
+        .isGreaterThan(10_000_000L * (keyBytes + versionBytes + MvccWriter.INDEX_OVERHEAD_BYTES));
   }
 
   @Test

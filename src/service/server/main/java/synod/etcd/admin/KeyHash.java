@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import synod.etcd.kv.FoundRange;
 import synod.etcd.messages.HashKVResponse;
 import synod.server.read.Slices;
-import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.MvccView;
 import synod.store.mvcc.ResumableIterator;
 
 /**
@@ -15,7 +15,7 @@ import synod.store.mvcc.ResumableIterator;
  * keys processed so far.
  */
 final class KeyHash implements Slices<HashKVResponse> {
-  private final KeySpace keys;
+  private final MvccView keys;
   private final ResumableIterator<KeyVersion> versions;
   private final HashKVResponse.Builder response;
   private final List<KeyVersion> planned = new ArrayList<>();

@@ -9,17 +9,17 @@ import synod.etcd.stream.StreamedMessage;
 import synod.model.internal.Query;
 import synod.model.internal.Selection;
 import synod.server.read.CompactRevision;
-import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.MvccView;
 import synod.store.mvcc.RangeScan;
 
 /** A key range in a read view whose values have not been read yet. */
-public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
+public record FoundRange(MvccView keys, RangeScan scan, boolean withValues) {
   /**
-   * Returns the range that a transaction read. The view must {@link KeySpace#has contain} the
+   * Returns the range that a transaction read. The view must {@link MvccView#has contain} the
    * range's data.
    */
-  static FoundRange of(KeySpace keys, Query.Range query) {
+  static FoundRange of(MvccView keys, Query.Range query) {
     return new FoundRange(
         keys, keys.range(query), query.selection().content() == Selection.Content.ALL);
   }
@@ -29,7 +29,7 @@ public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
    *
    * @throws EtcdError if the requested revision is compacted or in the future
    */
-  public static FoundRange requested(KeySpace keys, Query.Range query) {
+  public static FoundRange requested(MvccView keys, Query.Range query) {
     if (query.revision() > keys.revision()) {
       throw EtcdError.FUTURE;
     }

@@ -46,7 +46,7 @@ import synod.server.read.CompactRevision;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.store.ReadView;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 import synod.store.mvcc.TransactionPath;
 
 /**
@@ -359,7 +359,7 @@ public final class KvService {
   private <T> Slices<T> response(
       Transaction transaction,
       Result.Transacted outcome,
-      KeySpace keys,
+      MvccView keys,
       Function<TransactionResponse, Slices<T>> encode) {
     List<FoundRange> found = new ArrayList<>();
     for (Query.Range read : TransactionAnalysis.reads(transaction, outcome)) {

@@ -4,8 +4,8 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import synod.etcd.messages.KeyValue;
-import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.MvccView;
 
 /** A value of a streamed field of a {@link StreamedMessage}. */
 public sealed interface Element permits StreamedMessage, Element.Bytes, Element.Stored {
@@ -21,7 +21,7 @@ public sealed interface Element permits StreamedMessage, Element.Bytes, Element.
   }
 
   /** A {@code KeyValue} message whose value is read from the store when it is encoded. */
-  record Stored(KeySpace keys, KeyVersion version, boolean withValue) implements Element {
+  record Stored(MvccView keys, KeyVersion version, boolean withValue) implements Element {
     private static final int KEY = KeyValue.KEY_FIELD_NUMBER;
     private static final int CREATED = KeyValue.CREATE_REVISION_FIELD_NUMBER;
     private static final int MODIFIED = KeyValue.MOD_REVISION_FIELD_NUMBER;

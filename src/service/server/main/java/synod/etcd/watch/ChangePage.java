@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.server.read.Slices;
 import synod.store.mvcc.Change;
 import synod.store.mvcc.ChangeCursor;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 
 /**
  * The changes of consecutive whole revisions, read as one slice of bounded size. A revision that is
@@ -28,7 +28,7 @@ final class ChangePage implements Slices<ChangePage> {
   private static final int FULL_CHANGES = 1_000;
   private static final int FULL_SCANNED = 16_384;
 
-  private final KeySpace keys;
+  private final MvccView keys;
   private final long from;
   private final @Nullable ChangeIndexRange span;
   private final Function<Change, LoadedChange> select;
@@ -44,7 +44,7 @@ final class ChangePage implements Slices<ChangePage> {
    * @param memoryFor the memory that is needed to send changes of a given size
    */
   ChangePage(
-      KeySpace keys,
+      MvccView keys,
       long from,
       @Nullable ChangeIndexRange span,
       Function<Change, LoadedChange> select,

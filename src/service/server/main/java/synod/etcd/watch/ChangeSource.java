@@ -7,7 +7,7 @@ import synod.model.internal.Query;
 import synod.server.LastSliceSink;
 import synod.server.SliceSink;
 import synod.server.read.Slices;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 
 /** Gives watches access to the local replica's changes. All stages complete on the event loop. */
 interface ChangeSource {
@@ -19,10 +19,10 @@ interface ChangeSource {
    *     waiting, and fails if the replica is currently unreadable
    */
   <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> sink);
+      boolean isShort, Function<MvccView, Slices<T>> open, SliceSink<T> sink);
 
   /** Like {@link #send}, but reads a single result without reserving memory for it. */
-  default <T> CompletionStage<T> read(boolean isShort, Function<KeySpace, T> read) {
+  default <T> CompletionStage<T> read(boolean isShort, Function<MvccView, T> read) {
     LastSliceSink<T> result = new LastSliceSink<>("", () -> false);
     return send(isShort, keys -> Slices.single(0, () -> read.apply(keys)), result)
         .thenApply(done -> result.last());

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import synod.server.read.Slices;
 import synod.store.mvcc.Change;
 import synod.store.mvcc.ChangeCursor;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 
 /**
  * Finds where each group's changes are in a large revision. The revision is read in batches, and
@@ -16,7 +16,7 @@ import synod.store.mvcc.KeySpace;
  * WatchGroup#number}, so that it retains no group whose watches have been cancelled.
  */
 final class IndexRangeSearch implements Slices<Map<Long, ChangeIndexRange>> {
-  private final KeySpace keys;
+  private final MvccView keys;
   private final long revision;
   private final Supplier<WatchIndex> index;
   private final long firstUnseen;
@@ -27,7 +27,7 @@ final class IndexRangeSearch implements Slices<Map<Long, ChangeIndexRange>> {
    * @param index supplies the latest index, on any thread
    * @param firstUnseen groups with this number or a higher one are ignored
    */
-  IndexRangeSearch(KeySpace keys, long revision, Supplier<WatchIndex> index, long firstUnseen) {
+  IndexRangeSearch(MvccView keys, long revision, Supplier<WatchIndex> index, long firstUnseen) {
     this.keys = keys;
     this.revision = revision;
     this.index = index;

@@ -18,8 +18,8 @@ import synod.etcd.stream.StreamedMessage;
 import synod.server.read.Slices;
 import synod.store.mvcc.Change;
 import synod.store.mvcc.ChangeCursor;
-import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.MvccView;
 
 /**
  * The changes in a single revision that match one watch. The revision may be of any size, because
@@ -30,7 +30,7 @@ final class LargeRevision implements Iterable<Change> {
   /** A batch is full once the metadata of its changes reaches this size. */
   private static final int BATCH_BYTES = 32 << 10;
 
-  private final KeySpace keys;
+  private final MvccView keys;
   private final ChangeIndexRange span;
   private final WatchFilter filter;
 
@@ -38,7 +38,7 @@ final class LargeRevision implements Iterable<Change> {
   private final WatchResponse fields;
 
   /** Requires that the revision is stored and that at least one of its changes matches. */
-  LargeRevision(KeySpace keys, ChangeIndexRange span, WatchFilter filter, WatchResponse fields) {
+  LargeRevision(MvccView keys, ChangeIndexRange span, WatchFilter filter, WatchResponse fields) {
     this.keys = keys;
     this.span = span;
     this.filter = filter;

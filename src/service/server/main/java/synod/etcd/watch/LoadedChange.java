@@ -5,8 +5,8 @@ import synod.etcd.kv.Conversion;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.KeyValue;
 import synod.store.mvcc.Change;
-import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.MvccView;
 
 /**
  * A change together with the values that watches need. Its events are built once and shared by all
@@ -53,7 +53,7 @@ final class LoadedChange {
   }
 
   /** Reads the values. May block on the disk. */
-  void load(KeySpace keys) {
+  void load(MvccView keys) {
     if (need == Need.NOTHING) {
       return;
     }

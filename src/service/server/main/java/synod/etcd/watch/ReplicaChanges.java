@@ -10,7 +10,7 @@ import synod.model.request.Operation;
 import synod.server.SharedResources;
 import synod.server.SliceSink;
 import synod.server.read.Slices;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 
 /** Reads changes from the views of the node's replica. */
 public record ReplicaChanges(SharedResources resources) implements ChangeSource {
@@ -19,7 +19,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
 
   @Override
   public <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> sink) {
+      boolean isShort, Function<MvccView, Slices<T>> open, SliceSink<T> sink) {
     // Reads are shared between watches, so permissions are checked later, when events are sent.
     return resources
         .reader()

@@ -14,7 +14,7 @@ import synod.server.LastSliceSink;
 import synod.server.MemoryBudget;
 import synod.server.read.Slices;
 import synod.store.mvcc.Change;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 
 /**
  * Brings lagging watches up to date. Clients take turns reading one page of the history, and so do
@@ -143,7 +143,7 @@ final class UnsyncedWatchers {
     // Attribute the read to the node, not to the client. A read that waited for one client's share
     // of the pinned views would block the watches of all other clients.
     LastSliceSink<ChangePage> result = new LastSliceSink<>("", watcher::isClosed);
-    Function<KeySpace, Slices<ChangePage>> page =
+    Function<MvccView, Slices<ChangePage>> page =
         keys ->
             new ChangePage(
                 keys, from, span, each -> select(each, filter), watcher.stream()::memoryFor);

@@ -17,7 +17,7 @@ import synod.etcd.rpc.RpcResponder;
 import synod.server.MemoryBudget;
 import synod.server.SliceSink;
 import synod.server.read.Slices;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 
 /**
  * Sends the responses of one watch stream, and tracks how many bytes the client has not read yet.
@@ -132,7 +132,7 @@ final class WatchOutbox {
    * @return false if the revision could not be read
    */
   CompletionStage<Boolean> sendLarge(
-      ChangeSource source, Function<KeySpace, LargeRevision> open, boolean asFragments) {
+      ChangeSource source, Function<MvccView, LargeRevision> open, boolean asFragments) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     drained = ended;
     List<Runnable> notices = new ArrayList<>();
@@ -152,7 +152,7 @@ final class WatchOutbox {
   }
 
   private <T> CompletionStage<Boolean> transfer(
-      ChangeSource source, Function<KeySpace, Slices<T>> open, SliceSink<T> sink) {
+      ChangeSource source, Function<MvccView, Slices<T>> open, SliceSink<T> sink) {
     Delivery<T> delivery = new Delivery<>(sink);
     return source
         .send(false, open, delivery)

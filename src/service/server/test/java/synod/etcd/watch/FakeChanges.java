@@ -29,7 +29,7 @@ import synod.store.backend.MemoryStore;
 import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
-import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.MvccView;
 import synod.testsupport.Allocation;
 
 /** An in-memory replica that answers only when the test asks it to. */
@@ -53,7 +53,7 @@ final class FakeChanges implements ChangeSource {
   final List<CompletableFuture<Void>> held = new ArrayList<>();
 
   /** The keys of the latest read that was not blocked. */
-  WeakReference<KeySpace> lastRead;
+  WeakReference<MvccView> lastRead;
 
   int reads;
 
@@ -137,7 +137,7 @@ final class FakeChanges implements ChangeSource {
    */
   @Override
   public <T> CompletionStage<Void> send(
-      boolean isShort, Function<KeySpace, Slices<T>> open, SliceSink<T> sink) {
+      boolean isShort, Function<MvccView, Slices<T>> open, SliceSink<T> sink) {
     reads++;
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (holdsReads) {

@@ -10,7 +10,7 @@ import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
-import synod.store.mvcc.Keys;
+import synod.store.mvcc.MvccWriter;
 import synod.testsupport.ForwardingStore;
 
 /**
@@ -86,7 +86,7 @@ final class MeasuredReplica {
     System.out.printf(
         "%-32s entry %,9d B, heap before %,11d B, more %,11d B, %,6d ms%n",
         name, entry.length, before, peak - before, (System.nanoTime() - began) / 1_000_000);
-    long index = changedKeys * Keys.INDEX_OVERHEAD_BYTES;
+    long index = changedKeys * MvccWriter.INDEX_OVERHEAD_BYTES;
     assertThat(peak - before)
         .as(name)
         .isLessThan(CONSTANT_BYTES + (long) BYTES_PER_ENTRY_BYTE * entry.length + index);

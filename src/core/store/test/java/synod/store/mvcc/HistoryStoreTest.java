@@ -21,7 +21,7 @@ import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.log.SessionCommand;
 
-class HistoryTest {
+class HistoryStoreTest {
   private final InMemoryReplica replica = new InMemoryReplica();
   private final InMemoryReplica.Client client = replica.client();
 

@@ -12,11 +12,11 @@ import synod.store.expiry.Leases;
 /**
  * Applies changes to keys. Each change writes the key's new {@link KeyVersion} to the index and the
  * store, stores the value under the change's revision and position, and adds a record to the {@link
- * History}. No change reads or copies an old value.
+ * HistoryStore}. No change reads or copies an old value.
  *
  * <p>Invariant: the index holds exactly the versions that are stored under the keys.
  */
-public final class Keys {
+public final class MvccWriter {
   /**
    * The heap overhead of a key in the index, in addition to the lengths of the key and its encoded
    * version. It covers the headers and padding of both arrays, and a share of the tree nodes.
@@ -24,9 +24,9 @@ public final class Keys {
   public static final int INDEX_OVERHEAD_BYTES = 56;
 
   private final ChecksummedStore records;
-  private final History history;
+  private final HistoryStore history;
   private final Leases leases;
-  private final RecentValues recent;
+  private final ValueCache cache;
   private KeyIndex index;
   private long indexBytes;
   private long replacedBytes;
@@ -43,17 +43,17 @@ public final class Keys {
    *
    * @throws IndexTooLargeException if the index would take more than {@code room} bytes
    */
-  public Keys(
+  public MvccWriter(
       ChecksummedStore records,
-      History history,
+      HistoryStore history,
       Leases leases,
-      RecentValues recent,
+      ValueCache cache,
       long revision,
       long room) {
     this.records = records;
     this.history = history;
     this.leases = leases;
-    this.recent = recent;
+    this.cache = cache;
     this.revision = revision;
     KeyIndex.Builder loaded = new KeyIndex.Builder();
     try (StoreReader.Cursor cursor =
@@ -98,15 +98,15 @@ public final class Keys {
    * @param snapshot must contain every change so far. If it is the live store, the view is valid
    *     only until the next change
    */
-  public KeySpace view(StoreReader snapshot) {
-    return new KeySpace(
+  public MvccView view(StoreReader snapshot) {
+    return new MvccView(
         snapshot,
-        recent,
+        cache,
         index,
         revision,
         history.compactedThrough(),
         history.swept(),
-        new KeySpace.IndexUse(indexIdentity, indexBytes, replacedBytes),
+        new MvccView.IndexUse(indexIdentity, indexBytes, replacedBytes),
         StepBudget.UNLIMITED);
   }
 
@@ -146,7 +146,7 @@ public final class Keys {
             RevisionSkipList.next(latest, next, history.compactedThrough()));
     record(latest, created);
     if (value != null) {
-      recent.put(created, value);
+      cache.put(created, value);
     }
     index = index.put(created);
     return created.version();
@@ -186,7 +186,7 @@ public final class Keys {
     history.add(change);
     KeyVersion replaced = change.obsoleteValue();
     if (replaced != null) {
-      recent.remove(replaced); // leaves the room to current values
+      cache.remove(replaced); // leaves the room to current values
     }
     indexBytes += old == null ? heapBytes(next.key(), encoded) : encoded.length - old.length;
     replacedBytes += old == null ? 0 : old.length + INDEX_OVERHEAD_BYTES;

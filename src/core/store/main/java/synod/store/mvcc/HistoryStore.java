@@ -18,14 +18,14 @@ import synod.store.backend.StoreReader;
  * value is stored until the change that replaced it is swept; {@code bytes} is the size of the
  * records and of the replaced values.
  */
-public final class History {
+public final class HistoryStore {
   private final ChecksummedStore records;
   private long compactedThrough;
   private long oldestRevision;
   private int oldestPosition;
   private long bytes;
 
-  public History(ChecksummedStore records, StateRecord state) {
+  public HistoryStore(ChecksummedStore records, StateRecord state) {
     this.records = records;
     this.compactedThrough = state.compactedThrough();
     this.oldestRevision = state.oldestRevision();

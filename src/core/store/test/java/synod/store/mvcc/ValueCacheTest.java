@@ -14,17 +14,17 @@ import synod.store.ReadView;
 import synod.store.backend.NotInMemoryException;
 
 /** Tests the cache of values through the views that use it. */
-class RecentValuesTest {
+class ValueCacheTest {
   private final InMemoryReplica replica = new InMemoryReplica();
   private final InMemoryReplica.Client client = replica.client();
 
   @Test
   void reusedBlocksNeverMixValuesAndStayWithinTheBudget() {
-    RecentValues cache = new RecentValues(40_000);
+    ValueCache cache = new ValueCache(40_000);
     Random random = new Random(1);
     byte[][] values = new byte[40][];
     for (int i = 0; i < values.length; i++) {
-      values[i] = new byte[i < 4 ? 256 * i : random.nextInt(RecentValues.MAX_VALUE_BYTES)];
+      values[i] = new byte[i < 4 ? 256 * i : random.nextInt(ValueCache.MAX_VALUE_BYTES)];
       random.nextBytes(values[i]);
     }
     for (int step = 0; step < 1_000; step++) {
@@ -91,7 +91,7 @@ class RecentValuesTest {
 
   @Test
   void aLargeValueIsNeverCached() {
-    client.put("k", "v".repeat(RecentValues.MAX_VALUE_BYTES + 1));
+    client.put("k", "v".repeat(ValueCache.MAX_VALUE_BYTES + 1));
     for (int attempt = 0; attempt < 2; attempt++) {
       assertThatThrownBy(() -> fromMemory("k")).isInstanceOf(NotInMemoryException.class);
       assertThat(replica.get("k")).isNotNull();

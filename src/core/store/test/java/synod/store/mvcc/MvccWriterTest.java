@@ -25,7 +25,7 @@ import synod.store.InMemoryReplica;
 import synod.store.StateBuilder;
 import synod.store.backend.MemoryStore;
 
-class KeysTest {
+class MvccWriterTest {
   private static final int MIB = 1024 * 1024;
 
   private static final Condition NONE = Condition.NONE;

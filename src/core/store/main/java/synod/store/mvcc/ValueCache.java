@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * are reused, because cached values reach the old generation, where an evicted value would occupy
  * the heap until the next marking cycle.
  */
-public final class RecentValues {
+public final class ValueCache {
   /** The size of the largest value that is cached. */
   static final int MAX_VALUE_BYTES = 8 << 10;
 
@@ -52,7 +52,7 @@ public final class RecentValues {
   /**
    * @param maxBytes the heap that the cache may use
    */
-  public RecentValues(long maxBytes) {
+  public ValueCache(long maxBytes) {
     maxSpareBlocks = Math.min(MAX_SPARE_BLOCKS, maxBytes / 16 / BLOCK_BYTES);
     freeBytes = maxBytes - maxSpareBlocks * (ARRAY_BYTES + BLOCK_BYTES);
   }

@@ -18,20 +18,20 @@ import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.Selection;
-import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.Scrub;
 import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
+import synod.store.backend.WriteBuffer;
 import synod.store.expiry.Leases;
 
 /**
  * Compares the key index, the history and range scans with a model that keeps every version of
  * every key, across compactions, partial sweeps and reloads of the index.
  */
-class KeySpacePropertiesTest {
+class MvccViewPropertiesTest {
   private static final Selection.SortTarget[] ORDERS = Selection.SortTarget.values();
 
   /**
@@ -41,7 +41,7 @@ class KeySpacePropertiesTest {
   private static final String LONG_PREFIX = "p".repeat(130);
 
   private final MemoryStore store = new MemoryStore();
-  private final Changes changes = new Changes(store);
+  private final WriteBuffer changes = new WriteBuffer(store);
   private final TreeMap<String, List<Version>> model = new TreeMap<>();
 
   private Random random;
@@ -57,13 +57,13 @@ class KeySpacePropertiesTest {
    */
   @Property(tries = 5, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
   void longHistoriesReadLikeTheModel(@ForAll long seed) {
-    new KeySpacePropertiesTest().run(seed, 40, 300, 4);
+    new MvccViewPropertiesTest().run(seed, 40, 300, 4);
   }
 
   /** Uses enough keys for a three-level index and for several pages in every sort order. */
   @Property(tries = 1, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
   void largeRangesReadLikeTheModel(@ForAll long seed) {
-    new KeySpacePropertiesTest().run(seed, 12_000, 12, 2_000);
+    new MvccViewPropertiesTest().run(seed, 12_000, 12, 2_000);
   }
 
   private void run(long seed, int keysUsed, int revisions, int maxChanges) {
@@ -71,13 +71,13 @@ class KeySpacePropertiesTest {
     keyCount = keysUsed;
     StateRecord empty = StateRecord.load(store);
     ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), empty);
-    History history = new History(records, empty);
+    HistoryStore history = new HistoryStore(records, empty);
     Leases leases = Leases.load(records, 0);
-    Keys keys = new Keys(records, history, leases, new RecentValues(500), 1, 0);
+    MvccWriter keys = new MvccWriter(records, history, leases, new ValueCache(500), 1, 0);
     for (int number = 0; number < keyCount; number++) {
       put(keys, key(number), number);
     }
-    KeySpace first = commit(keys);
+    MvccView first = commit(keys);
     for (int i = 0; i < 2 * ORDERS.length; i++) {
       Selection.Bounds none = Selection.Bounds.NONE;
       Selection all =
@@ -85,7 +85,7 @@ class KeySpacePropertiesTest {
               KeyRange.ALL, 0, ORDERS[i / 2], i % 2 == 0, none, none, Selection.Content.ALL);
       check(first, new Query.Range(all, Query.Range.LATEST));
     }
-    List<KeySpace> views = new ArrayList<>(List.of(first));
+    List<MvccView> views = new ArrayList<>(List.of(first));
     for (int i = 0; i < revisions; i++) {
       if (random.nextInt(Math.max(3, revisions / 8)) == 0) {
         history.compact(1 + random.nextLong(keys.revision()));
@@ -97,13 +97,8 @@ class KeySpacePropertiesTest {
       views.add(commit(keys));
       if (random.nextInt(10) == 0) {
         keys =
-            new Keys(
-                records,
-                history,
-                leases,
-                new RecentValues(500),
-                keys.revision(),
-                keys.indexBytes());
+            new MvccWriter(
+                records, history, leases, new ValueCache(500), keys.revision(), keys.indexBytes());
       }
       checkAtRandom(views.get(views.size() - 1), maxChanges);
       checkAtRandom(views.get(random.nextInt(views.size())), maxChanges);
@@ -120,14 +115,14 @@ class KeySpacePropertiesTest {
     }
   }
 
-  private KeySpace commit(Keys keys) {
+  private MvccView commit(MvccWriter keys) {
     keys.endRevision();
     changes.commit();
     return keys.view(store.snapshot());
   }
 
   /** Makes the changes of one transaction, which changes a key at most once. */
-  private void change(Keys keys, int count) {
+  private void change(MvccWriter keys, int count) {
     Set<String> changed = new HashSet<>();
     if (random.nextInt(4) == 0) {
       int from = random.nextInt(keyCount);
@@ -148,7 +143,7 @@ class KeySpacePropertiesTest {
     }
   }
 
-  private void put(Keys keys, String key, int position) {
+  private void put(MvccWriter keys, String key, int position) {
     KeyValue old = present(key);
     boolean keepsValue = old != null && random.nextInt(4) == 0;
     byte[] value =
@@ -172,7 +167,7 @@ class KeySpacePropertiesTest {
    * Checks a read at a random point in history. The view may still store a compacted revision, and
    * must store every uncompacted revision.
    */
-  private void checkAtRandom(KeySpace view, int maxChanges) {
+  private void checkAtRandom(MvccView view, int maxChanges) {
     long revision = 1 + random.nextLong(view.revision());
     revision = random.nextBoolean() ? revision : Math.max(revision, view.compactedThrough());
     boolean isInside = revision > 1 && random.nextBoolean();
@@ -210,7 +205,7 @@ class KeySpacePropertiesTest {
         : new Selection.Bounds(random.nextLong(revision), random.nextLong(2 * revision));
   }
 
-  private void check(KeySpace view, Query.Range query) {
+  private void check(MvccView view, Query.Range query) {
     Selection selection = query.selection();
     List<KeyValue> inRange = inRange(query, view.revision());
     List<KeyValue> matching =

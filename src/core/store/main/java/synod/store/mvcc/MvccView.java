@@ -19,9 +19,9 @@ import synod.store.backend.StoreReader;
  * A view of the keys and their history as of one revision. Later writes and compactions do not
  * affect the view. Thread-safe; reading values or past revisions may block on disk I/O.
  */
-public final class KeySpace {
+public final class MvccView {
   private final StoreReader store;
-  private final RecentValues recent;
+  private final ValueCache cache;
   private final KeyIndex index;
   private final long revision;
   private final long compactedThrough;
@@ -42,9 +42,9 @@ public final class KeySpace {
   /**
    * @param swept the revision after which all changes are still stored; at most {@code compacted}
    */
-  KeySpace(
+  MvccView(
       StoreReader store,
-      RecentValues recent,
+      ValueCache cache,
       KeyIndex index,
       long revision,
       long compactedThrough,
@@ -54,7 +54,7 @@ public final class KeySpace {
     this.use = use;
     this.stepBudget = stepBudget;
     this.store = store;
-    this.recent = recent;
+    this.cache = cache;
     this.index = index;
     this.revision = revision;
     this.compactedThrough = compactedThrough;
@@ -62,13 +62,13 @@ public final class KeySpace {
   }
 
   /** Returns the same keys, but throws {@link NotInMemoryException} instead of using the disk. */
-  public KeySpace inMemory() {
-    return new KeySpace(NO_DISK, recent, index, revision, compactedThrough, swept, use, stepBudget);
+  public MvccView inMemory() {
+    return new MvccView(NO_DISK, cache, index, revision, compactedThrough, swept, use, stepBudget);
   }
 
   /** Returns the same keys, whose scans proceed in the steps of a pace and on one thread. */
-  public KeySpace withBudget(StepBudget stepBudget) {
-    return new KeySpace(store, recent, index, revision, compactedThrough, swept, use, stepBudget);
+  public MvccView withBudget(StepBudget stepBudget) {
+    return new MvccView(store, cache, index, revision, compactedThrough, swept, use, stepBudget);
   }
 
   StepBudget stepBudget() {
@@ -88,7 +88,7 @@ public final class KeySpace {
    * Estimates the heap memory that this key space retains and does not share with {@code later}.
    * Does not block.
    */
-  public long heapBeyond(KeySpace later) {
+  public long heapBeyond(MvccView later) {
     return use.indexIdentity() == later.use.indexIdentity()
         ? Math.min(use.bytes(), later.use.replacedBytes() - use.replacedBytes())
         : use.bytes();
@@ -187,16 +187,16 @@ public final class KeySpace {
   /** Reads the value of a version that was found in this key space, into a new array. */
   public byte[] value(KeyVersion version) {
     if (store == NO_DISK) {
-      recent.want(version);
+      cache.want(version);
     }
-    return recent.get(version, () -> stored(version.valueKey()));
+    return cache.get(version, () -> stored(version.valueKey()));
   }
 
   /** Like {@link #value}, but into an existing array, which saves a copy. */
   public void copyValue(KeyVersion version, byte[] into, int offset) {
     int length = version.valueBytes();
-    if (length <= RecentValues.MAX_VALUE_BYTES) {
-      if (!recent.copy(version, into, offset)) {
+    if (length <= ValueCache.MAX_VALUE_BYTES) {
+      if (!cache.copy(version, into, offset)) {
         System.arraycopy(value(version), 0, into, offset, length);
       }
     } else if (!store.get(version.valueKey(), into, offset, length)) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * and staged in the store whenever they exceed a fixed size. A commit of any size therefore needs a
  * bounded amount of heap. Reads see all buffered changes.
  */
-public final class Changes implements StoreReader {
+public final class WriteBuffer implements StoreReader {
   private static final int STEP_BYTES = 1024 * 1024;
 
   /** Approximate memory overhead of a change. */
@@ -53,7 +53,7 @@ public final class Changes implements StoreReader {
     }
   }
 
-  public Changes(OrderedStore store) {
+  public WriteBuffer(OrderedStore store) {
     this.store = store;
   }
 
