@@ -18,10 +18,10 @@ import synod.server.metrics.ClientTraffic;
  * @param loop the thread that serves all connections
  * @param requests the node's entrance, whose outcomes complete on the loop
  * @param authenticator identifies the sender of a request
- * @param origins decides which web pages may send requests
+ * @param cors decides which web pages may send requests
  * @param pools the memory of the clients
  * @param parsers parses large and compressed requests
- * @param reader reads responses from views
+ * @param streamer reads responses from views
  * @param readiness checks whether the node serves linearizable requests
  * @param traffic counts requests and watches
  */
@@ -30,10 +30,10 @@ public record SharedResources(
     EventLoop loop,
     RequestService requests,
     Authenticator authenticator,
-    Origins origins,
+    CorsPolicy cors,
     MemoryPools pools,
     ParserQueue parsers,
-    ViewReader reader,
+    ResponseStreamer streamer,
     Readiness readiness,
     ClientTraffic traffic) {
 
@@ -48,10 +48,10 @@ public record SharedResources(
         loop,
         requests,
         new Authenticator(nodeApi, requests, loop::next, audit),
-        new Origins(config, nodeApi.monitor()::members),
+        new CorsPolicy(config, nodeApi.monitor()::members),
         pools,
         new ParserQueue(loop::next, threads.longReads()),
-        new ViewReader(
+        new ResponseStreamer(
             loop,
             nodeApi.views(),
             requests::whyNotServing,

@@ -72,10 +72,10 @@ class UploadsIT {
             network.loop,
             real.requests(),
             real.authenticator(),
-            real.origins(),
+            real.cors(),
             real.pools(),
             new ParserQueue(network.loop::next, Runnable::run),
-            real.reader(),
+            real.streamer(),
             real.readiness(),
             real.traffic());
     network.serve(

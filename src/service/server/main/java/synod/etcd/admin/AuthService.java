@@ -118,7 +118,7 @@ public final class AuthService {
         .thenCompose(
             caller ->
                 resources
-                    .reader()
+                    .streamer()
                     .send(
                         0,
                         access -> AccessControl.Verdict.ALLOWED,

@@ -339,7 +339,7 @@ public final class KvService {
           sink);
     }
     return resources
-        .reader()
+        .streamer()
         .transact(
             transaction,
             () -> submit(new Command.Transact(transaction), call),

@@ -61,7 +61,8 @@ public final class ViewResponses {
         .requests()
         .awaitView(call.principal(), read, call.timeout())
         .thenCompose(
-            outcome -> resources.reader().send(slot(outcome), call.principal(), query, open, sink));
+            outcome ->
+                resources.streamer().send(slot(outcome), call.principal(), query, open, sink));
   }
 
   /** Waits until the replica is recent enough, and then evaluates a read-only transaction. */
@@ -78,7 +79,7 @@ public final class ViewResponses {
         .thenCompose(
             outcome ->
                 resources
-                    .reader()
+                    .streamer()
                     .send(
                         slot(outcome),
                         access -> access.authorize(client, command),

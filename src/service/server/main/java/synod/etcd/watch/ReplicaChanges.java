@@ -22,7 +22,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
       boolean isShort, Function<MvccView, Slices<T>> open, SliceSink<T> sink) {
     // Reads are shared between watches, so permissions are checked later, when events are sent.
     return resources
-        .reader()
+        .streamer()
         .send(0, Principal.NODE, isShort ? SHORT : LONG, view -> open.apply(view.keys()), sink);
   }
 

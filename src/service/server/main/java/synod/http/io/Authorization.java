@@ -14,7 +14,7 @@ import synod.node.security.Permission;
 import synod.paxos.Role;
 import synod.server.Authenticator;
 import synod.server.Caller;
-import synod.server.Origins;
+import synod.server.CorsPolicy;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.net.Exchange;
@@ -30,7 +30,7 @@ public final class Authorization {
   private static final String PASSWORD_SCHEME = "Basic ";
 
   private final NodeConfig.Security security;
-  private final Origins origins;
+  private final CorsPolicy cors;
   private final Authenticator authenticator;
   private final SharedResources shared;
 
@@ -38,7 +38,7 @@ public final class Authorization {
     authenticator = shared.authenticator();
     this.shared = shared;
     security = shared.nodeApi().config().security();
-    origins = shared.origins();
+    cors = shared.cors();
   }
 
   /** Identifies the sender of a request from its bearer token. */
@@ -69,7 +69,7 @@ public final class Authorization {
 
   private void refuseForeignPages(HttpRequest request, boolean checksHost) {
     Optional<String> reason =
-        origins.whyForeign(request.caller(), request.exchange()::header, checksHost);
+        cors.whyForeign(request.caller(), request.exchange()::header, checksHost);
     if (reason.isPresent()) {
       throw new Problem(Problem.Type.FORBIDDEN, reason.get());
     }

@@ -24,8 +24,8 @@ import synod.paxos.Role;
 import synod.server.EventLoop;
 import synod.server.LastSliceSink;
 import synod.server.MemoryBudget;
+import synod.server.ResponseStreamer;
 import synod.server.SharedResources;
-import synod.server.ViewReader;
 import synod.server.read.Slices;
 import synod.store.ReadView;
 import synod.store.mvcc.KeyVersion;
@@ -49,7 +49,7 @@ public final class Reads {
 
   private final EventLoop loop;
   private final RequestService requests;
-  private final ViewReader reader;
+  private final ResponseStreamer streamer;
   private final NodeMonitor monitor;
   private final MemoryBudget budget;
   private final RequestOptions options;
@@ -59,7 +59,7 @@ public final class Reads {
     this.options = options;
     loop = shared.loop();
     requests = shared.requests();
-    reader = shared.reader();
+    streamer = shared.streamer();
     monitor = shared.nodeApi().monitor();
     budget = shared.answers();
   }
@@ -91,7 +91,7 @@ public final class Reads {
       Function<ReadView, Slices<HttpResponse>> open) {
     LastSliceSink<HttpResponse> response =
         new LastSliceSink<>(request.client(), request::isDisconnected);
-    return reader
+    return streamer
         .send(reached.appliedSlot(), request.principal(), query, open, response)
         .thenApply(done -> response.last().holding(response.memory()));
   }
@@ -107,7 +107,7 @@ public final class Reads {
       HttpRequest request, Query query, CompletionStage<Outcome> barrier) {
     Function<ReadView, Optional<Outcome>> small =
         view ->
-            valueBytes(view, query) > ViewReader.SMALL_BYTES
+            valueBytes(view, query) > ResponseStreamer.SMALL_BYTES
                 ? Optional.empty()
                 : Optional.of(answer(view, query));
     return barrier.thenCompose(
@@ -117,7 +117,7 @@ public final class Reads {
           }
           LastSliceSink<Optional<Outcome>> found =
               new LastSliceSink<>(request.client(), () -> false);
-          return reader
+          return streamer
               .send(
                   reached.appliedSlot(),
                   request.principal(),

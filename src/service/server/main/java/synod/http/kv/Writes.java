@@ -24,8 +24,8 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.request.RequestService;
 import synod.server.LastSliceSink;
+import synod.server.ResponseStreamer;
 import synod.server.SharedResources;
-import synod.server.ViewReader;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.store.ReadView;
@@ -38,12 +38,12 @@ public final class Writes {
 
   private final RequestService requests;
   private final ReadViews views;
-  private final ViewReader reader;
+  private final ResponseStreamer streamer;
 
   public Writes(SharedResources shared) {
     requests = shared.requests();
     views = shared.nodeApi().views();
-    reader = shared.reader();
+    streamer = shared.streamer();
   }
 
   /** The result of a command, and the slot in which the command was chosen. */
@@ -144,7 +144,7 @@ public final class Writes {
             view.withPrevious(applied)
                 .<Outcome>map(whole -> new Outcome.Written(whole, written.slot()))
                 .orElse(Outcome.Unknown.PREVIOUS_LOST);
-    return reader
+    return streamer
         .send(
             pinned,
             List.of(),

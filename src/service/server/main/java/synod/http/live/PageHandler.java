@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
-import synod.server.Origins;
+import synod.server.CorsPolicy;
 
 /**
  * Serves the live page's files from the class path. The page's Content-Security-Policy allows only
@@ -61,11 +61,11 @@ public final class PageHandler {
   /**
    * @param blocking the executor that reads the files
    */
-  public PageHandler(Origins origins, Executor blocking) {
+  public PageHandler(CorsPolicy cors, Executor blocking) {
     this.blocking = blocking;
     policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self' "
-            + String.join(" ", origins.all())
+            + String.join(" ", cors.all())
             + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
   }
 

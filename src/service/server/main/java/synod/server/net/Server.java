@@ -33,7 +33,7 @@ public final class Server {
   private static final int MAX_READ_BYTES = 64 << 10;
 
   private final EventLoop loop;
-  private final Connections connections;
+  private final ConnectionManager connections;
   private final Backlog backlog;
 
   /** The listening sockets. Confined to the event loop. */
@@ -55,7 +55,7 @@ public final class Server {
    */
   public Server(EventLoop loop, MemoryPools pools, int maxConnections, Http2Options http2) {
     this.loop = loop;
-    connections = new Connections(loop, pools, maxConnections, http2);
+    connections = new ConnectionManager(loop, pools, maxConnections, http2);
     backlog =
         new Backlog(
             loop,

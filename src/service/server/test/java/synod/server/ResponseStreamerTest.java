@@ -42,9 +42,9 @@ import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.ResumableIterator;
 
 /** Tests how reads are scheduled, and the limits on the views that reads may pin. */
-class ViewReaderTest {
+class ResponseStreamerTest {
   private static final Duration SOON = Duration.ofSeconds(10);
-  private static final int PLACES = ViewReader.permits(40_000);
+  private static final int PLACES = ResponseStreamer.permits(40_000);
   private static final Query GET = new Query.Get(new byte[] {1});
 
   private final EventLoop loop = new EventLoop(new NodeLoop("test"));
@@ -57,8 +57,8 @@ class ViewReaderTest {
         task.run();
       };
   private volatile String whyNotServing;
-  private final ViewReader reader =
-      new ViewReader(
+  private final ResponseStreamer streamer =
+      new ResponseStreamer(
           loop,
           views,
           () -> Optional.ofNullable(whyNotServing),
@@ -109,7 +109,7 @@ class ViewReaderTest {
     onLoop(() -> Stream.generate(() -> trickle("a")).limit(PLACES).toList());
     AtomicInteger asked = new AtomicInteger();
     LastSliceSink<String> leaving = new LastSliceSink<>("a", () -> asked.incrementAndGet() > 1);
-    assertThat(onLoop(() -> reader.send(0, Principal.NODE, GET, view -> endless(), leaving)))
+    assertThat(onLoop(() -> streamer.send(0, Principal.NODE, GET, view -> endless(), leaving)))
         .failsWithin(SOON)
         .withThrowableThat()
         .withCauseInstanceOf(ViewLostException.class);
@@ -122,7 +122,7 @@ class ViewReaderTest {
   private CompletableFuture<String> get(String key, long plannedBytes) {
     Query query = new Query.Get(InMemoryReplica.bytes(key));
     LastSliceSink<Query.Answer> answer = new LastSliceSink<>("a", () -> false);
-    return reader
+    return streamer
         .send(
             0,
             Principal.NODE,
@@ -140,7 +140,7 @@ class ViewReaderTest {
     CompletableFuture<Void> stream =
         onLoop(
             () ->
-                reader
+                streamer
                     .send(0, Principal.NODE, GET, view -> endless(), eager)
                     .toCompletableFuture());
 
@@ -155,8 +155,8 @@ class ViewReaderTest {
 
   @Test
   void aSmallHeapKeepsThePlansOfFewerResponses() {
-    assertThat(ViewReader.permits(HeapBudget.KEY_INDEX_COPY.of(184L << 20))).isEqualTo(32);
-    assertThat(ViewReader.permits(HeapBudget.KEY_INDEX_COPY.of(736L << 20))).isEqualTo(256);
+    assertThat(ResponseStreamer.permits(HeapBudget.KEY_INDEX_COPY.of(184L << 20))).isEqualTo(32);
+    assertThat(ResponseStreamer.permits(HeapBudget.KEY_INDEX_COPY.of(736L << 20))).isEqualTo(256);
   }
 
   @Test
@@ -199,7 +199,7 @@ class ViewReaderTest {
     onLoop(
         () -> {
           for (int i = 0; i < PLACES; i++) {
-            reader.transact(
+            streamer.transact(
                 transaction,
                 () -> applied,
                 outcome -> result,
@@ -221,14 +221,14 @@ class ViewReaderTest {
     Transaction transaction = new Transaction(List.of(), List.of(get), List.of());
     Result.Transacted result = new Result.Transacted(1, 0, List.of(true), List.of());
     AtomicInteger read = new AtomicInteger();
-    Slices<Integer> large = Slices.single(ViewReader.SMALL_BYTES + 1, read::incrementAndGet);
+    Slices<Integer> large = Slices.single(ResponseStreamer.SMALL_BYTES + 1, read::incrementAndGet);
     AtomicInteger opened = new AtomicInteger();
     List<CompletableFuture<Void>> responses =
         onLoop(
             () ->
                 Stream.generate(
                         () ->
-                            reader
+                            streamer
                                 .transact(
                                     transaction,
                                     () -> applied,
@@ -273,8 +273,8 @@ class ViewReaderTest {
   @Test
   void queuedReadsWhoseClientHasGoneEndWithoutReading() throws InterruptedException {
     BlockingQueue<Runnable> queued = new LinkedBlockingQueue<>();
-    ViewReader busy =
-        new ViewReader(
+    ResponseStreamer busy =
+        new ResponseStreamer(
             loop,
             views,
             Optional::empty,
@@ -332,8 +332,8 @@ class ViewReaderTest {
               () -> steps.incrementAndGet() > 0 && found.isReady(),
               () -> Slices.single(0, () -> "sorted"));
         };
-    ViewReader roomy =
-        new ViewReader(
+    ResponseStreamer roomy =
+        new ResponseStreamer(
             loop,
             views,
             Optional::empty,
@@ -390,7 +390,7 @@ class ViewReaderTest {
   }
 
   private CompletableFuture<Void> trickle(String client) {
-    return reader
+    return streamer
         .send(0, Principal.NODE, GET, view -> endless(), trickling(client))
         .toCompletableFuture();
   }
@@ -422,7 +422,7 @@ class ViewReaderTest {
 
   private CompletableFuture<Void> read(long slot, String client, long bytes) {
     LastSliceSink<String> sink = new LastSliceSink<>(client, () -> false);
-    return reader
+    return streamer
         .send(slot, Principal.NODE, GET, view -> Slices.single(bytes, () -> "value"), sink)
         .toCompletableFuture();
   }
@@ -475,6 +475,6 @@ class ViewReaderTest {
             return loop.hasPassed(time, takenAt);
           }
         };
-    return reader.send(0, Principal.NODE, GET, view -> endless(), sink).toCompletableFuture();
+    return streamer.send(0, Principal.NODE, GET, view -> endless(), sink).toCompletableFuture();
   }
 }

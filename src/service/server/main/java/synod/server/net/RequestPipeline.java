@@ -18,7 +18,7 @@ import synod.server.RequestMemory;
  *
  * @param <T> the type of a parsed message
  */
-public abstract class Intake<T> {
+public abstract class RequestPipeline<T> {
   private final Exchange exchange;
   private final RequestScope scope;
   private final ParserQueue parsers;
@@ -29,7 +29,8 @@ public abstract class Intake<T> {
   /**
    * @param overloaded supplies the API's error for a message that gets no memory
    */
-  protected Intake(Exchange exchange, ParserQueue parsers, Supplier<RuntimeException> overloaded) {
+  protected RequestPipeline(
+      Exchange exchange, ParserQueue parsers, Supplier<RuntimeException> overloaded) {
     this.overloaded = overloaded;
     this.exchange = exchange;
     this.parsers = parsers;

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-class LongReadsTest {
+class FairReadExecutorTest {
   private final Queue<Runnable> started = new ArrayDeque<>();
-  private final LongReads reads = new LongReads(started::add);
+  private final FairReadExecutor reads = new FairReadExecutor(started::add);
   private final List<String> done = new ArrayList<>();
 
   @Test
@@ -21,7 +21,7 @@ class LongReadsTest {
         reads.execute(step.substring(0, 1), () -> done.add(step));
       }
 
-      assertThat(started).hasSize(LongReads.PER_CLIENT + 1);
+      assertThat(started).hasSize(FairReadExecutor.PER_CLIENT + 1);
       while (!started.isEmpty()) {
         started.remove().run();
       }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import synod.server.MemoryBudget;
 
 /** A client loses its exchange only for its own delays, never for those of the node. */
-class StallsTest {
+class StallDetectorTest {
   private static final String GET = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
@@ -114,7 +114,7 @@ class StallsTest {
     FakeNetwork.Client complete = network.connect("10.0.0.1").send(head + "ab");
     FakeNetwork.Client incomplete = network.connect("10.0.0.2").send(head + "a");
     network.connect("10.0.0.3").send(GET);
-    network.runFor(Stalls.EVICTABLE_AFTER.plusSeconds(2));
+    network.runFor(StallDetector.EVICTABLE_AFTER.plusSeconds(2));
     assertThat(incomplete.isOpen()).as("while memory is free").isTrue();
 
     assertThat(exchanges.get(2).scope().hold(100_000)).isFalse();

@@ -23,7 +23,7 @@ import synod.node.config.NodeConfig;
  * cannot read responses or send requests that need a preflight. If the node requires no tokens, all
  * requests from such pages are refused.
  */
-public final class Origins {
+public final class CorsPolicy {
   private static final String LOOPBACK = "127.0.0.1";
 
   private static final String NAMES = "synod.security.host-names";
@@ -48,7 +48,7 @@ public final class Origins {
   /**
    * @param members supplies the current members
    */
-  public Origins(NodeConfig config, Supplier<Members> members) {
+  public CorsPolicy(NodeConfig config, Supplier<Members> members) {
     this.config = config;
     this.members = members;
     this.known = of(members.get());

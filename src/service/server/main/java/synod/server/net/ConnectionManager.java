@@ -27,7 +27,7 @@ import synod.server.RequestMemory;
  * <p>Invariant: an admitted client loses a connection or a request only if it has stalled, or if it
  * holds far more memory than its requests explain.
  */
-final class Connections {
+final class ConnectionManager {
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** How often a stopping server looks for connections that it can close. */
@@ -35,7 +35,7 @@ final class Connections {
 
   final EventLoop loop;
   final TimeSliceScheduler timeSlices;
-  final Stalls stalls;
+  final StallDetector stallDetector;
   final MemoryPools pools;
   final Http2Options http2;
 
@@ -52,15 +52,15 @@ final class Connections {
   private boolean isDraining;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  Connections(EventLoop loop, MemoryPools pools, int maxConnections, Http2Options http2) {
+  ConnectionManager(EventLoop loop, MemoryPools pools, int maxConnections, Http2Options http2) {
     this.loop = loop;
     this.pools = pools;
     this.maxConnections = maxConnections;
     this.http2 = http2;
     open = pools.open();
     limits = pools.limits();
-    stalls = new Stalls(pools, this::exchanges);
-    timeSlices = new TimeSliceScheduler(loop, stalls::limitUnsent);
+    stallDetector = new StallDetector(pools, this::exchanges);
+    timeSlices = new TimeSliceScheduler(loop, stallDetector::limitUnsent);
     limits.track(Limit.OPEN, open::used, open.limit(Purpose.CONNECTION));
     limits.track(
         Limit.STRANGERS,
@@ -73,7 +73,7 @@ final class Connections {
     limits.track(Limit.REQUESTS, pools.requests()::used, pools.requests().size());
     limits.track(
         Limit.RESPONSES,
-        () -> pools.responses().used() + pools.metrics().used() + stalls.unsent(),
+        () -> pools.responses().used() + pools.metrics().used() + stallDetector.unsent(),
         pools.responseBytes());
   }
 
@@ -265,7 +265,7 @@ final class Connections {
   }
 
   private void check(Exchange exchange, boolean isMemoryShort) {
-    if (!exchange.response().isClosed() && stalls.check(exchange, isMemoryShort)) {
+    if (!exchange.response().isClosed() && stallDetector.check(exchange, isMemoryShort)) {
       exchange.body().tick();
       exchange.handler().tick();
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * #PER_CLIENT} steps in the executor's queue, and each step does bounded work, so a step waits for
  * at most that many steps of every other address. Thread-safe.
  */
-final class LongReads {
+final class FairReadExecutor {
   /** One less than the threads of {@code synod.readers.long-reads}. */
   static final int PER_CLIENT = 2;
 
@@ -28,7 +28,7 @@ final class LongReads {
     int started;
   }
 
-  LongReads(Executor threads) {
+  FairReadExecutor(Executor threads) {
     this.threads = threads;
   }
 

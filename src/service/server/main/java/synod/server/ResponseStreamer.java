@@ -34,16 +34,16 @@ import synod.store.mvcc.StepBudget;
  * and short reads that arrive together share one task. A small response with one key needs no
  * reader thread if its value is in memory. Confined to the event loop.
  *
- * <p>Each step of a long read does the bounded work of a {@link StepBudget}, and {@link LongReads}
- * lets client addresses take turns. A read whose client has gone ends after its current step, and
- * does no more work if it is still queued at the next tick.
+ * <p>Each step of a long read does the bounded work of a {@link StepBudget}, and {@link
+ * FairReadExecutor} lets client addresses take turns. A read whose client has gone ends after its
+ * current step, and does no more work if it is still queued at the next tick.
  *
  * <p>{@link PinnedViews} limits the number of responses that take more than one step. At that
  * limit, a read releases its view and restarts when there is capacity. The response to a write
  * cannot be restarted from another view, so a write waits for capacity before it is submitted. If
  * other responses have taken that capacity meanwhile, it waits again, and keeps only its view.
  */
-public final class ViewReader {
+public final class ResponseStreamer {
   /** Maximum size of a response that is read without reserving memory. */
   public static final int SMALL_BYTES = 8 << 10;
 
@@ -63,7 +63,7 @@ public final class ViewReader {
   private final EventLoop loop;
   private final ReadViews views;
   private final ReaderThreads threads;
-  private final LongReads longReads;
+  private final FairReadExecutor longReads;
 
   /** The memory of large sorts. It counts as heap that their pinned views retain. */
   private final MemoryBudget sorts;
@@ -83,7 +83,7 @@ public final class ViewReader {
   /**
    * @param whyNotServing returns the reason why reads must end now; empty if they may continue
    */
-  public ViewReader(
+  public ResponseStreamer(
       EventLoop loop,
       ReadViews views,
       Supplier<Optional<String>> whyNotServing,
@@ -93,7 +93,7 @@ public final class ViewReader {
     this.loop = loop;
     this.views = views;
     this.threads = threads;
-    longReads = new LongReads(threads.longReads());
+    longReads = new FairReadExecutor(threads.longReads());
     sorts = new MemoryBudget(loop, viewBytes / 2);
     pinned = new PinnedViews(loop, permits(viewBytes), viewBytes, this::keepTicking);
     shared =

@@ -13,7 +13,7 @@ import synod.server.MemoryPools;
  * and a {@link Response} each measure only their own direction. Confined to the event loop, except
  * for {@link #unsent}.
  */
-final class Stalls {
+final class StallDetector {
   /** Time after which a client that has stalled loses the memory that other clients need. */
   static final Duration EVICTABLE_AFTER = Duration.ofSeconds(3);
 
@@ -22,7 +22,7 @@ final class Stalls {
 
   private volatile long unsent;
 
-  Stalls(MemoryPools pools, Supplier<Stream<Exchange>> exchanges) {
+  StallDetector(MemoryPools pools, Supplier<Stream<Exchange>> exchanges) {
     this.pools = pools;
     this.exchanges = exchanges;
   }
