@@ -53,7 +53,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   private final PeerPort port;
   private final PeerChannels channels;
   private final ReportChannels reports;
-  private final Reports received = new Reports();
+  private final ReportForwarder received = new ReportForwarder();
   private final Map<String, ActorRef<ActorMessage>> actors = new ConcurrentHashMap<>();
 
   /** The senders whose refusal has been logged. */

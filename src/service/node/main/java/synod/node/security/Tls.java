@@ -30,7 +30,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import synod.io.OwnCertificate;
-import synod.node.peer.channel.Encryption;
+import synod.node.peer.channel.PeerTls;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
@@ -39,7 +39,7 @@ import synod.node.security.TlsSettings.Peers;
  * Mutual TLS between nodes: a certificate, its private key, and the trusted CAs, all in PEM files.
  * The files are accepted only if they match each other and are valid now. Thread-safe.
  */
-public final class Tls implements Encryption {
+public final class Tls implements PeerTls {
   /** The peer protocol. Older TLS versions are unnecessary because all peers run Synod. */
   private static final String BETWEEN_NODES = "TLSv1.3";
 

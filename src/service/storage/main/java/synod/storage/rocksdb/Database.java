@@ -34,7 +34,7 @@ import synod.store.backend.StoreReader.Cursor;
  * converted to {@link StorageFailure} or {@link TransientStorageFailure}.
  */
 final class Database implements AutoCloseable {
-  private final Handle handle;
+  private final DatabaseHandle handle;
 
   /**
    * Performs the flushes. This field and {@link #reclaimer} are null if the database is read-only.
@@ -48,7 +48,8 @@ final class Database implements AutoCloseable {
   /** Why the last write failed; null if it didn't. */
   private volatile @Nullable RuntimeException failure;
 
-  private Database(Handle handle, @Nullable Flushes flushes, @Nullable SpaceReclaimer reclaimer) {
+  private Database(
+      DatabaseHandle handle, @Nullable Flushes flushes, @Nullable SpaceReclaimer reclaimer) {
     this.handle = handle;
     this.flushes = flushes;
     this.reclaimer = reclaimer;
@@ -69,12 +70,12 @@ final class Database implements AutoCloseable {
    */
   static Database open(Path directory, DatabaseOptions options, TaskFailures failures) {
     AcknowledgedMark mark = null;
-    Handle handle = null;
+    DatabaseHandle handle = null;
     try {
       mark = AcknowledgedMark.open(directory);
       boolean isNew = !checkManifest(directory, mark);
       options.database.setCreateIfMissing(isNew).setCreateMissingColumnFamilies(isNew);
-      handle = new Handle(directory, options, false);
+      handle = new DatabaseHandle(directory, options, false);
       // Compaction starts when the database is opened, and could delete a file that was just
       // listed.
       handle.rocks.disableFileDeletions();
@@ -94,10 +95,10 @@ final class Database implements AutoCloseable {
   /** Makes the same checks as {@link #open}, but changes no file. */
   static Database openReadOnly(Path directory) {
     DatabaseOptions options = DatabaseOptions.withoutCompaction(reason -> {});
-    Handle handle = null;
+    DatabaseHandle handle = null;
     try (AcknowledgedMark mark = AcknowledgedMark.open(directory)) {
       checkManifest(directory, mark);
-      handle = new Handle(directory, options, true);
+      handle = new DatabaseHandle(directory, options, true);
       requireAllData(handle, mark);
       return new Database(handle, null, null);
     } catch (RocksDBException | IOException | RuntimeException e) {
@@ -123,7 +124,7 @@ final class Database implements AutoCloseable {
     return true;
   }
 
-  private static void requireAllData(Handle handle, AcknowledgedMark mark) {
+  private static void requireAllData(DatabaseHandle handle, AcknowledgedMark mark) {
     long changes = handle.rocks.getLatestSequenceNumber();
     if (changes < mark.sequence()) {
       throw StorageRefusedException.damage(
@@ -190,7 +191,7 @@ final class Database implements AutoCloseable {
         } else {
           batch.put(handle.familyOf(key), key, value);
         }
-        if (Handle.isValue(key)) {
+        if (DatabaseHandle.isValue(key)) {
           unflushed.add(value);
         }
       }

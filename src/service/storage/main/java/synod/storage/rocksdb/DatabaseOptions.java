@@ -28,7 +28,7 @@ import org.rocksdb.WriteOptions;
  *
  * <p>The options contain no event listener. RocksDB's threads look for its Java classes in the
  * system class loader, which lacks them in an embedded replica. A background error instead fails
- * the next write or flush, where {@link Handle} reports any damage.
+ * the next write or flush, where {@link DatabaseHandle} reports any damage.
  */
 final class DatabaseOptions implements AutoCloseable {
   /** The layout of RocksDB's table files. */

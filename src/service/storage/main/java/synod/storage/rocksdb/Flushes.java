@@ -18,7 +18,7 @@ final class Flushes {
   /** Number of unmerged tables in a column family at which the writer waits for compaction. */
   private static final int MAX_LEVEL0_TABLES = 64;
 
-  private final Handle handle;
+  private final DatabaseHandle handle;
   private final AcknowledgedMark mark;
 
   /** The sequence number of the last write in the latest flush. */
@@ -32,7 +32,7 @@ final class Flushes {
   /**
    * @param handle the handle of a database that has just been opened
    */
-  Flushes(Handle handle, AcknowledgedMark mark) {
+  Flushes(DatabaseHandle handle, AcknowledgedMark mark) {
     this.handle = handle;
     this.mark = mark;
     started = handle.rocks.getLatestSequenceNumber();

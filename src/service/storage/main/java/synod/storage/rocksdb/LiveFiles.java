@@ -11,7 +11,7 @@ import org.rocksdb.RocksDB;
  * @param manifestBytes the length of the manifest's part that describes these files; it is durable
  */
 record LiveFiles(List<Path> data, Manifest manifest, long manifestBytes) {
-  static LiveFiles of(Handle handle) {
+  static LiveFiles of(DatabaseHandle handle) {
     // Pass false, or RocksDB would flush first.
     RocksDB.LiveFiles live = handle.call("list", () -> handle.rocks.getLiveFiles(false));
     List<String> names =

@@ -14,8 +14,8 @@ import synod.store.backend.StoreReader.Cursor;
  * native iterator crashes the process if it is used while not positioned on an entry. Not
  * thread-safe.
  */
-final class RocksCursor implements Cursor, Handle.Resource {
-  private final Handle handle;
+final class RocksCursor implements Cursor, DatabaseHandle.Resource {
+  private final DatabaseHandle handle;
   private final Slice upper;
   private final ReadOptions read;
 
@@ -35,15 +35,16 @@ final class RocksCursor implements Cursor, Handle.Resource {
   /**
    * @param snapshot null to read the latest contents, which only the writing thread may do
    */
-  RocksCursor(Handle handle, @Nullable Snapshot snapshot, byte[] from, byte[] to) {
+  RocksCursor(DatabaseHandle handle, @Nullable Snapshot snapshot, byte[] from, byte[] to) {
     this.handle = handle;
     target = from.clone();
     upper = new Slice(to);
-    boolean spans = !Handle.isValue(from) && Arrays.compareUnsigned(to, Handle.FIRST_VALUE) > 0;
+    boolean spans =
+        !DatabaseHandle.isValue(from) && Arrays.compareUnsigned(to, DatabaseHandle.FIRST_VALUE) > 0;
     read = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(upper);
     // Values are scanned only for verification, which must not evict cached values that clients
     // read.
-    read.setFillCache(!spans && !Handle.isValue(from));
+    read.setFillCache(!spans && !DatabaseHandle.isValue(from));
     first = handle.rocks.newIterator(handle.familyOf(from), read);
     last = spans ? handle.rocks.newIterator(handle.values(), read) : first;
   }
@@ -58,7 +59,7 @@ final class RocksCursor implements Cursor, Handle.Resource {
     RocksIterator moved = current;
     current = null;
     if (target != null) {
-      moved = Handle.isValue(target) ? last : first;
+      moved = DatabaseHandle.isValue(target) ? last : first;
       moved.seek(target);
       target = null;
     } else if (moved != null) {
@@ -74,7 +75,7 @@ final class RocksCursor implements Cursor, Handle.Resource {
     if (moved == last) {
       return false;
     }
-    target = Handle.FIRST_VALUE;
+    target = DatabaseHandle.FIRST_VALUE;
     return move();
   }
 

@@ -8,8 +8,8 @@ import org.rocksdb.Snapshot;
 import synod.store.backend.OrderedStore;
 
 /** A RocksDB snapshot that any thread may read or close, even at the same time. */
-final class RocksSnapshot implements OrderedStore.Snapshot, Handle.Resource {
-  private final Handle handle;
+final class RocksSnapshot implements OrderedStore.Snapshot, DatabaseHandle.Resource {
+  private final DatabaseHandle handle;
   private final Snapshot snapshot;
   private final ReadOptions read;
 
@@ -19,7 +19,7 @@ final class RocksSnapshot implements OrderedStore.Snapshot, Handle.Resource {
    */
   private final StampedLock use = new StampedLock();
 
-  RocksSnapshot(Handle handle) {
+  RocksSnapshot(DatabaseHandle handle) {
     this.handle = handle;
     snapshot = handle.rocks.getSnapshot();
     read = new ReadOptions().setSnapshot(snapshot);
@@ -33,7 +33,7 @@ final class RocksSnapshot implements OrderedStore.Snapshot, Handle.Resource {
 
   @Override
   public boolean get(byte[] key, byte[] into, int offset, int length) {
-    Handle.Call<Integer> copy =
+    DatabaseHandle.Call<Integer> copy =
         () ->
             handle.rocks.get(handle.familyOf(key), read, key, 0, key.length, into, offset, length);
     return handle.call("read", () -> whileOpen(copy)) == length;
@@ -44,7 +44,7 @@ final class RocksSnapshot implements OrderedStore.Snapshot, Handle.Resource {
     return handle.acquire(() -> whileOpen(() -> new RocksCursor(handle, snapshot, from, to)));
   }
 
-  private <T> T whileOpen(Handle.Call<T> call) throws RocksDBException {
+  private <T> T whileOpen(DatabaseHandle.Call<T> call) throws RocksDBException {
     long stamp = use.readLock();
     try {
       if (!read.isOwningHandle()) {

@@ -33,8 +33,8 @@ class FlushesIT {
     Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
     StateStorage.open(directory).close();
     try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
-        Handle handle =
-            new Handle(directory, DatabaseOptions.withoutCompaction(reason -> {}), false)) {
+        DatabaseHandle handle =
+            new DatabaseHandle(directory, DatabaseOptions.withoutCompaction(reason -> {}), false)) {
       Flushes flushes = new Flushes(handle, mark);
       flushTwoTables(handle, flushes);
       List<Path> full = fillFutureTables(directory);
@@ -56,8 +56,8 @@ class FlushesIT {
     StateStorage.open(directory).close();
     List<String> damage = new ArrayList<>();
     try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
-        Handle handle =
-            new Handle(directory, DatabaseOptions.withoutCompaction(damage::add), false)) {
+        DatabaseHandle handle =
+            new DatabaseHandle(directory, DatabaseOptions.withoutCompaction(damage::add), false)) {
       flushTwoTables(handle, new Flushes(handle, mark));
       String table = handle.rocks.getLiveFilesMetaData().get(0).fileName();
       Files.write(Path.of(directory + table), new byte[8], StandardOpenOption.WRITE);
@@ -77,8 +77,8 @@ class FlushesIT {
     Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
     StateStorage.open(directory).close();
     try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
-        Handle handle =
-            new Handle(directory, DatabaseOptions.withoutCompaction(reason -> {}), false)) {
+        DatabaseHandle handle =
+            new DatabaseHandle(directory, DatabaseOptions.withoutCompaction(reason -> {}), false)) {
       Flushes flushes = new Flushes(handle, mark);
       flushTwoTables(handle, flushes);
       List<Path> full = fillFutureTables(directory);
@@ -108,8 +108,9 @@ class FlushesIT {
     NativeLibrary.load(temporary);
     Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
     StateStorage.open(directory).close();
-    try (Handle handle =
-            new Handle(directory, DatabaseOptions.withCompaction(100, reason -> {}), false);
+    try (DatabaseHandle handle =
+            new DatabaseHandle(
+                directory, DatabaseOptions.withCompaction(100, reason -> {}), false);
         FlushOptions flush = new FlushOptions()) {
       handle.rocks.put(handle.options.write, new byte[] {1}, new byte[0]);
       List<Path> full = fillFutureTables(directory);
@@ -131,11 +132,12 @@ class FlushesIT {
         .contains("required disk buffer [" + (1L << 62) + " bytes]");
   }
 
-  private static void write(Handle handle) {
+  private static void write(DatabaseHandle handle) {
     handle.run("write", () -> handle.rocks.put(handle.options.write, new byte[] {3}, new byte[0]));
   }
 
-  private static void flushTwoTables(Handle handle, Flushes flushes) throws RocksDBException {
+  private static void flushTwoTables(DatabaseHandle handle, Flushes flushes)
+      throws RocksDBException {
     for (byte value = 0; value < 2; value++) {
       handle.rocks.put(handle.options.write, new byte[] {1}, new byte[] {value});
       handle.rocks.put(handle.options.write, new byte[] {2}, new byte[] {value});
@@ -144,7 +146,7 @@ class FlushesIT {
     }
   }
 
-  private static void compactUntilItFails(Handle handle) throws Exception {
+  private static void compactUntilItFails(DatabaseHandle handle) throws Exception {
     handle.rocks.setOptions(
         handle.records(),
         MutableColumnFamilyOptions.builder()

@@ -125,8 +125,8 @@ class StateAgeTest {
   private void writeAFileForEachValue(int count, MutableColumnFamilyOptions options)
       throws RocksDBException {
     state.close();
-    try (Handle handle =
-            new Handle(directory, DatabaseOptions.withoutCompaction(reason -> {}), false);
+    try (DatabaseHandle handle =
+            new DatabaseHandle(directory, DatabaseOptions.withoutCompaction(reason -> {}), false);
         FlushOptions flush = new FlushOptions()) {
       handle.rocks.setOptions(handle.values(), options);
       int lastLevel = handle.tables(handle.values()).size() - 1;

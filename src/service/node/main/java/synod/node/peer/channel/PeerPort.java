@@ -45,13 +45,13 @@ public final class PeerPort {
   private final Log tlsFailures = Log.limited(PeerPort.class, 1);
 
   private final NodeLoop loop;
-  private final Optional<Encryption> encryption;
+  private final Optional<PeerTls> tls;
   private final Executor handshakes = threads("synod-handshake", 2);
   private final ConnectionLimit unidentified = new ConnectionLimit(MAX_UNIDENTIFIED);
 
-  public PeerPort(NodeLoop loop, Optional<Encryption> encryption) {
+  public PeerPort(NodeLoop loop, Optional<PeerTls> tls) {
     this.loop = loop;
-    this.encryption = encryption;
+    this.tls = tls;
   }
 
   /** Returns a pool of daemon threads that exit when idle, so the pool needs no shutdown. */
@@ -186,12 +186,12 @@ public final class PeerPort {
             : "a connection from {} to the peer-port is closed, because TLS failed: {}";
     Consumer<String> report =
         reason -> tlsFailures.warn(format, Hosts.withPort(host, port), reason);
-    encryption.ifPresent(
+    tls.ifPresent(
         tls ->
             connection
                 .pipeline()
                 .addLast(
                     new PeerTlsHandler(tls.engine(host, port, isClient), handshakes),
-                    new PeerCheck(tls, !isClient, report)));
+                    new PeerAuthHandler(tls, !isClient, report)));
   }
 }

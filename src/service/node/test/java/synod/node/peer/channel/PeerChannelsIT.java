@@ -46,8 +46,8 @@ class PeerChannelsIT {
     return peer(name, Optional.empty());
   }
 
-  private TestPeer peer(String name, Optional<Encryption> encryption) throws IOException {
-    TestPeer peer = new TestPeer(name, encryption);
+  private TestPeer peer(String name, Optional<PeerTls> tls) throws IOException {
+    TestPeer peer = new TestPeer(name, tls);
     running.add(peer.loop);
     return peer;
   }

@@ -52,10 +52,10 @@ final class TestPeer implements PeerChannels.Local, ReportChannels.Listener {
   private final long incarnation = INCARNATIONS.incrementAndGet();
   private final Map<String, PeerChannels.Peer> peers = new HashMap<>();
 
-  TestPeer(String name, Optional<Encryption> encryption) throws IOException {
+  TestPeer(String name, Optional<PeerTls> tls) throws IOException {
     this.name = name;
     loop = new NodeLoop(name);
-    listener = new PeerPort(loop, encryption);
+    listener = new PeerPort(loop, tls);
     channels = new PeerChannels(listener, name, incarnation, "fingerprint", this);
     connectTo(name.equals("a") ? "b" : "a", 1);
     reports =

@@ -23,7 +23,7 @@ import synod.store.backend.StoreKeys;
  * The native objects of an open database. They are used only within {@link #call}, so that closing
  * the database makes other threads' calls fail instead of crashing the process. Thread-safe.
  */
-final class Handle implements AutoCloseable {
+final class DatabaseHandle implements AutoCloseable {
   /** The lowest key of the column family for values. All lower keys are in the default family. */
   static final byte[] FIRST_VALUE = {StoreKeys.VALUES};
 
@@ -60,7 +60,8 @@ final class Handle implements AutoCloseable {
   /**
    * @param options closed with this handle
    */
-  Handle(Path directory, DatabaseOptions options, boolean readOnly) throws RocksDBException {
+  DatabaseHandle(Path directory, DatabaseOptions options, boolean readOnly)
+      throws RocksDBException {
     this.directory = directory;
     this.options = options;
     String path = directory.toString();

@@ -20,8 +20,8 @@ import synod.concurrent.Causes;
  * Hides a TLS connection from later handlers until the handshake is complete and the other side has
  * proved to be a node of this cluster.
  */
-final class PeerCheck extends ChannelInboundHandlerAdapter {
-  private final Encryption encryption;
+final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
+  private final PeerTls tls;
   private final boolean isIncoming;
   private final Consumer<String> report;
 
@@ -33,9 +33,9 @@ final class PeerCheck extends ChannelInboundHandlerAdapter {
   /**
    * @param report receives the reason if the handshake or the proof fails
    */
-  PeerCheck(Encryption encryption, boolean isIncoming, Consumer<String> report) {
+  PeerAuthHandler(PeerTls tls, boolean isIncoming, Consumer<String> report) {
     this.isIncoming = isIncoming;
-    this.encryption = encryption;
+    this.tls = tls;
     this.report = report;
   }
 
@@ -71,15 +71,14 @@ final class PeerCheck extends ChannelInboundHandlerAdapter {
   }
 
   private void verify(ChannelHandlerContext context, SSLSession session) throws SSLException {
-    encryption.check(session);
+    tls.check(session);
     if (!isIncoming) {
       admit(context);
       return;
     }
     context.channel().config().setAutoRead(false);
     InetSocketAddress source = (InetSocketAddress) context.channel().remoteAddress();
-    encryption
-        .checkSource(session, source.getAddress())
+    tls.checkSource(session, source.getAddress())
         .thenAcceptAsync(refusal -> sourceChecked(context, refusal), context.executor());
   }
 

@@ -11,8 +11,8 @@ import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
 /** Encodings that the records of this package share. */
-final class Fields {
-  private Fields() {}
+final class MembershipCodecs {
+  private MembershipCodecs() {}
 
   static <V> void writeMap(
       ByteWriter to, SortedMap<String, V> map, BiConsumer<V, ByteWriter> write) {

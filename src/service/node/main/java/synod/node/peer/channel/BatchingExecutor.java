@@ -11,8 +11,8 @@ import synod.log.Log;
  * The tasks of any other thread are passed on at once. Once the receiving loop has stopped, tasks
  * run on the calling thread. Thread-safe.
  */
-public final class Handoff implements Executor {
-  private static final Log LOG = Log.of(Handoff.class);
+public final class BatchingExecutor implements Executor {
+  private static final Log LOG = Log.of(BatchingExecutor.class);
 
   private final NodeLoop from;
   private final NodeLoop to;
@@ -20,7 +20,7 @@ public final class Handoff implements Executor {
   /** The tasks that have not been passed on yet. Confined to {@link #from}. */
   private List<Runnable> batch = new ArrayList<>();
 
-  public Handoff(NodeLoop from, NodeLoop to) {
+  public BatchingExecutor(NodeLoop from, NodeLoop to) {
     this.from = from;
     this.to = to;
   }
@@ -40,7 +40,7 @@ public final class Handoff implements Executor {
   private void flush() {
     List<Runnable> tasks = batch;
     batch = new ArrayList<>();
-    queueOrRun(to, () -> tasks.forEach(Handoff::runAlone));
+    queueOrRun(to, () -> tasks.forEach(BatchingExecutor::runAlone));
   }
 
   private static void queueOrRun(NodeLoop loop, Runnable task) {

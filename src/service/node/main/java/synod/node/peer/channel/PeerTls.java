@@ -8,7 +8,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /** TLS for peer connections. Thread-safe. */
-public interface Encryption {
+public interface PeerTls {
   /**
    * Creates an engine for a new connection, using the current certificates. The engine's delegated
    * tasks hold a lock that the event loop needs to close the connection, so they must never wait

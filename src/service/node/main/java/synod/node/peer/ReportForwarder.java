@@ -14,7 +14,7 @@ import synod.node.state.NodeHealth;
  * Passes the events of the report connections to the membership actor. The peer port opens long
  * before the actors start, so the latest events of each address wait until then. Thread-safe.
  */
-final class Reports implements ReportChannels.Listener {
+final class ReportForwarder implements ReportChannels.Listener {
   private final Map<Address, MembershipMessage> waiting = new LinkedHashMap<>();
   private @Nullable ActorRef<MembershipMessage> actor;
 

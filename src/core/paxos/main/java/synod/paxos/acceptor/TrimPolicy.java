@@ -8,7 +8,7 @@ import synod.paxos.Configuration;
  * Decides which votes an acceptor may delete: those for slots that are chosen, and durably applied
  * on at least one node of every phase-1 quorum.
  */
-final class Trimming {
+final class TrimPolicy {
   /**
    * The highest durably applied slot that the learner on each acceptor node has reported since this
    * acceptor started. A report still counts if the node has since lost its disk, because that
