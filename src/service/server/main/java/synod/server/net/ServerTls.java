@@ -112,11 +112,11 @@ final class ServerTls {
    * @param listBytes the heap for unusually long lists of server names and signature algorithms
    * @param issuers the client's chain without its first certificate, which a CA has signed
    */
-  record Kept(long listBytes, List<Certificate> issuers) {
-    static final Kept NOTHING = new Kept(0, List.of());
+  record RetainedSessionData(long listBytes, List<Certificate> issuers) {
+    static final RetainedSessionData NOTHING = new RetainedSessionData(0, List.of());
 
     /** Blocks while a step of the engine's handshake runs on another thread. */
-    static Kept by(SSLEngine engine) {
+    static RetainedSessionData by(SSLEngine engine) {
       if (engine instanceof ReferenceCountedOpenSslEngine) {
         return NOTHING; // This engine keeps only bytes, which count as they arrive.
       }
@@ -129,7 +129,7 @@ final class ServerTls {
       for (SNIServerName name : session.getRequestedServerNames()) {
         bytes += SERVER_NAME_BYTES + 2L * name.getEncoded().length;
       }
-      return new Kept(Math.max(0, bytes - ORDINARY_LIST_BYTES), issuers(session));
+      return new RetainedSessionData(Math.max(0, bytes - ORDINARY_LIST_BYTES), issuers(session));
     }
 
     private static List<Certificate> issuers(SSLSession session) {
@@ -169,7 +169,7 @@ final class ServerTls {
     /** Whether the engine has parsed the hello. A hello that waits for its turn is only bytes. */
     private boolean isParsed;
 
-    private Kept kept = Kept.NOTHING;
+    private RetainedSessionData retained = RetainedSessionData.NOTHING;
 
     /** The size of the records that have arrived since the handshake and the last data. */
     private int bytesWithoutData;
@@ -191,7 +191,7 @@ final class ServerTls {
           .addListener(
               closed -> {
                 tasks.close();
-                keep(Kept.NOTHING);
+                keep(RetainedSessionData.NOTHING);
                 CertificateCache.unused(handshakeFuture().isSuccess() ? 0 : bytesUntilEstablished);
               });
     }
@@ -242,21 +242,21 @@ final class ServerTls {
 
     private static void run(Runnable task, SSLEngine engine, Connection connection) {
       task.run();
-      Kept kept = Kept.by(engine);
-      connection.connections.loop.execute(() -> connection.handshakeAdvanced(kept));
+      RetainedSessionData retained = RetainedSessionData.by(engine);
+      connection.connections.loop.execute(() -> connection.handshakeAdvanced(retained));
     }
 
     /** Records what the session holds after a step of the handshake. */
-    void parsed(Kept now) {
+    void parsed(RetainedSessionData now) {
       isParsed = true;
       if (connection.channel.isOpen()) {
         keep(now);
       }
     }
 
-    private void keep(Kept now) {
-      List<Certificate> before = kept.issuers();
-      kept = now;
+    private void keep(RetainedSessionData now) {
+      List<Certificate> before = retained.issuers();
+      retained = now;
       chains.remove(before, connection);
       now.issuers().forEach(issuer -> chains.add(issuer, connection));
       for (Certificate issuer : before) {
@@ -294,8 +294,8 @@ final class ServerTls {
       boolean isCounted =
           (isParsed || handshakeBytes > LARGE_HELLO_BYTES) && !handshakeFuture().isDone();
       long excess = isCounted ? Math.max(0, handshakeBytes - ORDINARY_HELLO_BYTES) : 0;
-      long heap = excess * HEAP_PER_HANDSHAKE_BYTE + kept.listBytes();
-      for (Certificate issuer : kept.issuers()) {
+      long heap = excess * HEAP_PER_HANDSHAKE_BYTE + retained.listBytes();
+      for (Certificate issuer : retained.issuers()) {
         heap += chains.payer(issuer) == connection ? HEAP_PER_HANDSHAKE_BYTE * lengthOf(issuer) : 0;
       }
       return heap;

@@ -43,15 +43,15 @@ record Frames(long mark) {
   private static final int MAX_FLIPPED_BITS = 8;
 
   /** What was found at the place of a frame. */
-  sealed interface Found {}
+  sealed interface ReadResult {}
 
   /**
    * @param records the encoded records, followed by zeros
    * @param end the offset of the next frame
    */
-  record Intact(long number, byte[] records, int end) implements Found {}
+  record Intact(long number, byte[] records, int end) implements ReadResult {}
 
-  enum Unreadable implements Found {
+  enum Unreadable implements ReadResult {
     /** No frame was written here, or only a part of it. */
     UNWRITTEN,
     /** A frame was written here, and has changed since. */
@@ -122,7 +122,7 @@ record Frames(long mark) {
    *
    * @param in positioned at {@code place}
    */
-  Found read(DataInput in, int offset, long fileLength) throws IOException {
+  ReadResult read(DataInput in, int offset, long fileLength) throws IOException {
     if (fileLength - offset < HEADER) {
       return Unreadable.UNWRITTEN;
     }

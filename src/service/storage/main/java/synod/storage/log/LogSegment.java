@@ -181,11 +181,11 @@ final class LogSegment {
   }
 
   /** What follows the last intact frame in a file. */
-  enum Rest {
+  enum Tail {
     /** Nothing was written after it in this use of the file. */
     FREE,
     /** Parts of a torn write follow, but no later frame does. */
-    UNFINISHED,
+    TORN,
     /** A frame follows that was written completely and can no longer be read. */
     DAMAGED
   }
@@ -194,7 +194,7 @@ final class LogSegment {
    * @param end the offset after the last intact frame
    * @param nextFrame the number of the next frame
    */
-  record Contents(SlotIndex index, int end, long nextFrame, Rest rest) {}
+  record Contents(SlotIndex index, int end, long nextFrame, Tail tail) {}
 
   /**
    * Reads all frames up to the first unreadable frame, and builds the index from them.
@@ -208,7 +208,7 @@ final class LogSegment {
     long length = Files.size(file);
     int end = FILE_HEADER;
     long next = firstFrame;
-    Frames.Found found;
+    Frames.ReadResult found;
     try (DataInputStream in = stream(end)) {
       for (found = frames.read(in, end, length);
           found instanceof Frames.Intact frame && frame.number() == next;
@@ -226,7 +226,7 @@ final class LogSegment {
     index = new SoftReference<>(made);
     // A file gets its name only after its first frame is durable.
     boolean mayBeTorn = found == Frames.Unreadable.UNWRITTEN && next > firstFrame;
-    return new Contents(made, end, next, mayBeTorn ? rest(end, next) : Rest.DAMAGED);
+    return new Contents(made, end, next, mayBeTorn ? tail(end, next) : Tail.DAMAGED);
   }
 
   RandomAccessFile open() throws IOException {
@@ -271,18 +271,18 @@ final class LogSegment {
   }
 
   /** Classifies the bytes from an unwritten or torn frame to the end of the file. */
-  private Rest rest(int end, long next) throws IOException {
+  private Tail tail(int end, long next) throws IOException {
     boolean isFree = true;
     ByteBuffer header = ByteBuffer.allocate(Frames.HEADER);
     try (DataInputStream in = stream(end)) {
       while (in.readNBytes(header.array(), 0, Frames.HEADER) == Frames.HEADER) {
         long first = header.getLong(0);
         if (first == frames.mark() && header.getLong(Long.BYTES) > next) {
-          return Rest.DAMAGED;
+          return Tail.DAMAGED;
         }
         isFree &= first != frames.mark() && first != frames.stamp();
       }
     }
-    return isFree ? Rest.FREE : Rest.UNFINISHED;
+    return isFree ? Tail.FREE : Tail.TORN;
   }
 }

@@ -118,7 +118,7 @@ final class SegmentWriter implements Closeable {
     try {
       SegmentWriter writer =
           new SegmentWriter(segment, channel, found.index(), found.end(), found.nextFrame(), bytes);
-      writer.fillAndSync(found.end(), found.rest() == LogSegment.Rest.FREE ? 0 : channel.size());
+      writer.fillAndSync(found.end(), found.tail() == LogSegment.Tail.FREE ? 0 : channel.size());
       return writer;
     } catch (IOException e) {
       channel.close();

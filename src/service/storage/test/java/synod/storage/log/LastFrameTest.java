@@ -188,7 +188,7 @@ class LastFrameTest {
       assertThat(buffer.position()).isEqualTo(end);
     }
 
-    Frames.Found read(byte[] file) throws IOException {
+    Frames.ReadResult read(byte[] file) throws IOException {
       return frames.read(
           new DataInputStream(new ByteArrayInputStream(file, offset, FILE)), offset, file.length);
     }
