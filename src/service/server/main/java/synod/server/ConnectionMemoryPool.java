@@ -21,7 +21,7 @@ public final class ConnectionMemoryPool {
     CONNECTION(13),
 
     /** A watch, or a call that may stay open indefinitely. */
-    LASTING(14),
+    LONG_LIVED(14),
 
     /** A short call, or a stream of lease renewals. */
     SHORT(15);
@@ -65,7 +65,7 @@ public final class ConnectionMemoryPool {
 
   /** Acquires memory for a watch or a waiting call, or reports a refusal and returns false. */
   public boolean hold(long bytes) {
-    if (!hasRoom(bytes, Purpose.LASTING)) {
+    if (!hasRoom(bytes, Purpose.LONG_LIVED)) {
       refusals.accept(Refusal.NEW_STREAM);
       return false;
     }

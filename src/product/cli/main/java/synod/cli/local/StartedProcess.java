@@ -16,10 +16,10 @@ import synod.storage.file.DurableFiles;
  * identified by both its ID and its start time, so that another process that reuses the ID is never
  * mistaken for it.
  *
- * @param birth the start time, unambiguous across reboots; if empty, the time is unknown and no
+ * @param startTime the start time, unambiguous across reboots; if empty, the time is unknown and no
  *     process matches
  */
-record StartedProcess(long pid, String birth) {
+record StartedProcess(long pid, String startTime) {
   /** Whether this system has signals, which Windows has not. */
   static final boolean IS_UNIX = ProcessHandle.current().supportsNormalTermination();
 
@@ -51,7 +51,7 @@ record StartedProcess(long pid, String birth) {
   }
 
   static StartedProcess of(ProcessHandle handle) {
-    return new StartedProcess(handle.pid(), birth(handle));
+    return new StartedProcess(handle.pid(), startTime(handle));
   }
 
   /**
@@ -73,7 +73,7 @@ record StartedProcess(long pid, String birth) {
 
   /** Replaces the file atomically: a reader sees either the old or the new content. */
   void write(Path file) throws IOException {
-    DurableFiles.replace(file, pid + " " + birth + "\n");
+    DurableFiles.replace(file, pid + " " + startTime + "\n");
   }
 
   /**
@@ -90,7 +90,7 @@ record StartedProcess(long pid, String birth) {
    */
   boolean isOfThisBoot() {
     String boot = boot();
-    return !boot.isEmpty() && birth.endsWith("@" + boot);
+    return !boot.isEmpty() && startTime.endsWith("@" + boot);
   }
 
   /** Whether the process is frozen by SIGSTOP. */
@@ -158,7 +158,8 @@ record StartedProcess(long pid, String birth) {
   }
 
   private Optional<ProcessHandle> handle() {
-    return ProcessHandle.of(pid).filter(handle -> !birth.isEmpty() && birth.equals(birth(handle)));
+    return ProcessHandle.of(pid)
+        .filter(handle -> !startTime.isEmpty() && startTime.equals(startTime(handle)));
   }
 
   /** Whether the process is a zombie: its last thread has exited. */
@@ -168,7 +169,7 @@ record StartedProcess(long pid, String birth) {
         && Integer.parseInt(stat.get(THREADS)) <= 1;
   }
 
-  private static String birth(ProcessHandle handle) {
+  private static String startTime(ProcessHandle handle) {
     List<String> stat = stat(handle.pid());
     if (stat.size() > START_TICKS) {
       return stat.get(START_TICKS) + "@" + boot();

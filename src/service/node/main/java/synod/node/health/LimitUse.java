@@ -14,7 +14,7 @@ import synod.log.Log;
  */
 public final class LimitUse {
   /** Refusals are lasting once they have continued for this long. */
-  static final Duration LASTING = Duration.ofSeconds(5);
+  static final Duration SUSTAINED = Duration.ofSeconds(5);
 
   /** Refusals have ended after this time without any. */
   static final Duration QUIET = Duration.ofSeconds(30);
@@ -79,16 +79,16 @@ public final class LimitUse {
     return counts[refusal.ordinal()];
   }
 
-  /** The limits that have been refusing clients for {@link #LASTING} or longer. */
-  public synchronized List<Limit> lasting() {
-    return Arrays.stream(Limit.values()).filter(this::isLasting).toList();
+  /** The limits that have been refusing clients for {@link #SUSTAINED} or longer. */
+  public synchronized List<Limit> sustained() {
+    return Arrays.stream(Limit.values()).filter(this::isSustained).toList();
   }
 
-  private boolean isLasting(Limit limit) {
+  private boolean isSustained(Limit limit) {
     Period period = periods.get(limit);
     return period != null
         && !isExpired(period)
-        && period.latest() - period.first() >= LASTING.toNanos();
+        && period.latest() - period.first() >= SUSTAINED.toNanos();
   }
 
   private boolean isExpired(Period period) {

@@ -57,7 +57,7 @@ public final class NodeHealthCollector {
             .orElse(null),
         config.housekeeping().backups().map(backups -> backup(backups, monitor, now)).orElse(null),
         monitor.akka().map(AkkaStatus::health).orElse(null),
-        monitor.limits().lasting().stream()
+        monitor.limits().sustained().stream()
             .map(limit -> new NodeHealth.Refusing(limit.label(), limit.remedy()))
             .toList(),
         monitor.hangingFiles(),

@@ -71,7 +71,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private record CommandEnded(long id, boolean compacts, Outcome outcome) implements Message {}
 
   private enum Internal implements Message {
-    LOOK,
+    CHECK,
     /**
      * A log entry is needed so that leases can expire, unless another entry was applied meanwhile.
      */
@@ -138,7 +138,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
             LearnerMessage.ReplicaReport.class,
             answer -> new StateReported(answer.report(), answer.revision()));
     this.requests = requests;
-    timers.startTimerWithFixedDelay(Internal.LOOK, INTERVAL);
+    timers.startTimerWithFixedDelay(Internal.CHECK, INTERVAL);
     ActorRef<Message> self = context.getSelf();
     stopListening =
         node.events()
@@ -185,7 +185,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
-        .onMessageEquals(Internal.LOOK, this::onLook)
+        .onMessageEquals(Internal.CHECK, this::onCheck)
         .onMessageEquals(Internal.TICK, this::onTick)
         .onMessageEquals(Internal.SWEEP, this::onSweep)
         .onMessageEquals(Internal.SPACE, this::onSpace)
@@ -197,7 +197,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         .build();
   }
 
-  private Behavior<Message> onLook() {
+  private Behavior<Message> onCheck() {
     logHungRoles();
     roles.learner().send(new LearnerMessage.Scrub(SCRUB_STEPS));
     ReplicaStats replica = monitor.replica();

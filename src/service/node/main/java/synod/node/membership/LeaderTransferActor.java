@@ -50,7 +50,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderTransferMe
       deadline = askAt + move.timeout().toNanos();
       moved =
           monitor.waiters().until(() -> monitor.summary().leader().proposer().equals(move.to()));
-      getContext().pipeToSelf(moved, (done, failure) -> LeaderTransferMessage.Timer.LOOK);
+      getContext().pipeToSelf(moved, (done, failure) -> LeaderTransferMessage.Timer.CHECK);
     }
 
     /** Resends the takeover request when due, and ends the transfer on success or timeout. */
@@ -104,7 +104,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderTransferMe
   public Receive<LeaderTransferMessage> createReceive() {
     return newReceiveBuilder()
         .onMessage(LeaderTransferMessage.Move.class, this::onMove)
-        .onMessageEquals(LeaderTransferMessage.Timer.LOOK, this::onLook)
+        .onMessageEquals(LeaderTransferMessage.Timer.CHECK, this::onCheck)
         .build();
   }
 
@@ -116,19 +116,19 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderTransferMe
       move.replyTo().tell(new LeaderTransfer(Result.LED_ALREADY, view.leader()));
     } else {
       transfers.add(new Transfer(move));
-      return onLook();
+      return onCheck();
     }
     return this;
   }
 
-  private Behavior<LeaderTransferMessage> onLook() {
+  private Behavior<LeaderTransferMessage> onCheck() {
     transfers.removeIf(Transfer::isOver);
     transfers.stream()
         .mapToLong(transfer -> Math.min(transfer.askAt, transfer.deadline) - node.now())
         .min()
         .ifPresentOrElse(
             nanos ->
-                timers.startSingleTimer(LeaderTransferMessage.Timer.LOOK, Duration.ofNanos(nanos)),
+                timers.startSingleTimer(LeaderTransferMessage.Timer.CHECK, Duration.ofNanos(nanos)),
             timers::cancelAll);
     return this;
   }

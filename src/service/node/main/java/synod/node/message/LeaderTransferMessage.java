@@ -17,6 +17,6 @@ public sealed interface LeaderTransferMessage {
 
   /** The target leads, or a request or a deadline is due. */
   enum Timer implements LeaderTransferMessage {
-    LOOK
+    CHECK
   }
 }

@@ -12,16 +12,16 @@ class LimitUseTest {
   @Test
   void refusalsAreLastingOnlyWhileTheyContinue() {
     limits.refused(Refusal.NEW_CLIENT, 1_000);
-    now += LimitUse.LASTING.toNanos();
-    assertThat(limits.lasting()).as("one burst").isEmpty();
+    now += LimitUse.SUSTAINED.toNanos();
+    assertThat(limits.sustained()).as("one burst").isEmpty();
 
     limits.refused(Refusal.NEW_STREAM);
-    assertThat(limits.lasting()).containsExactly(Limit.OPEN);
+    assertThat(limits.sustained()).containsExactly(Limit.OPEN);
 
     now += LimitUse.QUIET.toNanos() + 1;
-    assertThat(limits.lasting()).isEmpty();
+    assertThat(limits.sustained()).isEmpty();
     limits.refused(Refusal.NEW_CLIENT);
-    assertThat(limits.lasting()).as("a new burst").isEmpty();
+    assertThat(limits.sustained()).as("a new burst").isEmpty();
     assertThat(limits.count(Refusal.NEW_CLIENT)).isEqualTo(1_001);
   }
 

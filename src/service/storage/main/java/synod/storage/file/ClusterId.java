@@ -13,7 +13,7 @@ public final class ClusterId {
   private ClusterId() {}
 
   /** Generates a new id. */
-  public static String draw(long wallMillis, RandomGenerator random) {
+  public static String generate(long wallMillis, RandomGenerator random) {
     long high = wallMillis << 16 | VERSION << 12 | random.nextLong() & 0xfff;
     long low = random.nextLong() >>> 2 | Long.MIN_VALUE;
     return new UUID(high, low).toString();

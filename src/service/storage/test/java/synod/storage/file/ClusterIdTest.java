@@ -11,12 +11,12 @@ class ClusterIdTest {
   void anIdEncodesWhenItsClusterFormed() {
     long now = 1_797_526_800_123L;
     Random random = new Random(1);
-    String id = ClusterId.draw(now, random);
+    String id = ClusterId.generate(now, random);
 
     assertThat(ClusterId.formedAtMillis(id)).isEqualTo(now);
     assertThat(UUID.fromString(id).version()).isEqualTo(7);
     assertThat(UUID.fromString(id).variant()).isEqualTo(2);
-    assertThat(ClusterId.draw(now, random)).isNotEqualTo(id);
+    assertThat(ClusterId.generate(now, random)).isNotEqualTo(id);
   }
 
   @Test

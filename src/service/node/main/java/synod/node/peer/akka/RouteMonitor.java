@@ -28,7 +28,7 @@ final class RouteMonitor {
   private static final Log LOG = Log.of(RouteMonitor.class);
 
   /** Longer than a restarted node needs to replace its predecessor in the Akka cluster. */
-  private static final Duration LASTING = Duration.ofSeconds(45);
+  private static final Duration SUSTAINED = Duration.ofSeconds(45);
 
   private final NodeContext node;
   private final AkkaRoutes routes;
@@ -57,7 +57,7 @@ final class RouteMonitor {
   void publish(
       AkkaClusterActor.Stage stage, List<String> joinedThrough, NodeHealth.Nomination nomination) {
     SortedMap<String, AkkaStatus.Route> shown = new TreeMap<>();
-    SortedMap<String, String> lasting = new TreeMap<>();
+    SortedMap<String, String> sustained = new TreeMap<>();
     Map<Long, Long> since = new HashMap<>();
     for (AkkaPeer peer : AkkaPeer.all(node, routes.channels())) {
       AkkaRoutes.Route route = routes.routeTo(peer.name());
@@ -73,18 +73,18 @@ final class RouteMonitor {
       String reason = wrongHost.orElseGet(() -> whyNoRoute(stage, peer, node.now() - began));
       shown.put(peer.name(), AkkaStatus.Route.channel(reason));
       since.put(peer.ticket(), began);
-      if (wrongHost.isPresent() || node.now() - began >= LASTING.toNanos()) {
-        lasting.put(peer.name(), reason);
+      if (wrongHost.isPresent() || node.now() - began >= SUSTAINED.toNanos()) {
+        sustained.put(peer.name(), reason);
       }
     }
     fallbackSince = since;
-    SortedMap<String, String> news = new TreeMap<>(lasting);
+    SortedMap<String, String> news = new TreeMap<>(sustained);
     news.values().removeAll(logged.values());
     if (!news.isEmpty()) {
       LOG.warn("{} {}. {}", node.name(), describe(news), AkkaStatus.REMEDY);
     }
-    logged = lasting;
-    String fallback = lasting.isEmpty() ? "" : describe(lasting);
+    logged = sustained;
+    String fallback = sustained.isEmpty() ? "" : describe(sustained);
     boolean hasJoined =
         stage == AkkaClusterActor.Stage.JOINED
             || (stage == AkkaClusterActor.Stage.JOINING && joinedThrough.contains(node.name()));
