@@ -24,7 +24,7 @@ public final class Orders {
       if (!replica.awaitReady(Duration.ofMinutes(1))) {
         throw new IllegalStateException("the replica is not ready; the log says why");
       }
-      System.out.println("order number " + takeOrder(replica, "two chairs"));
+      System.out.println("order number " + takeStopRequest(replica, "two chairs"));
       System.out.println("at the desk: " + atTheDesk(application));
     } finally {
       application.terminate();
@@ -32,7 +32,7 @@ public final class Orders {
   }
 
   /** Uses the key's version, which counts its writes, as the order number. */
-  private static long takeOrder(SynodReplica replica, String order) {
+  private static long takeStopRequest(SynodReplica replica, String order) {
     try (SynodClient store = replica.client()) {
       WriteResult written = store.put("orders/last", order).toCompletableFuture().join();
       return written.version();

@@ -18,7 +18,7 @@ import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.concurrent.Poll;
-import synod.http.admin.ChaosOrder.Schedule;
+import synod.http.admin.ChaosRequest.Schedule;
 import synod.http.admin.LocalChaos;
 import synod.http.live.StatusJson;
 

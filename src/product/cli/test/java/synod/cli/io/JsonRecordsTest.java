@@ -50,7 +50,7 @@ class JsonRecordsTest {
     "status, synod.http.live.StatusJson",
     "health, synod.http.live.HealthJson",
     "members, synod.http.admin.MembersHandler$MembersJson",
-    "chaos, synod.http.admin.ChaosOrder$Schedule",
+    "chaos, synod.http.admin.ChaosRequest$Schedule",
     "log-level, synod.http.admin.LogLevelHandler$Levels",
     "session, synod.http.kv.SessionHandler$Opened",
     "sessions, synod.http.kv.SessionHandler$Page",

@@ -107,15 +107,15 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     } else if (summary.get().role(role).state() == RoleState.FAILED) {
       kill.replyTo().tell(new ChaosResult(false, target + " has failed permanently"));
     } else {
-      Duration downtime = orderedDowntime(kill.downtime());
+      Duration downtime = requestedDowntime(kill.downtime());
       ChaosResult done =
           new ChaosResult(true, target + " is stopped for " + Durations.readable(downtime));
-      roles.restartState(role).orderStop(downtime).thenRun(() -> kill.replyTo().tell(done));
+      roles.restartState(role).requestStop(downtime).thenRun(() -> kill.replyTo().tell(done));
     }
     return this;
   }
 
-  private Duration orderedDowntime(@Nullable Duration requested) {
+  private Duration requestedDowntime(@Nullable Duration requested) {
     return requested != null ? requested : drawDowntime(orderRandom);
   }
 
@@ -125,7 +125,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
       kill.replyTo().tell(new ChaosResult(false, target + " is not the leader"));
       return this;
     }
-    Duration downtime = orderedDowntime(kill.downtime());
+    Duration downtime = requestedDowntime(kill.downtime());
     roles.proposer().send(new ProposerMessage.StopAfterProposing(downtime));
     kill.replyTo().tell(new ChaosResult(true, target + " stops after its next proposal"));
     return this;

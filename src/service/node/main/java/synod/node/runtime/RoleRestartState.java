@@ -43,7 +43,7 @@ public final class RoleRestartState {
   private long generations;
 
   /** The stops that an operator waits for, by their downtime. */
-  private final Map<Duration, CompletableFuture<Void>> orderedStops = new LinkedHashMap<>();
+  private final Map<Duration, CompletableFuture<Void>> requestedStops = new LinkedHashMap<>();
 
   /** The downtime after the latest unexpected failure, in nanoseconds. */
   private long backoffNanos;
@@ -112,20 +112,20 @@ public final class RoleRestartState {
    *
    * @return completes when the role has stopped
    */
-  public synchronized CompletionStage<Void> orderStop(Duration downtime) {
+  public synchronized CompletionStage<Void> requestStop(Duration downtime) {
     CompletableFuture<Void> stopped =
-        orderedStops.computeIfAbsent(downtime, key -> new CompletableFuture<>());
+        requestedStops.computeIfAbsent(downtime, key -> new CompletableFuture<>());
     address.send(new RoleMessage.Stop(downtime));
     return stopped;
   }
 
   /** The ordered stops that have not happened yet. Their messages can be lost between two lives. */
-  public synchronized List<RoleMessage.Stop> orderedStops() {
-    return orderedStops.keySet().stream().map(RoleMessage.Stop::new).toList();
+  public synchronized List<RoleMessage.Stop> requestedStops() {
+    return requestedStops.keySet().stream().map(RoleMessage.Stop::new).toList();
   }
 
-  private synchronized Optional<CompletableFuture<Void>> takeOrder(Duration downtime) {
-    return Optional.ofNullable(orderedStops.remove(downtime));
+  private synchronized Optional<CompletableFuture<Void>> takeStopRequest(Duration downtime) {
+    return Optional.ofNullable(requestedStops.remove(downtime));
   }
 
   /** Ends the downtime of a stopped role early. */
@@ -200,7 +200,7 @@ public final class RoleRestartState {
     long back = stayDown(downtime);
     publish(old -> old.stopped(back));
     node.events().publish(new NodeEvent.RoleStopped(node.name(), role, downtime));
-    takeOrder(downtime).ifPresent(order -> order.complete(null));
+    takeStopRequest(downtime).ifPresent(request -> request.complete(null));
   }
 
   /**

@@ -106,7 +106,7 @@ class AcceptorActorTest {
     acceptor.tell(new RoleMessage.Stop(Duration.ofDays(1_000)));
 
     CompletionStage<Void> stopped =
-        node.roles.restartState(Role.ACCEPTOR).orderStop(Duration.ofMillis(100));
+        node.roles.restartState(Role.ACCEPTOR).requestStop(Duration.ofMillis(100));
 
     node.awaitRestart(Role.ACCEPTOR);
     assertThat(stopped).isCompleted();

@@ -3,10 +3,10 @@ package synod.http.admin;
 import static java.util.Objects.requireNonNull;
 
 import java.util.concurrent.CompletionStage;
-import synod.http.admin.ChaosOrder.Action;
-import synod.http.admin.ChaosOrder.Kill;
-import synod.http.admin.ChaosOrder.Restart;
-import synod.http.admin.ChaosOrder.Schedule;
+import synod.http.admin.ChaosRequest.Action;
+import synod.http.admin.ChaosRequest.Kill;
+import synod.http.admin.ChaosRequest.Restart;
+import synod.http.admin.ChaosRequest.Schedule;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -35,46 +35,49 @@ public final class ChaosHandler {
   }
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
-    return execute(target, new ChaosOrder(Action.DESCRIBE, null, null, null));
+    return execute(target, new ChaosRequest(Action.DESCRIBE, null, null, null));
   }
 
   public CompletionStage<HttpResponse> configure(HttpRequest request, RequestTarget target) {
     return bodies.readJson(
         request,
         Schedule.class,
-        schedule -> execute(target, new ChaosOrder(Action.CONFIGURE, schedule, null, null)));
+        schedule -> execute(target, new ChaosRequest(Action.CONFIGURE, schedule, null, null)));
   }
 
   public CompletionStage<HttpResponse> kill(HttpRequest request, RequestTarget target) {
     return bodies.readJson(
         request,
         Kill.class,
-        kill -> execute(target, new ChaosOrder(Action.KILL, null, kill, null)));
+        kill -> execute(target, new ChaosRequest(Action.KILL, null, kill, null)));
   }
 
   public CompletionStage<HttpResponse> restart(HttpRequest request, RequestTarget target) {
     return bodies.readJson(
         request,
         Restart.class,
-        restart -> execute(target, new ChaosOrder(Action.RESTART, null, null, restart)));
+        restart -> execute(target, new ChaosRequest(Action.RESTART, null, null, restart)));
   }
 
   /** Executes the chaos command on this node, or on the node that the request names. */
-  private CompletionStage<HttpResponse> execute(RequestTarget target, ChaosOrder order) {
+  private CompletionStage<HttpResponse> execute(RequestTarget target, ChaosRequest chaosRequest) {
     String node = target.text("node");
     if (node == null || node.equals(nodeApi.config().self().name())) {
-      return new LocalChaos(nodeApi).execute(order).thenApply(body -> Json.response(200, body));
+      return new LocalChaos(nodeApi)
+          .execute(chaosRequest)
+          .thenApply(body -> Json.response(200, body));
     }
     if (nodeApi.monitor().members().node(node).isEmpty()) {
       throw Problem.invalid("query parameter node: no node is named " + node);
     }
-    return view.ask(node, Json.bytes(order), REMOTE_TIMEOUT_MILLIS)
+    return view.ask(node, Json.bytes(chaosRequest), REMOTE_TIMEOUT_MILLIS)
         .handle(
             (bytes, failure) -> {
               if (failure != null) {
                 throw new Problem(Problem.Type.UNAVAILABLE, node + " did not answer in time");
               }
-              ChaosOrder.RelayedResult answer = Json.parse(bytes, ChaosOrder.RelayedResult.class);
+              ChaosRequest.RelayedResult answer =
+                  Json.parse(bytes, ChaosRequest.RelayedResult.class);
               if (answer.problem() != null) {
                 throw new Problem(answer.problem(), requireNonNull(answer.detail()));
               }

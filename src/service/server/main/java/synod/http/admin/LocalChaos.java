@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
-import synod.http.admin.ChaosOrder.Kill;
-import synod.http.admin.ChaosOrder.RelayedResult;
-import synod.http.admin.ChaosOrder.Schedule;
+import synod.http.admin.ChaosRequest.Kill;
+import synod.http.admin.ChaosRequest.RelayedResult;
+import synod.http.admin.ChaosRequest.Schedule;
 import synod.http.io.AdminErrorMapper;
 import synod.http.io.Authorization;
 import synod.http.io.Json;
@@ -44,7 +44,7 @@ public final class LocalChaos {
       if (!nodeApi.config().security().chaosOverHttp()) {
         throw Authorization.chaosOff();
       }
-      result = execute(Json.parse(order, ChaosOrder.class));
+      result = execute(Json.parse(order, ChaosRequest.class));
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
     }
@@ -67,13 +67,13 @@ public final class LocalChaos {
   /**
    * @return a {@link Schedule} or a {@link Done}
    */
-  CompletionStage<?> execute(ChaosOrder order) {
-    return switch (order.action()) {
+  CompletionStage<?> execute(ChaosRequest chaosRequest) {
+    return switch (chaosRequest.action()) {
       case DESCRIBE ->
           AdminErrorMapper.of(WHO, nodeApi.admin().chaosSchedule()).thenApply(LocalChaos::schedule);
-      case CONFIGURE -> configure(requireNonNull(order.schedule()));
-      case KILL -> kill(requireNonNull(order.kill()));
-      case RESTART -> restart(role(requireNonNull(order.restart()).role()));
+      case CONFIGURE -> configure(requireNonNull(chaosRequest.schedule()));
+      case KILL -> kill(requireNonNull(chaosRequest.kill()));
+      case RESTART -> restart(role(requireNonNull(chaosRequest.restart()).role()));
     };
   }
 

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import synod.http.ServerFixture;
-import synod.http.admin.ChaosOrder;
+import synod.http.admin.ChaosRequest;
 import synod.http.admin.MembersHandler;
 import synod.http.kv.LeaseId;
 import synod.http.kv.SessionHandler;
@@ -33,8 +33,8 @@ public final class HttpFuzzTargets {
       List.of(
           MembersHandler.MembersJson.class,
           SessionHandler.Open.class,
-          ChaosOrder.Schedule.class,
-          ChaosOrder.Kill.class);
+          ChaosRequest.Schedule.class,
+          ChaosRequest.Kill.class);
 
   private static final List<BiConsumer<HttpRequest, RequestTarget>> HEADS =
       List.of(

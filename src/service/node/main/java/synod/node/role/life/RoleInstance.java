@@ -147,7 +147,7 @@ public final class RoleInstance {
       // Resend StorageLost: the original may have been lost between two lives.
       context.getSelf().tell(new RoleMessage.StorageLost(storageFailure));
     }
-    restartState.orderedStops().forEach(context.getSelf()::tell);
+    restartState.requestedStops().forEach(context.getSelf()::tell);
     return first;
   }
 
@@ -164,7 +164,7 @@ public final class RoleInstance {
             // A random stop must not shorten the downtime that an operator has ordered.
             .onMessage(
                 RoleMessage.Stop.class,
-                stop -> !restartState.orderedStops().contains(stop),
+                stop -> !restartState.requestedStops().contains(stop),
                 alreadyStopped -> Behaviors.same()));
   }
 

@@ -12,7 +12,7 @@ import synod.http.io.Problem;
  * @param kill set only for {@link Action#KILL}, otherwise null
  * @param restart set only for {@link Action#RESTART}, otherwise null
  */
-public record ChaosOrder(
+public record ChaosRequest(
     Action action, @Nullable Schedule schedule, @Nullable Kill kill, @Nullable Restart restart) {
   enum Action {
     DESCRIBE,
