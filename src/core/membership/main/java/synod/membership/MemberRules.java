@@ -89,8 +89,7 @@ public final class MemberRules {
           if (port < 1 || port > 65535) {
             report.accept(kind + "-port", node.name() + " has the invalid port " + port);
           } else if (other != null) {
-            report.accept(
-                kind + "-port", address + " is " + other + ", so " + use + " must be another");
+            report.accept(kind + "-port", other + " and " + use + " are both " + address);
           }
         });
   }

@@ -25,9 +25,9 @@ class MemberRulesTest {
     assertThat(MemberRules.problems(List.of(voter("n1"), voter("n1"), voter("n 2"))))
         .containsExactly(
             "two nodes are named n1",
-            "n1.lab:25520 is n1's peer port, so n1's peer port must be another",
-            "n1.lab:8080 is n1's client port, so n1's client port must be another",
-            "n1.lab:2379 is n1's etcd port, so n1's etcd port must be another",
+            "n1's peer port and n1's peer port are both n1.lab:25520",
+            "n1's client port and n1's client port are both n1.lab:8080",
+            "n1's etcd port and n1's etcd port are both n1.lab:2379",
             "\"n 2\" is not a valid node name: use 1 to 64 letters, digits, \"-\", \"_\" or \".\"",
             "\"n 2.lab\" is not a valid host");
     // Invalid addresses must be rejected, because all nodes would read them from the log.

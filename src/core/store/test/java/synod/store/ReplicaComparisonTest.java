@@ -44,8 +44,7 @@ class ReplicaComparisonTest {
     reported("n3", other(report));
     assertThat(replica.machine.comparison().verdict(List.of("n1", "n2", "n3")).orElseThrow())
         .isEqualTo(
-            "the state differs from that of n2, n3 at the same slot, which is at least half of all"
-                + " 3 replicas");
+            "this replica has diverged: its checksum differs from that of n2, n3 (2 of 3 replicas)");
     reported("n2", replica.machine.report());
     assertThat(replica.machine.comparison().differing()).containsExactly("n3");
     assertThat(replica.machine.comparison().verdict(List.of("n1", "n2"))).as("n3 left").isEmpty();

@@ -117,7 +117,7 @@ public final class TypedCache<T> implements AutoCloseable {
     try {
       return new Decoded<>(key, change.entry().map(keys::decode), null);
     } catch (BadValueException e) {
-      LOG.warn("A cache applies {}, because {}", policy, e.getMessage());
+      LOG.warn("Bad value in a cache (policy {}): {}", policy, e.getMessage());
       return new Decoded<>(key, Optional.empty(), e);
     }
   }

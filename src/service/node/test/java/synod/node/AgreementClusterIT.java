@@ -79,7 +79,7 @@ class AgreementClusterIT {
       cluster.start("n3");
       TestCluster.await(() -> !cluster.status("n3").live(), "n3 stops its learner");
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
-          .contains("the stored records don't match the log");
+          .contains("data corruption: the replica's records do not match their checksum");
       assertThat(cluster.get("n1", "a")).isEqualTo("1");
     }
   }

@@ -30,7 +30,7 @@ class HangingFileClusterIT {
       Files.move(pipe, file, StandardCopyOption.ATOMIC_MOVE);
 
       TestCluster.await(() -> !problems(cluster).isEmpty(), "the file is reported");
-      assertThat(problems(cluster)).containsExactly("n1 gets no answer from " + file + ".");
+      assertThat(problems(cluster)).containsExactly("n1 is blocked on I/O to " + file + ".");
       cluster.kill("n1", Role.ACCEPTOR, Duration.ofMillis(1));
       TestCluster.await(
           () -> cluster.put("n1", "k", "v") instanceof Outcome.Written, "a write succeeds");

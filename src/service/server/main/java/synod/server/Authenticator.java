@@ -151,7 +151,9 @@ public final class Authenticator {
               audit.loginFailed(
                   user == null ? "an unknown user" : "user " + AuditLog.quoted(name),
                   client,
-                  matches.isEmpty() ? "the client left before its turn" : "invalid credentials");
+                  matches.isEmpty()
+                      ? "the client disconnected before its password was checked"
+                      : "invalid credentials");
               return Login.failed(
                   matches.isEmpty() ? Login.Result.BUSY : Login.Result.INVALID_CREDENTIALS);
             });

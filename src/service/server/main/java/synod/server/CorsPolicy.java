@@ -132,10 +132,10 @@ public final class CorsPolicy {
     return isOurs
         ? Optional.empty()
         : Optional.of(
-            "this node isn't known as "
+            "the Host header \""
                 + host
-                + "; if it should be, add the name to "
+                + "\" is not allowed; add the name to "
                 + NAMES
-                + " (or to --host-whitelist), or give it tokens (docs/security.md)");
+                + " (or to --host-whitelist), or enable access tokens (docs/security.md)");
   }
 }

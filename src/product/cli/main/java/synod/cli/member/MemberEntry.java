@@ -106,7 +106,7 @@ record MemberEntry(MemberJson json) {
     } else if (isIsolated(state) || state.failed()) {
       return "; see " + HEALTH;
     } else if (otherDisk().isPresent()) {
-      return ", without the disk that has its vote; see " + HEALTH;
+      return ", not voting, because its data directory was replaced; see " + HEALTH;
     }
     return state.slotsBehind() == 0
         ? ""

@@ -105,7 +105,8 @@ public final class NotReadyReasons {
                     + view.appliedSlot()
                     + " of "
                     + view.progress().chosenSlot())
-            : NotReadyReason.outage("no leader with a quorum is heard"));
+            : NotReadyReason.outage(
+                "no leader: an election is in progress, or this node cannot reach a quorum"));
   }
 
   /** Describes a role that is not up. */

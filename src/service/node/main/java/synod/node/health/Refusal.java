@@ -29,9 +29,10 @@ public enum Refusal {
     this.limit = limit;
     this.reason = reason;
     message =
-        "the limit \""
+        limit.description()
+            + " (limit \""
             + limit.label()
-            + "\" on clients is reached, so this node "
+            + "\"), so this node "
             + action
             + ". "
             + limit.remedy();

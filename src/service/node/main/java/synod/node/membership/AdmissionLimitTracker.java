@@ -164,7 +164,7 @@ final class AdmissionLimitTracker {
     if (!hasWarnedOfHeap && !name.equals(node.name()) && !isSufficient.test(heap)) {
       hasWarnedOfHeap = true;
       LOG.warn(
-          "this node is too small for {}, which has a key index of {} MiB and admits requests of {} bytes, so the cluster admits less: {}",
+          "this node's heap lowers the limits of the whole cluster: {} has a key index of {} MiB and allows requests of {} bytes; {}",
           name,
           memory.indexBytes() >> 20,
           memory.maxRequestBytes(),

@@ -71,7 +71,7 @@ final class MembershipLogger {
     if (before.durable().isFormed() && !view.durable().disk().equals(before.durable().disk())) {
       // The repair usually takes too little time for the state to be logged.
       LOG.warn(
-          "{}: the data directory is an older copy, because another member has seen it further ahead."
+          "{}: the data directory was rolled back: it is behind the position that this node reported earlier."
               + " The disk gets a new ID, and votes again when it has caught up",
           node.name());
     }
@@ -123,7 +123,7 @@ final class MembershipLogger {
     differences = found;
     String disagreement =
         file
-            + " disagrees with the stored membership, which is what counts: "
+            + " differs from the stored membership, which takes precedence: "
             + String.join(", ", found)
             + ".";
     String action =

@@ -100,11 +100,12 @@ final class ReportedUsers {
   private void logChange() {
     if (wasOutdated) {
       LOG.warn(
-          "this node has revision {} of the users, but the cluster has revision {}: until it catches up, it admits only probes and the tokens of its configuration",
+          "this node's auth revision ({}) is behind the cluster's ({}). Until it catches up, it accepts only health checks and tokens from its tokens file",
           access.control().revision(),
           highestRevision);
     } else {
-      LOG.info("this node has caught up with the users, and admits their requests again");
+      LOG.info(
+          "this node's auth revision has caught up, so it accepts the requests of users again");
     }
   }
 }

@@ -32,7 +32,8 @@ final class Admission {
   private static final int BYTES_PER_KEY = MvccWriter.INDEX_OVERHEAD_BYTES + 24;
 
   private static final Outcome.Refused TOO_MANY_KEYS =
-      new Outcome.Refused(Reason.OVERLOADED, "too many keys are on their way to the key index");
+      new Outcome.Refused(
+          Reason.OVERLOADED, "too many new keys are waiting to be applied; retry with backoff");
 
   private final NodeConfig config;
   private final RequestInputs inputs;
@@ -136,7 +137,7 @@ final class Admission {
       return Optional.of("the learner of this node has stopped permanently: " + learner.detail());
     }
     return learner.waitsAfterFailure()
-        ? Optional.of("the learner of this node has to wait: " + learner.detail())
+        ? Optional.of("this node's learner failed and is waiting to restart: " + learner.detail())
         : Optional.empty();
   }
 

@@ -18,7 +18,7 @@ public final class NotPermittedException extends RuntimeException {
         switch (verdict) {
           case ALLOWED -> throw new IllegalArgumentException("it is allowed");
           case DENIED -> "the user's roles don't allow this";
-          case NO_USER -> "only users may do this: users and roles are enabled";
+          case NO_USER -> "authentication is enabled, and this request has no user";
           case OUTDATED -> "the user or the password has changed: authenticate again";
         },
         null,

@@ -46,7 +46,7 @@ public final class ChangeAdvice {
       case NOT_CHOSEN_IN_TIME ->
           "no answer in time: the change may still take effect" + KEEP_RUNNING;
       case NO_NEW_LEADER_IN_TIME ->
-          "the new epoch has begun, but no leader of it is heard" + KEEP_RUNNING;
+          "the membership change is committed, but no new leader is known yet" + KEEP_RUNNING;
       case OVERTAKEN -> "the members have changed again, so the outcome is not known";
     };
   }
@@ -101,13 +101,17 @@ public final class ChangeAdvice {
     } else if (member instanceof Ineligible.NotJoined) {
       return member.name() + " has not joined the cluster";
     } else if (member instanceof Ineligible.RoleIsDown) {
-      return member.name() + " has a role that doesn't run or a full disk; its log says why";
+      return member.name()
+          + "'s acceptor or learner is down, or its disk is full; its log says why";
     } else if (member instanceof Ineligible.NotAtNewAddress) {
       return member.name() + " isn't known to be at its new address";
     } else if (member instanceof Ineligible.Lags lags) {
       return member.name() + " is " + lags.slots() + " slots behind";
     }
-    return member.name() + " has the disk " + ((Ineligible.OtherDisk) member).disk();
+    return member.name()
+        + " has a different data directory (ID "
+        + ((Ineligible.OtherDisk) member).disk()
+        + ") from the recorded one";
   }
 
   private static String formed(BootstrapResult.Formed cluster) {

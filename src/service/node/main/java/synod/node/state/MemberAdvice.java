@@ -172,10 +172,10 @@ public final class MemberAdvice {
     } else if (reason instanceof StateReason.Claimed claim) {
       return String.format(
               Locale.ROOT,
-              "this node does not serve, because the cluster %s of %s has it as an acceptor, but its data belongs to the cluster %s",
+              "cluster ID mismatch: this node's data belongs to cluster %s, but cluster %s (%s) lists it as a voter, so this node does not serve",
+              claim.ownCluster(),
               claim.cluster(),
-              String.join(", ", claim.members()),
-              claim.ownCluster())
+              String.join(", ", claim.members()))
           + ". The data is kept. To join the other cluster, "
           + MOVE_ASIDE
           + ". To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory";

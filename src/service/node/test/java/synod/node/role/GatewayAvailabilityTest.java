@@ -146,7 +146,8 @@ class GatewayAvailabilityTest {
     assertThat(put().join())
         .isEqualTo(
             new Outcome.Refused(
-                Reason.OVERLOADED, "too many keys are on their way to the key index"));
+                Reason.OVERLOADED,
+                "too many new keys are waiting to be applied; retry with backoff"));
     assertThat(barriers).hasSize(1);
 
     barriers.get(0).caller().accept(new Outcome.Written(new Result.Done(), 1));
@@ -229,7 +230,8 @@ class GatewayAvailabilityTest {
     assertThat(read())
         .isCompletedWithValue(
             new Outcome.Refused(
-                Reason.UNAVAILABLE, "the learner of this node has to wait: no files"));
+                Reason.UNAVAILABLE,
+                "this node's learner failed and is waiting to restart: no files"));
 
     roles.restartState(Role.LEARNER).resumed(2);
     CompletableFuture<Outcome> later = read();

@@ -344,7 +344,8 @@ class KeyHttpIT {
     try {
       server.gateway.answer = request -> new Outcome.Unknown("who knows");
       assertThat(server.put("/v1/kv/outcome", "x").detail())
-          .isEqualTo("who knows: no leader with a quorum is heard");
+          .isEqualTo(
+              "who knows: no leader: an election is in progress, or this node cannot reach a quorum");
     } finally {
       server.facts.update(view -> TestViews.serving(view, new Ballot(3, "n2", -1)));
     }

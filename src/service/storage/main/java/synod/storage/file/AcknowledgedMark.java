@@ -99,7 +99,7 @@ public final class AcknowledgedMark implements AutoCloseable {
     if (!mark.read()) {
       file.close();
       throw StorageRefusedException.damage(
-          "database " + database + ": the file " + FILE + " is damaged; expected it as written");
+          "database " + database + ": the file " + FILE + " is damaged");
     }
     return mark;
   }

@@ -113,7 +113,7 @@ public final class DirectoryLock implements AutoCloseable {
             + path
             + " is in use by "
             + (pid.isEmpty() ? "another process" : "process " + pid)
-            + "; expected it free");
+            + "; stop that process, or use another directory");
   }
 
   @Override

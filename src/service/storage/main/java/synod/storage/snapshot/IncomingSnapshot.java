@@ -86,7 +86,7 @@ public final class IncomingSnapshot implements AutoCloseable {
    */
   public long writtenBytes(Snapshot wanted) {
     if (!wanted.equals(snapshot)) {
-      attempt("take in " + wanted, () -> begin(wanted));
+      attempt("store " + wanted, () -> begin(wanted));
     }
     return writtenBytes;
   }
@@ -152,7 +152,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
     int known = (int) Math.min(bytes.length, writtenBytes - offset);
     if (known < bytes.length) {
-      attempt("take in " + of, () -> append(Arrays.copyOfRange(bytes, known, bytes.length)));
+      attempt("store " + of, () -> append(Arrays.copyOfRange(bytes, known, bytes.length)));
     }
     return writtenBytes;
   }
@@ -187,7 +187,7 @@ public final class IncomingSnapshot implements AutoCloseable {
 
   private SnapshotHeader accepted(SnapshotHeader found) {
     if (!found.snapshot().equals(snapshot)) {
-      throw new SnapshotException("its contents are those of another, " + found.snapshot().name());
+      throw new SnapshotException("its header belongs to the snapshot " + found.snapshot().name());
     }
     Optional<String> expected = clusterId.get();
     if (expected.isPresent() && !expected.get().equals(found.clusterId())) {
@@ -251,7 +251,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   public void verify(Snapshot whole) {
     if (writtenBytes(whole) < whole.bytes()) {
       throw new IllegalStateException(
-          whole + " isn't whole: " + writtenBytes + " of " + whole.bytes());
+          whole + " is incomplete: " + writtenBytes + " of " + whole.bytes());
     }
     if (!verified) {
       attempt("use " + whole, this::verify);
