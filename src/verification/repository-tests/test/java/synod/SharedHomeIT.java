@@ -58,6 +58,9 @@ class SharedHomeIT {
       esac
       """;
 
+  /** These machines have neither certificates nor tokens. */
+  private static final String INSECURE = "synod.security.allow-insecure = on";
+
   @TempDir private Path directory;
   private final Map<String, Process> machines = new LinkedHashMap<>();
   private Path home;
@@ -96,6 +99,7 @@ class SharedHomeIT {
     }
     // An editor for Windows has saved the file.
     hosts("n1 lab1\r", "n2 lab2\r", "n3 lab3\r");
+    Files.writeString(directory.resolve("insecure.conf"), INSECURE);
   }
 
   @AfterEach
@@ -107,7 +111,7 @@ class SharedHomeIT {
   @ValueSource(strings = {"", " dir=together"})
   void eachNodeIsRunAndPurgedOnItsOwn(String option) throws IOException {
     hosts("n1 lab1" + option, "n2 lab2" + option, "n3 lab3" + option);
-    succeed("install");
+    install();
     succeed("start");
     assertThat(succeed("status")).contains("http://lab1,", "http://lab2,", "http://lab3,");
 
@@ -129,7 +133,7 @@ class SharedHomeIT {
   @ValueSource(strings = {"status", "stop"})
   void aNodeOfAnotherMachineIsNotTouched(String lastCommand) throws IOException {
     hosts("n1 lab1");
-    succeed("install");
+    install();
     succeed("start");
     succeed(lastCommand);
 
@@ -154,11 +158,11 @@ class SharedHomeIT {
     hosts("n1 lab1\nn2 lab2");
     Path scripts = directory.resolve("package/scripts");
     Files.move(scripts.resolve("deploy"), scripts.resolve("deploy.real"));
-    script("package/scripts/deploy", "#!/bin/sh\necho synod.piped = 1 | \"$0.real\" \"$@\"\n");
+    script("package/scripts/deploy", "#!/bin/sh\ncat insecure.conf | \"$0.real\" \"$@\"\n");
 
     succeed("install", "--config", "/dev/stdin");
 
-    assertThat(home.resolve("synod-n2/etc/node.conf")).hasContent("synod.piped = 1");
+    assertThat(home.resolve("synod-n2/etc/node.conf")).hasContent(INSECURE);
   }
 
   @Test
@@ -166,12 +170,12 @@ class SharedHomeIT {
     Files.createFile(home.resolve("has-systemd"));
     Path unit = home.resolve(".config/systemd/user/synod-n1.service");
     hosts("n1 lab1");
-    succeed("install");
+    install();
     succeed("start");
     assertThat(Files.readAllLines(unit)).contains("ConditionHost=lab1");
 
     hosts("n1 lab2 dir=second");
-    succeed("install");
+    install();
     assertThat(deploy("start").said()).contains("belongs to another installation");
     succeed("uninstall", "n1", "--purge");
     assertThat(unit).exists();
@@ -181,14 +185,14 @@ class SharedHomeIT {
   void chaosIsAllowedFromTheOptionUntilItsOpposite() throws IOException {
     Path settings = home.resolve("synod-n1/etc/node.conf");
     hosts("n1 lab1");
-    succeed("install");
+    install();
     assertThat(settings).content().doesNotContain("chaos");
 
     assertThat(succeed("install", "--chaos")).contains("chaos on");
     assertThat(succeed("install")).contains("chaos on");
 
     succeed("install", "--allow-chaos");
-    assertThat(succeed("install", "--config", "/dev/null")).contains("chaos allowed");
+    assertThat(install()).contains("chaos allowed");
     assertThat(settings).content().contains("synod.chaos.http = on");
 
     succeed("install", "--no-chaos");
@@ -199,7 +203,7 @@ class SharedHomeIT {
   void theStatusComesFromTheNodeAndNotFromItsLog() throws IOException {
     script("package/scripts/synod", NODE.replace("exit 0", "{ test ! -e ~/no-quorum; exit; }"));
     hosts("n1 lab1");
-    succeed("install");
+    install();
     succeed("start");
 
     Path outage = Files.createFile(home.resolve("no-quorum"));
@@ -214,7 +218,7 @@ class SharedHomeIT {
   void aStartFailsIfPutsAreRefused() throws IOException {
     script("package/scripts/synod", NODE.replace("exit 0", "{ echo 'the disk is full'; exit 1; }"));
     hosts("n1 lab1");
-    succeed("install");
+    install();
 
     Ended started = deploy("start");
 
@@ -236,14 +240,14 @@ class SharedHomeIT {
   @Test
   void aSecondClusterCannotReplaceTheSettingsOfTheFirst() throws IOException {
     hosts("n1 lab1 dir=together");
-    succeed("install");
+    install();
 
     hosts("m1 lab2 dir=together");
     assertThat(deploy("install").said()).contains("holds another cluster, with n1");
     assertThat(home.resolve("together/etc/cluster.conf")).content().doesNotContain("m1");
 
     hosts("n1 lab1 dir=together", "n2 lab2 dir=together");
-    succeed("install");
+    install();
   }
 
   /** The nodes that have data. */
@@ -276,6 +280,10 @@ class SharedHomeIT {
     Files.createDirectories(file.getParent());
     Files.writeString(file, text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private String install() throws IOException {
+    return succeed("install", "--config", "insecure.conf");
   }
 
   private String succeed(String... arguments) throws IOException {

@@ -114,8 +114,7 @@ class RealClusterIT {
             "PUT k29 is chosen",
             "by n1, n2",
             "n3 acceptor is up")
-        .contains("n3 acceptor is restarted")
-        .doesNotContain("check-puts", " accepts PUT");
+        .doesNotContain("n3 acceptor is restarted", "check-puts", " accepts PUT");
     for (int i = 0; i < 30; i++) {
       String path = logs(files, "--key", "k" + i);
       for (String vote : List.of("n1 accepts", "n2 accepts")) {
