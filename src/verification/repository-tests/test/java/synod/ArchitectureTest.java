@@ -428,7 +428,7 @@ class ArchitectureTest {
           .haveNameMatching(
               "(akka|scala|synod\\.node\\.(message|role|replica|membership))\\..*|.*\\.ActorAdmin");
 
-  /** A request that bypassed the entrance would skip its admission checks. */
+  /** A request that bypassed the request service would skip its admission checks. */
   @ArchTest
   static final ArchRule onlyTheRequestServiceReachesTheGateway =
       noClasses()

@@ -93,8 +93,8 @@ class LabIT {
         variant(
             "a vote for a no op is stored",
             "Acceptor",
-            "!isRepeated(vote)",
-            "vote.value().length > 0 && !isRepeated(vote)"),
+            "!isDuplicate(vote)",
+            "vote.value().length > 0 && !isDuplicate(vote)"),
         variant("the highest vote in each slot wins", "Phase1", "isAbove(known", "isBelow(known"),
         variant(
             "one higher vote wins against two lower votes",

@@ -90,7 +90,7 @@ public sealed interface Effect {
 
   /**
    * Appends bytes to the partially downloaded snapshot. The caller then invokes {@link
-   * synod.paxos.learner.FetchingLearner#snapshotPartWritten} once the bytes are durable, or {@link
+   * synod.paxos.learner.FetchingLearner#snapshotPartWritten} once the bytes are written, or {@link
    * synod.paxos.learner.FetchingLearner#snapshotFailed} on failure.
    */
   record WriteSnapshotPart(Snapshot snapshot, long offset, byte[] bytes) implements Effect {}

@@ -10,7 +10,7 @@ import synod.store.ReadViews;
  * What a running node offers to a server or an application. None of it can publish a fact, and none
  * of it exposes an actor.
  *
- * @param requests the entrance for all reads and writes
+ * @param requests the service for all reads and writes
  * @param views the read views of this node's replica
  * @param monitor reads the node's facts, and waits for them
  * @param admin changes the members, moves leadership and stops roles

@@ -86,7 +86,7 @@ public final class NodeWiring {
   final Publisher<Boolean> exceedsQuota = new Publisher<>(false);
   final Publisher<Optional<AkkaStatus>> akka = new Publisher<>(Optional.empty());
 
-  /** Published by the entrance for requests. */
+  /** Published by the request service. */
   final Publisher<ReadConfirmation> confirmation = new Publisher<>(ReadConfirmation.NONE);
 
   final Publisher<BackupStatus> backups = new Publisher<>(BackupStatus.NONE);

@@ -126,7 +126,9 @@ public final class TestFacts {
         config, requests(), views, monitor, actors, new NodeThreads(actors.system(), loops));
   }
 
-  /** Returns an entrance that has no reader threads and answers no queries about the cluster. */
+  /**
+   * Returns a request service that has no reader threads and answers no queries about the cluster.
+   */
   public RequestService requests() {
     return wiring.requests(
         System::nanoTime,

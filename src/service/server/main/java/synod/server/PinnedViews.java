@@ -18,7 +18,7 @@ import synod.store.ReadView;
 /**
  * Limits the number of responses that keep a read view pinned after their first read step. A pinned
  * view retains old index nodes on the heap and old values on disk. Each such response occupies one
- * <em>place</em>, and a client gets at most half of the places that other clients leave free.
+ * <em>permit</em>, and a client gets at most half of the permits that other clients leave free.
  * Confined to the event loop.
  */
 final class PinnedViews {
@@ -32,8 +32,8 @@ final class PinnedViews {
   private final Map<String, Integer> byClient = new HashMap<>();
 
   /**
-   * The holders that have a place. The others are responses to writes, which must keep their views
-   * while they wait for their first step, their turn or a place.
+   * The holders that have a permit. The others are responses to writes, which must keep their views
+   * while they wait for their first step, their turn or a permit.
    */
   private final Set<ResponseTransfer<?>> placed = new HashSet<>();
 
@@ -56,7 +56,7 @@ final class PinnedViews {
     return byClient.getOrDefault(client, 0) < permits - placed.size();
   }
 
-  /** Gives the transfer a place if it has none. Returns false if no place is available. */
+  /** Gives the transfer a permit if it has none. Returns false if no permit is available. */
   boolean tryAcquire(ResponseTransfer<?> transfer) {
     if (placed.contains(transfer)) {
       return true;
@@ -71,13 +71,13 @@ final class PinnedViews {
     return true;
   }
 
-  /** Counts the heap that a transfer's view retains, without giving the transfer a place. */
+  /** Counts the heap that a transfer's view retains, without giving the transfer a permit. */
   void add(ResponseTransfer<?> transfer) {
     holders.add(transfer);
     onUse.run();
   }
 
-  /** Stops counting the transfer as holding a pinned view, and passes its place on. */
+  /** Stops counting the transfer as holding a pinned view, and passes its permit on. */
   void remove(ResponseTransfer<?> transfer) {
     if (!holders.remove(transfer) || !placed.remove(transfer)) {
       return;
@@ -89,7 +89,7 @@ final class PinnedViews {
     }
   }
 
-  /** Completes when a place is free for the receiver's client, and fails if the receiver ends. */
+  /** Completes when a permit is free for the sink's client, and fails if the sink ends. */
   CompletionStage<Void> awaitPermit(SliceSink<?> sink) {
     if (hasPermitFor(sink.client())) {
       return CompletableFuture.completedFuture(null);
@@ -100,7 +100,7 @@ final class PinnedViews {
     return waiter.permit();
   }
 
-  /** Ends the waits for which a place is free, or whose receivers have ended. */
+  /** Ends the waits for which a permit is free, or whose sinks have ended. */
   void admit() {
     isAdmitting = false;
     for (Waiter waiter : List.copyOf(waiting)) {
@@ -114,7 +114,7 @@ final class PinnedViews {
     }
   }
 
-  /** Whether a response is waiting for a place. */
+  /** Whether a response is waiting for a permit. */
   boolean isContended() {
     return !waiting.isEmpty();
   }

@@ -52,7 +52,7 @@ public final class ResponseStreamer {
 
   /**
    * A waiting response keeps the plan of its next slice, which can take about 350 KiB. A small heap
-   * therefore has fewer places: one for this many bytes of the limit on pinned views.
+   * therefore has fewer permits: one for this many bytes of the limit on pinned views.
    */
   private static final long VIEW_BYTES_PER_PERMIT = 320 << 10;
 
@@ -111,8 +111,8 @@ public final class ResponseStreamer {
    * @param minSlot the slot that the view must contain, as returned by the gateway for this read
    * @param query what the client must be permitted to read, according to the view's users and roles
    * @param open creates the slices, on any thread; may be called again to start over
-   * @return a stage that completes when the receiver has taken the last slice or has stopped
-   *     waiting. It fails with a {@link ViewLostException}, a {@link NotPermittedException}, or any
+   * @return a stage that completes when the sink has taken the last slice or has stopped waiting.
+   *     It fails with a {@link ViewLostException}, a {@link NotPermittedException}, or any
    *     exception that the slices throw
    */
   public <T> CompletionStage<Void> send(

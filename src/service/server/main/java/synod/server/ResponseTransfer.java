@@ -33,7 +33,7 @@ import synod.store.mvcc.StepBudget;
 final class ResponseTransfer<T> {
   /** What a transfer is waiting for. */
   private enum WaitingFor {
-    /** A place among the {@link PinnedViews}. */
+    /** A permit among the {@link PinnedViews}. */
     PERMIT,
     /** Its step, which is queued or running. */
     READER,
@@ -94,10 +94,10 @@ final class ResponseTransfer<T> {
 
   private long sortBytes;
 
-  /** Whether the receiver has been given a slice, so that the response cannot start over. */
+  /** Whether the sink has been given a slice, so that the response cannot start over. */
   private boolean hasBegun;
 
-  /** Tells the reader thread that the receiver is over, which only the event loop may ask. */
+  /** Tells the reader thread that the sink is over, which only the event loop may ask. */
   private volatile boolean isAbandoned;
 
   // The outcome of the latest step
@@ -230,7 +230,7 @@ final class ResponseTransfer<T> {
   }
 
   /**
-   * Makes the response to a write wait for a place. It keeps only its view, if it can start over.
+   * Makes the response to a write wait for a permit. It keeps only its view, if it can start over.
    */
   private void continueLater() {
     state = WaitingFor.PERMIT;
@@ -240,7 +240,7 @@ final class ResponseTransfer<T> {
     shared.pinned().awaitPermit(sink).whenComplete((free, thrown) -> proceed(thrown));
   }
 
-  /** Makes a read wait for a place without its view, and then start over with the latest view. */
+  /** Makes a read wait for a permit without its view, and then start over with the latest view. */
   private void restartLater(Supplier<ReadView> latest) {
     state = WaitingFor.PERMIT;
     unpin();
@@ -266,7 +266,7 @@ final class ResponseTransfer<T> {
   /**
    * Ends a transfer whose client has gone or is too slow, unless its step is queued or running.
    *
-   * @param arePermitsWanted whether other responses are waiting for a place
+   * @param arePermitsWanted whether other responses are waiting for a permit
    * @param areSortsWaiting whether other responses are waiting for memory to sort in
    */
   void checkProgress(boolean arePermitsWanted, boolean areSortsWaiting) {
@@ -284,8 +284,8 @@ final class ResponseTransfer<T> {
   }
 
   /**
-   * Turns further steps into no-ops if the receiver is over. A cancelled call counts against the
-   * memory of all requests until its transfer ends, so it must pass through the queue quickly.
+   * Turns further steps into no-ops if the sink is over. A cancelled call counts against the memory
+   * of all requests until its transfer ends, so it must pass through the queue quickly.
    */
   void cancelIfClosed() {
     isAbandoned = sink.isClosed();
@@ -414,8 +414,8 @@ final class ResponseTransfer<T> {
   }
 
   /**
-   * Passes the slice and its memory to the receiver. The returned future completes when the next
-   * slice may be read.
+   * Passes the slice and its memory to the sink. The returned future completes when the next slice
+   * may be read.
    */
   private CompletableFuture<Void> deliver() {
     T taken = requireNonNull(slice);

@@ -16,7 +16,7 @@ import synod.server.metrics.ClientTraffic;
  * memory.
  *
  * @param loop the thread that serves all connections
- * @param requests the node's entrance, whose outcomes complete on the loop
+ * @param requests the node's request service, whose outcomes complete on the loop
  * @param authenticator identifies the sender of a request
  * @param cors decides which web pages may send requests
  * @param pools the memory of the clients

@@ -13,11 +13,11 @@ import synod.paxos.Snapshot;
 
 /**
  * Fetches one snapshot from a peer's learner. The number of parts that are requested but not yet
- * durable is limited, so that data does not arrive faster than the disk can store it. Lost parts
+ * written is limited, so that data does not arrive faster than the disk can store it. Lost parts
  * are requested again.
  */
 final class SnapshotTransfer {
-  /** Maximum number of parts that have been requested but are not yet durable. */
+  /** Maximum number of parts that have been requested but are not yet written. */
   static final int WINDOW = 16;
 
   /**
@@ -111,7 +111,7 @@ final class SnapshotTransfer {
 
   /**
    * Requests as many parts as the request window allows. Installs the snapshot once all parts are
-   * durable.
+   * written.
    */
   List<Effect> advance(long now) {
     List<Effect> effects = new ArrayList<>();
@@ -164,7 +164,7 @@ final class SnapshotTransfer {
     return effects;
   }
 
-  /** Records that the snapshot is durable up to the given offset. */
+  /** Records that the snapshot is written up to the given offset. */
   List<Effect> partWritten(long upTo, long now) {
     writtenBytes = Math.max(writtenBytes, Math.min(upTo, received));
     unanswered = 0;

@@ -20,7 +20,7 @@ public interface Snapshots {
   Optional<byte[]> read(Snapshot snapshot, long offset, int length);
 
   /**
-   * Returns the number of bytes of a partially downloaded snapshot that are durable; 0 if none are.
+   * Returns the number of bytes of a partially downloaded snapshot that are written; 0 if none are.
    */
   long writtenBytes(Snapshot snapshot);
 }

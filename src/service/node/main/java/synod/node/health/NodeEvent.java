@@ -72,7 +72,9 @@ public sealed interface NodeEvent {
   /** A role violated an invariant or lost its storage, and has stopped permanently. */
   record RoleFailedPermanently(String node, Role role, String reason) implements RoleChange {}
 
-  /** A role has recovered from its durable state, or has started for the first time (life 1). */
+  /**
+   * A role has recovered from its durable state, or has started for the first time (generation 1).
+   */
   record RoleResumed(String node, Role role, long generation) implements RoleChange {}
 
   /** The cluster has formed, or this node has discovered the existing cluster. */

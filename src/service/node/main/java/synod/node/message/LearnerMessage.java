@@ -27,7 +27,7 @@ public sealed interface LearnerMessage extends RoleProtocol
   /** A snapshot that this node took is durable. */
   record SnapshotTaken(Snapshot snapshot) implements LearnerMessage {}
 
-  /** Reports that the snapshot being fetched is durable up to the offset {@code upTo}. */
+  /** Reports that the snapshot being fetched is written up to the offset {@code upTo}. */
   record SnapshotPartWritten(Snapshot snapshot, long upTo) implements LearnerMessage {}
 
   /** The fetched snapshot was verified and may be installed. */

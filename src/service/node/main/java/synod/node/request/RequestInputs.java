@@ -16,7 +16,7 @@ import synod.paxos.Role;
 import synod.store.ReadViews;
 
 /**
- * What the entrance for requests reads, and the queue in which it hands them to the gateway.
+ * What the request service reads, and the queue in which it hands them to the gateway.
  *
  * @param views the read views of this node's replica
  * @param summary explains a refusal. It is built at each read, so the checks that every request

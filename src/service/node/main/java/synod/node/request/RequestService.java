@@ -40,7 +40,7 @@ import synod.store.ReadView;
 import synod.store.ReadViews;
 
 /**
- * The only entrance to a node's gateway role: for the client APIs, an embedding application and the
+ * The only way into a node's gateway role: for the client APIs, an embedding application and the
  * node's own actors. It checks a client's permissions, {@linkplain #whyNotServing whether the node
  * may serve}, the {@link ResultLimit} and the {@link Admission} rules. Thread-safe.
  *
@@ -71,15 +71,15 @@ public final class RequestService {
   private final ClusterAnswers cluster;
   private final Executor answers;
 
-  /** Null unless this is the entrance for the clients' loop. */
+  /** Null unless this is the service for the clients' loop. */
   private final @Nullable RequestHandoff handoff;
 
   private final Admission admission;
   private final AnswerPermissions permissions;
 
   /**
-   * Creates an entrance whose outcomes complete on the thread that produces them, which is usually
-   * the node's loop. Their callbacks must not block.
+   * Creates a request service whose outcomes complete on the thread that produces them, which is
+   * usually the node's loop. Their callbacks must not block.
    *
    * @param confirmation set once a quorum has answered a request, which shows that the replica has
    *     caught up
@@ -128,8 +128,8 @@ public final class RequestService {
   }
 
   /**
-   * Returns the same entrance for the clients' loop. Its outcomes complete on that loop, unless
-   * they are known at once.
+   * Returns the same service for the clients' loop. Its outcomes complete on that loop, unless they
+   * are known at once.
    *
    * @param clients runs a task on the clients' loop, and at once if it is called there
    */

@@ -1,6 +1,6 @@
 /**
- * The only entrance to the gateway role, {@link synod.node.request.RequestService}, and its
- * admission checks.
+ * The only way into the gateway role, {@link synod.node.request.RequestService}, and its admission
+ * checks.
  *
  * <p>Internal API: may change in any release.
  */

@@ -51,7 +51,7 @@ public final class RoleRestartState {
   /** The time of the latest unexpected failure; null if there has been none. */
   private @Nullable Long failedAt;
 
-  /** The end of the downtime that the next life has to wait for; null if there is none. */
+  /** The end of the downtime that the next instance has to wait for; null if there is none. */
   private @Nullable Long downUntil;
 
   /** The latest blocking work whose completion the role has not yet seen. */
@@ -74,9 +74,9 @@ public final class RoleRestartState {
     this.role = role;
   }
 
-  // Between lives
+  // Between instances
 
-  /** Returns the number of the role's next life, starting at 1. */
+  /** Returns the number of the role's next instance, starting at 1. */
   public synchronized long nextGeneration() {
     return ++generations;
   }
@@ -108,7 +108,7 @@ public final class RoleRestartState {
   }
 
   /**
-   * Stops the role in any stage of its life. The downtime replaces that of an earlier stop.
+   * Stops the role in any stage. The downtime replaces that of an earlier stop.
    *
    * @return completes when the role has stopped
    */
@@ -119,7 +119,10 @@ public final class RoleRestartState {
     return stopped;
   }
 
-  /** The ordered stops that have not happened yet. Their messages can be lost between two lives. */
+  /**
+   * The requested stops that have not happened yet. Their messages can be lost between two
+   * instances.
+   */
   public synchronized List<RoleMessage.Stop> requestedStops() {
     return requestedStops.keySet().stream().map(RoleMessage.Stop::new).toList();
   }
@@ -130,7 +133,7 @@ public final class RoleRestartState {
 
   /** Ends the downtime of a stopped role early. */
   public void endDowntime() {
-    // The message is lost if the role is between lives, but then the next life finds
+    // The message is lost if the role is between instances, but then the next instance finds
     // no downtime to wait for.
     synchronized (this) {
       downUntil = null;
@@ -138,7 +141,7 @@ public final class RoleRestartState {
     address.send(new RoleMessage.DowntimeOver());
   }
 
-  /** Records blocking work on another thread, which the role's next life must wait for. */
+  /** Records blocking work on another thread, which the role's next instance must wait for. */
   public void blocks(CompletionStage<?> work) {
     lastBlocking = work;
   }
@@ -174,7 +177,7 @@ public final class RoleRestartState {
     return since == null ? 0 : node.now() - since;
   }
 
-  /** Stops the role permanently because its storage has failed, even if it is between lives. */
+  /** Stops the role permanently because its storage has failed, even if it is between instances. */
   void storageLost(RuntimeException cause) {
     storageFailure = cause;
     address.send(new RoleMessage.StorageLost(cause));

@@ -7,7 +7,8 @@ import synod.store.ReadViews;
 
 /**
  * The users and roles with which this node authorizes clients, and whether they can be trusted yet.
- * It only reads the facts of the learner, the entrance and the membership actor. Thread-safe.
+ * It only reads the facts of the learner, the request service and the membership actor.
+ * Thread-safe.
  */
 public final class AuthState {
   /**

@@ -1,7 +1,7 @@
 package synod.node.state;
 
 /**
- * What the entrance for requests publishes when a quorum has answered: the replica has caught up.
+ * What the request service publishes when a quorum has answered: the replica has caught up.
  *
  * @param withdrawals the {@link PeerAuthState#withdrawals} at that time. A later withdrawal makes
  *     this confirmation invalid

@@ -12,9 +12,9 @@ import synod.model.request.Request;
  * Hands requests from any thread to the gateway role. The requests are not sent as messages,
  * because a role that stops loses its messages without notice. Thread-safe.
  *
- * <p>Invariant: the queue accepts a request only while a life of the gateway is running. That life
- * either {@linkplain #take takes} the request or receives it from {@link #close}, and answers it in
- * both cases.
+ * <p>Invariant: the queue accepts a request only while an instance of the gateway is running. That
+ * instance either {@linkplain #take takes} the request or receives it from {@link #close}, and
+ * answers it in both cases.
  */
 public final class RequestQueue {
   /**
@@ -35,8 +35,8 @@ public final class RequestQueue {
   }
 
   /**
-   * Prepares the queue for a new life of the gateway. Requests are accepted as soon as the node's
-   * facts show that the gateway is up.
+   * Prepares the queue for a new instance of the gateway. Requests are accepted as soon as the
+   * node's facts show that the gateway is up.
    *
    * @param wakeGateway run when a request is added to the empty queue; must not block
    */

@@ -29,7 +29,7 @@ import synod.paxos.Role;
 import synod.text.Durations;
 
 /**
- * One life of a role's actor, from a start or restart until the next failure. Each stage is a
+ * One instance of a role's actor, from a start or restart until the next failure. Each stage is a
  * behavior:
  *
  * <pre>
@@ -63,9 +63,9 @@ public final class RoleInstance {
   }
 
   /**
-   * All reads and writes of earlier lives have ended.
+   * All reads and writes of earlier instances have ended.
    *
-   * @param failure an unhandled failure of an earlier life's last blocking work
+   * @param failure an unhandled failure of an earlier instance's last blocking work
    */
   private record EarlierWorkEnded(long generation, @Nullable Throwable failure)
       implements RoleProtocol.Internal {}
@@ -82,8 +82,8 @@ public final class RoleInstance {
   private final RoleRestartState restartState;
   private final Supplier<Recovered> recovery;
 
-  /** Distinguishes completion messages for this life from those for earlier lives. */
-  private final long number;
+  /** Distinguishes completion messages for this instance from those for earlier instances. */
+  private final long generation;
 
   /** What the running role has to do when it ends; null if there is nothing. */
   private @Nullable Runnable cleanup;
@@ -127,12 +127,12 @@ public final class RoleInstance {
     this.role = role;
     this.restartState = env.roles().restartState(role);
     this.recovery = recovery;
-    this.number = restartState.nextGeneration();
+    this.generation = restartState.nextGeneration();
   }
 
   private Behavior<RoleProtocol> start() {
     long downtime = restartState.downtimeLeft();
-    if (number > 1) {
+    if (generation > 1) {
       LOG.info(
           "{} {} is restarted by its supervisor{}",
           env.node().name(),
@@ -144,7 +144,7 @@ public final class RoleInstance {
     Behavior<RoleProtocol> first = downtime > 0 ? down(Duration.ofNanos(downtime)) : recover();
     RuntimeException storageFailure = restartState.storageFailure();
     if (storageFailure != null) {
-      // Resend StorageLost: the original may have been lost between two lives.
+      // Resend StorageLost: the original may have been lost between two instances.
       context.getSelf().tell(new RoleMessage.StorageLost(storageFailure));
     }
     restartState.requestedStops().forEach(context.getSelf()::tell);
@@ -182,7 +182,7 @@ public final class RoleInstance {
   }
 
   /**
-   * The reads and writes of earlier lives must end before the durable state is read. Their
+   * The reads and writes of earlier instances must end before the durable state is read. Their
    * offloaded work may still start writes, so the barrier in the log follows that work.
    */
   private Behavior<RoleProtocol> awaitingEarlierWork() {
@@ -191,7 +191,7 @@ public final class RoleInstance {
         .lastBlocking()
         .whenComplete(
             (done, failure) -> {
-              Runnable ended = () -> self.tell(new EarlierWorkEnded(number, failure));
+              Runnable ended = () -> self.tell(new EarlierWorkEnded(generation, failure));
               if ((role == Role.ACCEPTOR || role == Role.PROPOSER) && failure == null) {
                 env.node().storage().barrier(ended);
               } else {
@@ -204,7 +204,7 @@ public final class RoleInstance {
         ReceiveBuilder.<RoleProtocol>create()
             .onMessage(
                 EarlierWorkEnded.class,
-                ended -> ended.generation() == number,
+                ended -> ended.generation() == generation,
                 this::onEarlierWorkEnded));
   }
 
@@ -215,16 +215,16 @@ public final class RoleInstance {
 
   /** A storage thread reads the role's durable state. */
   private Behavior<RoleProtocol> loading() {
-    runBlocking(recovery, (state, failure) -> new Loaded(number, state, failure));
+    runBlocking(recovery, (state, failure) -> new Loaded(generation, state, failure));
     return notRunning(
         ReceiveBuilder.<RoleProtocol>create()
-            .onMessage(Loaded.class, loaded -> loaded.generation() == number, this::onLoaded));
+            .onMessage(Loaded.class, loaded -> loaded.generation() == generation, this::onLoaded));
   }
 
   private Behavior<RoleProtocol> onLoaded(Loaded loaded) {
     blockingEnded(loaded.failure());
     Behavior<RoleProtocol> running = loaded.state().run(this);
-    restartState.resumed(number);
+    restartState.resumed(generation);
     return running;
   }
 
@@ -304,7 +304,7 @@ public final class RoleInstance {
 
   /**
    * Runs work on a storage thread and sends the outcome to the actor, which must then call {@link
-   * #blockingEnded}. If the actor fails first, its next life waits for the work.
+   * #blockingEnded}. If the actor fails first, its next instance waits for the work.
    */
   <T> void runBlocking(
       Supplier<T> work, BiFunction<T, @Nullable Throwable, RoleProtocol.Internal> outcome) {
@@ -348,8 +348,10 @@ public final class RoleInstance {
     return restartState;
   }
 
-  /** Creates the journal for this life's writes, which sends their completions to the actor. */
+  /**
+   * Creates the persister for this instance's writes, which sends their completions to the actor.
+   */
   public RolePersister newPersister() {
-    return new RolePersister(env.node().storage(), number, context.getSelf()::tell);
+    return new RolePersister(env.node().storage(), generation, context.getSelf()::tell);
   }
 }

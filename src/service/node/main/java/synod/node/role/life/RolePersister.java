@@ -16,7 +16,7 @@ import synod.storage.NodeStorage;
  */
 @CheckReturnValue
 public final class RolePersister {
-  /** All writes of a life up to this {@link Effect.Persist#id()} are durable. */
+  /** All writes of an instance up to this {@link Effect.Persist#id()} are durable. */
   public record Written(long generation, long id) implements RoleProtocol.Internal {}
 
   private final NodeStorage storage;
@@ -27,7 +27,7 @@ public final class RolePersister {
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
 
   /**
-   * @param generation the number of the role's current life
+   * @param generation the number of the role's current instance
    * @param mailbox queues a message for the role; called on any thread
    */
   public RolePersister(NodeStorage storage, long generation, Consumer<Written> mailbox) {
@@ -65,8 +65,8 @@ public final class RolePersister {
     } else if (isWriting()) {
       storage.barrier(completion);
     } else {
-      // All earlier writes of this life are durable, and the writes of earlier lives
-      // ended before this life started.
+      // All earlier writes of this instance are durable, and the writes of earlier instances
+      // ended before this instance started.
       completion.run();
     }
     writing.add(persist);
@@ -77,7 +77,7 @@ public final class RolePersister {
     return !writing.isEmpty();
   }
 
-  /** Whether a write is from this life, and not from before a restart. */
+  /** Whether a write is from this instance, and not from before a restart. */
   public boolean isOwn(Written written) {
     return written.generation() == generation;
   }
