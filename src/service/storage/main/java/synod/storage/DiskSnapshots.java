@@ -107,8 +107,12 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   }
 
   @Override
-  public boolean isDue(long bytes) {
+  public void countApplied(long bytes) {
     sinceTaken += bytes;
+  }
+
+  @Override
+  public boolean isDue() {
     return sinceTaken >= afterBytes && !taking;
   }
 

@@ -83,7 +83,7 @@ class DiskStorageTest {
       KvStateMachine installed = new KvStateMachine(target.state());
       assertThat(installed.applied()).isEqualTo(3);
       installed.apply(4, noOps(1));
-      assertThat(target.snapshots().isDue(0)).isTrue();
+      assertThat(target.snapshots().isDue()).isTrue();
     } finally {
       source.close();
       target.close();
@@ -91,9 +91,9 @@ class DiskStorageTest {
 
     DiskStorage again = opened("b");
     assertThat(new KvStateMachine(again.state()).applied()).isEqualTo(4);
-    assertThat(again.snapshots().isDue(0)).as("it has none of its own yet").isTrue();
+    assertThat(again.snapshots().isDue()).as("it has none of its own yet").isTrue();
     assertThat(taken(again).slot()).isEqualTo(4);
-    assertThat(again.snapshots().isDue(0)).isFalse();
+    assertThat(again.snapshots().isDue()).isFalse();
     again.close();
   }
 

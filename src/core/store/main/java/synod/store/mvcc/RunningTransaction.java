@@ -29,6 +29,7 @@ public final class RunningTransaction {
 
   /** Applies a transaction, given the branches that it takes in the current state. */
   public Result apply(TransactionPath path) {
+    path.finish();
     if (path.isTooExpensive()) {
       return new Result.TooExpensive();
     }

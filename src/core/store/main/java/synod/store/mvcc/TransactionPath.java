@@ -67,10 +67,14 @@ public final class TransactionPath {
   }
 
   /** Evaluates the remaining comparisons, which must not need another step. */
-  boolean isTooExpensive() {
+  void finish() {
     if (!advance()) {
       throw new IllegalStateException("the comparisons need another step");
     }
+  }
+
+  /** Whether the comparisons have exceeded their budget. Final after {@link #finish}. */
+  boolean isTooExpensive() {
     return isTooExpensive;
   }
 
@@ -81,7 +85,8 @@ public final class TransactionPath {
 
   /** Returns the result of a read-only transaction. */
   public Result readOnlyResult() {
-    return isTooExpensive()
+    finish();
+    return isTooExpensive
         ? new Result.TooExpensive()
         : unreadable().orElseGet(() -> result(keys.revision(), 0, List.of()));
   }

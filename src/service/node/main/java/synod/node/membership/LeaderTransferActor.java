@@ -43,6 +43,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderTransferMe
     private final long deadline;
     private final CompletableFuture<Boolean> moved;
     private long askAt;
+    private boolean hasEnded;
 
     Transfer(LeaderTransferMessage.Move move) {
       this.move = move;
@@ -54,28 +55,25 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderTransferMe
     }
 
     /** Resends the takeover request when due, and ends the transfer on success or timeout. */
-    boolean isOver() {
+    void advance() {
       NodeSummary view = monitor.summary();
       long now = node.now();
       if (view.leader().proposer().equals(move.to())) {
-        return end(Result.MOVED, view.leader());
-      }
-      if (now - deadline >= 0) {
-        return end(Result.NOT_IN_TIME, view.leader());
-      }
-      if (now - askAt >= 0) {
+        end(Result.MOVED, view.leader());
+      } else if (now - deadline >= 0) {
+        end(Result.NOT_IN_TIME, view.leader());
+      } else if (now - askAt >= 0) {
         askAt = now + node.paxos().retransmitInterval().toNanos();
         peers.send(new Effect.ToProposer(move.to(), new Message.Handover(view.leader())));
       }
-      return false;
     }
 
-    private boolean end(Result result, Ballot leader) {
+    private void end(Result result, Ballot leader) {
       moved.complete(false);
       LOG.info(
           "leadership transfer to {}: {}, the leader is {}", move.to(), result, leader.proposer());
       move.replyTo().tell(new LeaderTransfer(result, leader));
-      return true;
+      hasEnded = true;
     }
   }
 
@@ -122,7 +120,8 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderTransferMe
   }
 
   private Behavior<LeaderTransferMessage> onCheck() {
-    transfers.removeIf(Transfer::isOver);
+    transfers.forEach(Transfer::advance);
+    transfers.removeIf(transfer -> transfer.hasEnded);
     transfers.stream()
         .mapToLong(transfer -> Math.min(transfer.askAt, transfer.deadline) - node.now())
         .min()

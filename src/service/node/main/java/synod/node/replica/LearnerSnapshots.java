@@ -46,17 +46,17 @@ final class LearnerSnapshots {
     this.attemptedAt = node.now();
   }
 
-  /**
-   * Whether a snapshot is due.
-   *
-   * @param entries the entries applied since the last call
-   */
-  boolean isDue(List<Entry> entries) {
+  /** Counts applied entries toward the next snapshot. */
+  void countApplied(List<Entry> entries) {
     long bytes = 0;
     for (Entry entry : entries) {
       bytes += entry.value().length + ENTRY_OVERHEAD;
     }
-    return store.isDue(bytes);
+    store.countApplied(bytes);
+  }
+
+  boolean isDue() {
+    return store.isDue();
   }
 
   /** Takes a snapshot. Blocks until the state is durable. */

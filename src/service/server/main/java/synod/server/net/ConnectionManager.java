@@ -160,7 +160,7 @@ final class ConnectionManager {
       exchange.closed(); // The connection was closed after the request had been read.
       return;
     }
-    boolean hasFewHeaders = exchange.weigh();
+    exchange.measureHeaders();
     connection.dispatcher.identify(exchange);
     boolean isClient = exchange.isKnown() && !connection.isMonitoring;
     if (!hasRoomFor(exchange, isClient)) {
@@ -173,10 +173,10 @@ final class ConnectionManager {
     if (connection.isClosed()) {
       return;
     }
-    if (hasFewHeaders) {
-      connection.dispatcher.handle(exchange);
-    } else {
+    if (exchange.hasTooManyHeaders()) {
       exchange.refuse(431, Exchange.TOO_MANY_HEADERS);
+    } else {
+      connection.dispatcher.handle(exchange);
     }
   }
 

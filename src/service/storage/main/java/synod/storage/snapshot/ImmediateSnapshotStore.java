@@ -20,7 +20,10 @@ public final class ImmediateSnapshotStore extends MemorySnapshotStore {
   }
 
   @Override
-  public boolean isDue(long bytes) {
+  public void countApplied(long bytes) {}
+
+  @Override
+  public boolean isDue() {
     return false;
   }
 

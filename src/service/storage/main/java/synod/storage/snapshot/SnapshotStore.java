@@ -11,13 +11,11 @@ import synod.paxos.learner.Snapshots;
  * except for {@link #read}, which any thread may call. The store survives restarts of the learner.
  */
 public interface SnapshotStore extends Snapshots {
-  /**
-   * Counts the bytes applied since the last snapshot.
-   *
-   * @param bytes the log bytes applied since the previous call
-   * @return whether a new snapshot is due and none is being taken
-   */
-  boolean isDue(long bytes);
+  /** Adds to the number of log bytes that have been applied since the last snapshot. */
+  void countApplied(long bytes);
+
+  /** Whether a new snapshot is due, and none is being taken. */
+  boolean isDue();
 
   /**
    * Takes a snapshot of the current state, or of a slightly later state. Both the snapshot and the

@@ -99,14 +99,14 @@ public final class Nemesis {
       case CHANGE -> sim.operator().change();
       case JOIN -> sim.operator().list(sim.anyNode());
       case DISK_LOSS,
-              MACHINE_LOSS,
-              ROLLBACK,
-              HIDDEN_ROLLBACK,
-              LATE_MOUNT,
-              TWIN,
-              DAMAGE,
-              FOREIGN_DISK,
-              RENAME ->
+          MACHINE_LOSS,
+          ROLLBACK,
+          HIDDEN_ROLLBACK,
+          LATE_MOUNT,
+          TWIN,
+          DAMAGE,
+          FOREIGN_DISK,
+          RENAME ->
           machines.strike(fault, victim);
     }
   }

@@ -45,8 +45,12 @@ public final class SimSnapshots extends MemorySnapshotStore {
   }
 
   @Override
-  public boolean isDue(long bytes) {
+  public void countApplied(long bytes) {
     bytesSince += bytes;
+  }
+
+  @Override
+  public boolean isDue() {
     return bytesSince >= sim.swarm().snapshots().everySlots() * BYTES_PER_SLOT && !taking;
   }
 
