@@ -1,8 +1,11 @@
 package synod.explore;
 
+import static synod.explore.world.Worlds.CONTESTED_CHANGE;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import synod.explore.world.Messages;
 import synod.explore.world.Mutant;
 import synod.explore.world.World;
@@ -21,7 +24,7 @@ import synod.paxos.ValueInspector;
  * @param steps the length of the shortest path that violates any rule
  * @param rule the rule that this path violates
  * @param stepsToHarm the length of the shortest path on which two values are chosen for one slot; 0
- *     if the cores' own invariant checks prevent this outcome in the given world
+ *     if the cores' own invariant checks or the limits of the given world prevent this outcome
  */
 record Mutants(String name, World world, Mutant mutant, int steps, String rule, int stepsToHarm) {
   private static final World DUEL = World.of("duel", 1, 2, 1);
@@ -37,9 +40,11 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
   private static final String BACK = "the disk never goes back";
   private static final String ONE = "one value per slot";
   private static final String LEADS = "leaders have their promises";
+  private static final String ENDS = "a change ends its epoch";
   private static final String CALLS = "what a proposer calls chosen is chosen";
 
-  static final List<Mutants> ALL =
+  /** The bugs that are found quickly enough for every test run. */
+  static final List<Mutants> SMALL =
       List.of(
           new Mutants("replies before they are durable", SLOW, new EarlyReplies(), 3, AHEAD, 19),
           new Mutants("a forgotten round", DUEL, new ForgottenRound(), 3, BACK, 17),
@@ -58,7 +63,27 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
           new Mutants(
               "a part of a promise for the whole", PARTS, new PartForTheWhole(), 10, LEADS, 13),
           new Mutants("a promise of an earlier ballot", DUEL, new MixesBallots(), 5, LEADS, 12),
-          new Mutants("a proposal after a change", MOVED, new NoEnd(), 13, ONE, 13));
+          new Mutants("a proposal after a change", MOVED, new NoEnd(), 8, ENDS, 13));
+
+  /** The bugs that are found only after millions of states. */
+  static final List<Mutants> LARGE =
+      List.of(
+          new Mutants(
+              "a change that always prevails",
+              CONTESTED_CHANGE,
+              new OmitsOneOfTwo(false),
+              17,
+              ENDS,
+              0),
+          new Mutants(
+              "a change that always yields",
+              CONTESTED_CHANGE,
+              new OmitsOneOfTwo(true),
+              17,
+              ONE,
+              17));
+
+  static final List<Mutants> ALL = Stream.of(SMALL, LARGE).flatMap(List::stream).toList();
 
   @Override
   public String toString() {
@@ -70,6 +95,27 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
     @Override
     public ValueInspector values() {
       return (value, epoch) -> false;
+    }
+  }
+
+  /**
+   * If a promise reports a change and a later vote, the leader always omits the same one of them,
+   * although their ballots should decide.
+   */
+  private record OmitsOneOfTwo(boolean omitsChange) implements Mutant {
+    @Override
+    public void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
+      if (message instanceof Message.Promise promise
+          && promise.entries().size() == 2
+          && World.endsEpoch(promise.entries().get(0).value(), promise.ballot().epoch())) {
+        List<Entry> kept = List.of(promise.entries().get(omitsChange ? 1 : 0));
+        core.accept(
+            from,
+            new Message.Promise(
+                promise.ballot(), promise.from(), kept, promise.next(), promise.trimmedBelow()));
+      } else {
+        core.accept(from, message);
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.explore.Explorer.Exploration;
@@ -26,11 +27,15 @@ class ExplorationTest {
   }
 
   static List<Mutants> mutants() {
-    return Mutants.ALL;
+    return Mutants.SMALL;
+  }
+
+  static List<Mutants> largeMutants() {
+    return Mutants.LARGE;
   }
 
   static Stream<Mutants> harmfulMutants() {
-    return Mutants.ALL.stream().filter(bug -> bug.stepsToHarm() > 0);
+    return Mutants.SMALL.stream().filter(bug -> bug.stepsToHarm() > 0);
   }
 
   @ParameterizedTest
@@ -60,6 +65,14 @@ class ExplorationTest {
 
     assertThat(found.counterexample()).last().asString().startsWith("=> " + bug.rule());
     assertThat(found.steps()).isEqualTo(bug.steps());
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @MethodSource("largeMutants")
+  @Timeout(900)
+  void aMistakeInALargeWorldIsFoundByAShortestWay(Mutants bug) {
+    aMistakeIsFoundByAShortestWay(bug);
   }
 
   @ParameterizedTest
