@@ -33,11 +33,12 @@ import synod.cli.io.DurationConverter;
       "Measure how long a cluster is unavailable for writes after its leader fails.",
       "Fails the leader repeatedly while clients write at the other nodes, and prints how long no"
           + " write succeeded.",
-      "Faults: kill (kill -9 of its process), and cut (its machine is isolated from all others and the clients, in network namespaces; needs the target synod and root).",
+      "Faults: kill (kill -9 of its process), pause (SIGSTOP, so it falls silent and keeps its connections), and cut (its machine is isolated from all others and the clients, in network namespaces; needs the target synod and root).",
       ""
     })
 final class FailoverCommand extends BenchmarkCommand<FigureReport> {
   private static final String KILL = "kill";
+  private static final String PAUSE = "pause";
   private static final String CUT = "cut";
   private final BiFunction<Path, Integer, IsolatedSynodServers> isolated;
 
@@ -47,8 +48,8 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
       names = "--how",
       split = ",",
       paramLabel = "WAY",
-      defaultValue = "kill,cut",
-      description = "Faults: kill, cut (${DEFAULT-VALUE}).")
+      defaultValue = "kill,pause,cut",
+      description = "Faults: kill, pause, cut (${DEFAULT-VALUE}).")
   private List<String> ways;
 
   @Option(
@@ -80,12 +81,13 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
 
   @Override
   void check() {
-    ways.forEach(way -> oneOf("--how", way, KILL, CUT));
+    ways.forEach(way -> oneOf("--how", way, KILL, PAUSE, CUT));
     require(
-        stores.names().contains(SYNOD) || ways.contains(KILL), "--how: cut needs the target synod");
+        stores.names().contains(SYNOD) || !ways.stream().allMatch(CUT::equals),
+        "--how: cut needs the target synod");
     require(
         !cuts() || stores.hasDefaultServers(),
-        "--how: cut supports neither --tls nor --heap; use --how=kill");
+        "--how: cut supports neither --tls nor --heap; use --how=kill,pause");
     atLeast("--trials", trials, 1);
     checkNodes(3);
     stores.check(false);
@@ -100,7 +102,7 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
     Optional<IsolatedSynodServers> network = cuts() ? network() : Optional.empty();
     for (String way : new LinkedHashSet<>(ways)) {
       for (String target : stores.names()) {
-        if (way.equals(KILL) || (target.equals(SYNOD) && network.isPresent())) {
+        if (!way.equals(CUT) || (target.equals(SYNOD) && network.isPresent())) {
           attempt(target + ", " + way + ": ", () -> measure(target, way, network));
         }
       }
@@ -129,7 +131,12 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
         way.equals(CUT) ? network.orElseThrow() : stores.servers(target, nodes(), directory)) {
       servers.start();
       report.addVersion(servers.version());
-      ServerFault fault = way.equals(CUT) ? network.orElseThrow() : servers::kill;
+      ServerFault fault =
+          switch (way) {
+            case CUT -> network.orElseThrow();
+            case PAUSE -> ServerFault.pause(servers);
+            default -> servers::kill;
+          };
       new FailoverRun(trials, warmUp)
           .run(target, servers, fault, figures -> report.add(way, target, figures));
     }

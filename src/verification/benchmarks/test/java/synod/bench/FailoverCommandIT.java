@@ -50,12 +50,11 @@ class FailoverCommandIT {
     PackagedNodes.use();
     Path file = directory.resolve("r.json");
 
-    int exitCode =
-        run("--how=kill,cut", "--trials=1", "--warm-up=1s", "--dir=" + directory, "--json=" + file);
+    int exitCode = run("--trials=1", "--warm-up=1s", "--dir=" + directory, "--json=" + file);
 
     assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
     JsonNode trials = new ObjectMapper().readTree(file.toFile()).path("rounds");
-    assertThat(trials.findValuesAsText("scenario")).containsExactly("kill");
+    assertThat(trials.findValuesAsText("scenario")).containsExactly("kill", "pause");
     for (JsonNode trial : trials) {
       // A failover takes a minimum amount of time, because the old leader's failure must be
       // detected first.

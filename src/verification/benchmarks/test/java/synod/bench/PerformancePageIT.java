@@ -71,7 +71,8 @@ class PerformancePageIT {
     assumeTrue(exitCode != 127, "there is no python3 here");
     assertThat(exitCode).isEqualTo(1);
     assertThat(read("log"))
-        .contains("the arguments: start failover partition 10kb 100kb 1mb kubernetes tls-100kb");
+        .contains(
+            "the arguments: start failover pause partition 10kb 100kb 1mb kubernetes tls-100kb");
     assertThat(read("performance.md").replaceAll("\n *", " "))
         .contains(
             "| PUT 100 B ×64 | 8,000 (4,000) | 2.00 (2.00–2.00) | **30.0** (20.0) |",
@@ -111,6 +112,7 @@ class PerformancePageIT {
     assertThat(read("performance.md").lines())
         .filteredOn(line -> !line.startsWith("| 0"))
         .noneMatch(line -> line.contains("| - ") || line.contains("(-)"));
+    assertThat(read("README.md")).doesNotContain("| - ");
     assertThat(read("performance.svg")).doesNotContain("not measured");
   }
 }

@@ -2,6 +2,7 @@ package synod.bench.cluster;
 
 import synod.bench.cluster.Servers.Member;
 import synod.cli.io.CommandFailedException;
+import synod.torture.machine.Shell;
 
 /**
  * A fault that affects one member of a running cluster. All methods throw a {@link
@@ -12,4 +13,22 @@ public interface ServerFault {
 
   /** Reverts the fault. The caller restarts killed processes afterwards. */
   default void undo(Member victim) {}
+
+  /**
+   * Freezes a member with SIGSTOP. It is killed afterwards, because a resumed leader would disturb
+   * the next trial with its old messages.
+   */
+  static ServerFault pause(Servers servers) {
+    return new ServerFault() {
+      @Override
+      public void strike(Member victim) {
+        Shell.run("sh", "-c", "kill -STOP " + victim.pid().orElseThrow());
+      }
+
+      @Override
+      public void undo(Member victim) {
+        servers.kill(victim);
+      }
+    };
+  }
 }
