@@ -208,12 +208,12 @@ class ConfigReaderTest {
       value = {
         "name = n1 | synod.cluster.nodes[1].name: two nodes are named n1",
         "name = a/b | synod.cluster.nodes[1].name: \"a/b\" must be",
-        "peer-port = 25521 | synod.cluster.nodes[1].peer-port: 127.0.0.1:25521 is n1's peer port",
+        "peer-port = 25521 | synod.cluster.nodes[1].peer-port: n1's peer port and n2's peer port are both 127.0.0.1:25521",
         "akka-port = 8081 | synod.cluster.nodes[1].akka-port: n1 uses port 8081 already",
-        "peer-port = 8082 | synod.cluster.nodes[1].client-port: 127.0.0.1:8082 is n2's peer port",
+        "peer-port = 8082 | synod.cluster.nodes[1].client-port: n2's peer port and n2's client port are both 127.0.0.1:8082",
         "client-port = -1 | synod.cluster.nodes[1].client-port: -1 must lie between 0 and 65535",
         "client-port = 65536 | synod.cluster.nodes[1].client-port: 65536 must lie between 0 and 65535",
-        "etcd-port = 8081 | synod.cluster.nodes[1].etcd-port: 127.0.0.1:8081 is n1's client port",
+        "etcd-port = 8081 | synod.cluster.nodes[1].etcd-port: n1's client port and n2's etcd port are both 127.0.0.1:8081",
         "host = \"\" | synod.cluster.nodes[1].host: \"\" must be a host",
         "host = \"10.0.0.1:80\" | synod.cluster.nodes[1].host: \"10.0.0.1:80\" must be a host",
         "host = \"::g\" | synod.cluster.nodes[1].host: \"::g\" must be a host",
@@ -296,7 +296,8 @@ class ConfigReaderTest {
     assertThat(problems(two("other", 11, "[acceptor, learner, gateway]")))
         .singleElement()
         .asString()
-        .startsWith("synod.cluster.nodes[1].peer-port: other:11 is n1's peer port")
+        .startsWith(
+            "synod.cluster.nodes[1].peer-port: n1's peer port and n2's peer port are both other:11")
         .endsWith("(test: 5)");
   }
 

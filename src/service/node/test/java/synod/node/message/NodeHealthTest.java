@@ -81,7 +81,10 @@ class NodeHealthTest {
     NodeHealth old = decode(Arrays.copyOf(whole, whole.length - SINCE_200));
 
     assertThat(old.notReadyReason()).isEqualTo(NotReadyReason.of("trouble"));
-    assertThat(old).usingRecursiveComparison().ignoringFields("trouble", "failing").isEqualTo(FULL);
+    assertThat(old)
+        .usingRecursiveComparison()
+        .ignoringFields("notReadyReason", "failing")
+        .isEqualTo(FULL);
   }
 
   @Test
