@@ -44,7 +44,9 @@ public enum Figure {
   LOST_LEASES("lostLeases", "lost leases", 0),
   REGISTRATION_CPU("registrationCpuSeconds", "member's CPU time for the registrations, s", 1),
   RESTART_CPU(
-      "restartCpuSeconds", "member's CPU time from its restart until all had resumed, s", 1);
+      "restartCpuSeconds",
+      "member's CPU time from its restart until it served and all had resumed, s",
+      1);
 
   /** Number of bytes in a mebibyte, the unit in which sizes are reported. */
   public static final double MEBIBYTE = 1 << 20;
