@@ -385,7 +385,7 @@ class ArchitectureTest {
           entry("MembershipPublishers", "MembershipActor"),
           entry("AkkaStatus", "AkkaTransport|AkkaClusterActor|RouteMonitor"),
           entry("BackupStatus", "ScheduledBackups"),
-          entry("ReadConfirmation", "Requests"),
+          entry("ReadConfirmation", "RequestService"),
           // Whether the quota is exceeded.
           entry("Boolean", "HousekeepingActor|SpaceMaintenance"));
 

@@ -306,7 +306,7 @@ class DeployScriptIT {
     assertThat(deploy(hosts, "start").exitCode()).isZero();
     assertThat(client("n1", "put", "next", "one")).containsPattern("^OK, revision 70\\d\\d\\b");
 
-    assertThat(client("n1", "member", "list")).containsPattern("n3 .* voter +yes +voting");
+    assertThat(client("n1", "member", "list")).containsPattern("n3 .* voter +yes +ready");
     kill("n1");
     assertThat(client("n2", "get", "deployed")).isEqualTo("yes");
   }

@@ -176,7 +176,7 @@ class OneNodeStoreIT {
     assertThat(run("member", "add", "n2").err())
         .contains("n2 is not a member yet: give its address");
     assertThat(run("member", "add", "n2", "--host", "127.0.0.1").err())
-        .contains("127.0.0.1:%d is n1's peer port, so ".formatted(self.peerPort()));
+        .contains("n1's peer port and n2's peer port are both 127.0.0.1:" + self.peerPort());
 
     Ended added = run("member", "add", "n2", "--host", "127.0.0.2", "--kind", "replica");
     assertThat(added.exitCode()).isZero();
