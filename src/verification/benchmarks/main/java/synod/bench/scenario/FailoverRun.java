@@ -90,7 +90,9 @@ public record FailoverRun(int trials, Duration warmUp) {
    * Waits until all clients write successfully, and then lets them write for a fault-free period.
    */
   private static void await(Gaps gaps, String otherwise) {
-    Retry.await(TIMEOUT, otherwise, () -> gaps.fewest() >= RECOVERED);
+    // Writes that succeeded while the fault was being injected prove no recovery.
+    long needed = gaps.fewest() + RECOVERED;
+    Retry.await(TIMEOUT, otherwise, () -> gaps.fewest() >= needed);
     CancellableWaits.pause(CALM);
   }
 }
