@@ -8,7 +8,7 @@ import java.util.Optional;
  * words the advice for operators.
  */
 public sealed interface StateReason {
-  /** The obstacles that need no details. */
+  /** The reasons that need no details. */
   enum Simple implements StateReason {
     /** The core has not been created yet. */
     STARTING,

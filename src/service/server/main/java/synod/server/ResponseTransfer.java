@@ -24,7 +24,7 @@ import synod.store.mvcc.StepBudget;
  * states, and can end in each of them except during a step:
  *
  * <pre>
- * READER → (CLIENT, if the step has read a slice) → (PLACE) → (MEMORY) → READER → … → ENDED
+ * READER → (CLIENT, if the step has read a slice) → (PERMIT) → (MEMORY) → READER → … → ENDED
  * </pre>
  *
  * <p>Invariant: every slice is read from {@link #view}. The view is replaced only before the first
@@ -97,7 +97,7 @@ final class ResponseTransfer<T> {
   /** Whether the sink has been given a slice, so that the response cannot start over. */
   private boolean hasBegun;
 
-  /** Tells the reader thread that the sink is over, which only the event loop may ask. */
+  /** Tells the reader thread that the sink has ended, which only the event loop may ask. */
   private volatile boolean isAbandoned;
 
   // The outcome of the latest step
@@ -284,8 +284,8 @@ final class ResponseTransfer<T> {
   }
 
   /**
-   * Turns further steps into no-ops if the sink is over. A cancelled call counts against the memory
-   * of all requests until its transfer ends, so it must pass through the queue quickly.
+   * Turns further steps into no-ops if the sink has ended. A cancelled call counts against the
+   * memory of all requests until its transfer ends, so it must pass through the queue quickly.
    */
   void cancelIfClosed() {
     isAbandoned = sink.isClosed();

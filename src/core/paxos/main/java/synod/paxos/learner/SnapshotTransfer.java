@@ -55,7 +55,7 @@ final class SnapshotTransfer {
   private boolean installing;
 
   /**
-   * @param writtenBytes the number of bytes already stored durably by an earlier transfer
+   * @param writtenBytes the number of bytes already written by an earlier transfer
    */
   SnapshotTransfer(
       String peer,

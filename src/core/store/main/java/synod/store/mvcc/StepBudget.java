@@ -3,8 +3,8 @@ package synod.store.mvcc;
 /**
  * Divides one long read into steps of bounded work, and limits the memory that it uses for sorting.
  * The read's scheduler calls {@link #beginStep}; a scan that {@linkplain MvccView#withBudget uses
- * this pace} then works until the step is over, and continues in the next step. Work is counted in
- * the units of {@link ScanBudget}. Used by one thread at a time.
+ * this budget} then works until the step is over, and continues in the next step. Work is counted
+ * in the units of {@link ScanBudget}. Used by one thread at a time.
  */
 public final class StepBudget {
   /** The work of one step, which takes a few milliseconds. */

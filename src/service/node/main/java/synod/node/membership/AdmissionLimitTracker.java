@@ -78,7 +78,7 @@ final class AdmissionLimitTracker {
    * included. A node with a nearly full disk is included if the acceptors with free space do not
    * form a quorum. The remaining space is reserved for deletes and membership changes.
    *
-   * @param healthByNode the conditions of the members that answer, by name
+   * @param healthByNode the health of the members that answer, by name
    */
   static SortedSet<String> refusingPuts(Quorums quorums, Map<String, NodeHealth> healthByNode) {
     SortedSet<String> refusing = new TreeSet<>();
