@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,15 +54,7 @@ class PerformancePageIT {
     command.environment().put("SYNOD_BUILD", "never");
     Process process =
         command.redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start();
-    // The plan decides how many parts there are, so the deadline applies to each of them.
-    for (long ended = 0; !process.waitFor(5, TimeUnit.MINUTES); ended = endedParts()) {
-      assertThat(endedParts()).as("a part hangs:%n%s", read("log")).isGreaterThan(ended);
-    }
-    return process.exitValue();
-  }
-
-  private long endedParts() throws IOException {
-    return read("log").lines().filter(line -> line.matches("synod: part .* took .*")).count();
+    return process.waitFor();
   }
 
   private String read(String file) throws IOException {
@@ -109,6 +100,7 @@ class PerformancePageIT {
 
   @Tag("nightly")
   @Test
+  @Timeout(900)
   void aShortRunFillsEveryCell() throws Exception {
     assumeTrue(EtcdServers.installed().isPresent(), "etcd is not on the PATH");
 
