@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.logging.Level;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,13 +70,18 @@ class LivePageIT {
 
   @Test
   void itLoadsWithoutErrorsAndSaysWhoLeadsAndWhyItIsAvailable() {
+    // Other tests stop nodes. Wait for the recovery, and discard the requests that failed until
+    // then.
+    open("n1");
+    browser.driver().get("about:blank");
+    takeBrowserLog();
+
     open("n1");
     browser.await(
         "summary",
         "The cluster is available\\. n[123] leads, and all 3 acceptors are up. The cluster can tolerate 1 failure",
         TIMEOUT);
-    List<LogEntry> log = browser.driver().manage().logs().get(LogType.BROWSER).getAll();
-    assertThat(log).noneMatch(entry -> entry.getLevel().intValue() >= 1000 && !isOfAnOutage(entry));
+    assertThat(takeBrowserLog()).noneMatch(entry -> entry.getLevel().equals(Level.SEVERE));
   }
 
   @Test
@@ -897,13 +902,9 @@ class LivePageIT {
     }
   }
 
-  /**
-   * Whether a browser log entry reports a refused connection. The browser logs such errors
-   * regardless of the page's code.
-   */
-  private static boolean isOfAnOutage(LogEntry entry) {
-    return Stream.of("ERR_CONNECTION", "ERR_INCOMPLETE", "ERR_EMPTY")
-        .anyMatch(entry.getMessage()::contains);
+  /** Returns the entries that the browser has logged since the previous call. */
+  private static List<LogEntry> takeBrowserLog() {
+    return browser.driver().manage().logs().get(LogType.BROWSER).getAll();
   }
 
   private static void open(String node) {
