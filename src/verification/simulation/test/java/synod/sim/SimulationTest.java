@@ -52,7 +52,8 @@ class SimulationTest {
         525220425151L,
         610950374403L,
         610950393639L,
-        610950398012L
+        610950398012L,
+        915344170542L
       })
   void noRuleIsBrokenWithASeedThatOnceFoundAFault(long seed) {
     run(seed, 1, Reduction.NONE);
