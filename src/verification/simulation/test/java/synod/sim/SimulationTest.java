@@ -53,7 +53,8 @@ class SimulationTest {
         610950374403L,
         610950393639L,
         610950398012L,
-        915344170542L
+        915344170542L,
+        915344174690L
       })
   void noRuleIsBrokenWithASeedThatOnceFoundAFault(long seed) {
     run(seed, 1, Reduction.NONE);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Effect;
 import synod.paxos.Invariant;
 import synod.paxos.Message;
@@ -21,10 +22,11 @@ final class SnapshotTransfer {
   static final int WINDOW = 16;
 
   /**
-   * The number of consecutive unanswered requests after which the transfer is abandoned, unless it
-   * is {@linkplain #isTimedOut worth waiting for}.
+   * The number of retransmit intervals for which the peer may be silent before the transfer is
+   * abandoned, unless it is {@linkplain #isTimedOut worth waiting for}. The limit is a time and not
+   * a number of requests, because the pause between requests grows after slow answers.
    */
-  static final int MAX_UNANSWERED = 10;
+  static final int SILENT_INTERVALS = 10;
 
   /** The assumed speed of a transfer, for comparing its cost with the cost of waiting. */
   private static final long BYTES_PER_SECOND = 64 << 20;
@@ -47,10 +49,9 @@ final class SnapshotTransfer {
   private long probe = -1;
 
   private long retransmitAt;
-  private int unanswered;
 
-  /** When the first of the {@link #unanswered} requests timed out. */
-  private long silentSince;
+  /** When the first request since the peer's last answer timed out; null if none has. */
+  private @Nullable Long silentSince;
 
   private boolean installing;
 
@@ -106,7 +107,15 @@ final class SnapshotTransfer {
    * take.
    */
   boolean isTimedOut(long now) {
-    return unanswered > MAX_UNANSWERED && now - silentSince >= nanosFor(writtenBytes);
+    return isSilentFor(Math.max(intervals(SILENT_INTERVALS), nanosFor(writtenBytes)), now);
+  }
+
+  private long intervals(int count) {
+    return count * settings.retransmitInterval().toNanos();
+  }
+
+  private boolean isSilentFor(long nanos, long now) {
+    return silentSince != null && now - silentSince >= nanos;
   }
 
   /**
@@ -136,21 +145,25 @@ final class SnapshotTransfer {
       asked += length;
     }
     // A stalled peer would later answer every repeated request.
-    retransmitAt =
-        now + timeouts.of(peer) * (unanswered > MAX_UNANSWERED ? PaxosSettings.MAX_BACKOFF : 1);
+    boolean isStalled = isSilentFor(intervals(SILENT_INTERVALS), now);
+    retransmitAt = now + (isStalled ? intervals(PaxosSettings.MAX_BACKOFF) : timeouts.of(peer));
     return effects;
   }
 
   List<Effect> part(Message.SnapshotPart part, long now) {
     long end = part.offset() + part.bytes().length;
-    if (part.offset() < received || end > asked || part.bytes().length == 0) {
+    if (end > asked || part.bytes().length == 0) {
+      return List.of();
+    }
+    // On a slow connection, new parts queue behind the answers to repeated requests.
+    silentSince = null;
+    if (part.offset() < received) {
       return List.of();
     }
     if (part.offset() == probe) {
       timeouts.answered(peer, now);
       probe = -1;
     }
-    unanswered = 0;
     retransmitAt = now + timeouts.of(peer);
     early.put(part.offset(), part.bytes());
     List<Effect> effects = new ArrayList<>();
@@ -167,13 +180,13 @@ final class SnapshotTransfer {
   /** Records that the snapshot is written up to the given offset. */
   List<Effect> partWritten(long upTo, long now) {
     writtenBytes = Math.max(writtenBytes, Math.min(upTo, received));
-    unanswered = 0;
+    silentSince = null;
     return advance(now);
   }
 
   /** Requests missing parts again, unless the transfer has been abandoned. */
   List<Effect> retransmit(long now) {
-    if (asked > received && unanswered++ == 0) {
+    if (asked > received && silentSince == null) {
       silentSince = now;
     }
     if (isTimedOut(now)) {
