@@ -55,7 +55,8 @@ class SimulationTest {
         610950398012L,
         915344170542L,
         915344174690L,
-        915344184990L
+        915344184990L,
+        915344188326L
       })
   void noRuleIsBrokenWithASeedThatOnceFoundAFault(long seed) {
     run(seed, 1, Reduction.NONE);
