@@ -42,6 +42,7 @@ class PerformancePageIT {
          {"target": "grpc", "operation": "20ms steady put", "p50Micros": 21000, "compilerPercent": 5},
          {"target": "akka", "operation": "20ms steady put", "p50Micros": 35000, "compilerPercent": 30},
          {"target": "etcd", "operation": "20ms steady put", "p50Micros": 22000}]},
+       "partition": {"build": "a", "scale": 1, "partial": true, "shortfalls": [], "notes": ["iptables is not installed"], "rounds": []},
        "failover": {"build": "a", "scale": 1, "shortfalls": ["etcd has no leader"]}}
       """;
 
@@ -80,6 +81,7 @@ class PerformancePageIT {
             "| PUT 1 MB ×4 | - (-) | - (-) | - (-) |",
             "Failed operations of Synod in the part `small`: **7**.",
             "**The part `failover` is incomplete:** etcd has no leader",
+            "**The part `partition` is incomplete:** iptables is not installed",
             "| PUT 100 B ×64 | 7,200 (8,000) | **0.90** (0.90–0.90) | **40.0** (30.0) |",
             "**Synod was not yet warm** for `put` in the part `small` with `akka`",
             "| PUT 100 B ×64, TLS | 6,000 (2,000) | 3.00 (",
