@@ -42,7 +42,7 @@ class PerformancePageIT {
          {"target": "grpc", "operation": "20ms steady put", "p50Micros": 21000, "compilerPercent": 5},
          {"target": "akka", "operation": "20ms steady put", "p50Micros": 35000, "compilerPercent": 30},
          {"target": "etcd", "operation": "20ms steady put", "p50Micros": 22000}]},
-       "partition": {"build": "a", "scale": 1, "partial": true, "shortfalls": [], "notes": ["iptables is not installed"], "rounds": []},
+       "partition": {"build": "a", "scale": 1, "shortfalls": ["iptables is not installed"], "rounds": []},
        "failover": {"build": "a", "scale": 1, "shortfalls": ["etcd has no leader"]}}
       """;
 

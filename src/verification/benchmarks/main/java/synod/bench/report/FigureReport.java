@@ -62,9 +62,14 @@ public class FigureReport extends MeasurementReport {
     notes.add(what);
   }
 
+  /** A run without measurements is incomplete too. Its notes say why it skipped its cases. */
   @Override
-  public synchronized boolean isComplete() {
-    return super.isComplete() && !series.isEmpty();
+  public synchronized List<String> shortfalls() {
+    List<String> recorded = super.shortfalls();
+    if (!recorded.isEmpty() || !series.isEmpty()) {
+      return recorded;
+    }
+    return notes.isEmpty() ? List.of("nothing was measured") : List.copyOf(notes);
   }
 
   @Override

@@ -53,7 +53,7 @@ public abstract class MeasurementReport {
     return List.copyOf(shortfalls);
   }
 
-  public boolean isComplete() {
+  public final boolean isComplete() {
     return shortfalls().isEmpty();
   }
 

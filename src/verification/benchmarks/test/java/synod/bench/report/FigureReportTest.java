@@ -32,4 +32,14 @@ class FigureReportTest {
         .contains("PARTIAL: n2 isn't ready")
         .containsPattern("kill +etcd .* 1,200");
   }
+
+  @Test
+  void aRunWithoutMeasurementsSaysWhy() {
+    FigureReport skipped = new FigureReport();
+    assertThat(skipped.shortfalls()).containsExactly("nothing was measured");
+
+    skipped.note("iptables is not installed");
+
+    assertThat(skipped.shortfalls()).containsExactly("iptables is not installed");
+  }
 }
