@@ -53,6 +53,8 @@ class PerformancePageIT {
         new ProcessBuilder(
             Repository.path("scripts/bench").toString(), "report", "--output=" + directory, option);
     command.environment().put("SYNOD_BUILD", "never");
+    // A trial starts over 100 short-lived JVMs, whose optimizing compilers would only cost time.
+    command.environment().put("SYNOD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
     Process process =
         command.redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start();
     return process.waitFor();
