@@ -29,8 +29,12 @@ import synod.node.config.Ports;
 public final class Machines {
   private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
 
-  /** JVM flags for short-lived nodes, like those that the demo uses. */
-  private static final List<String> JVM_FLAGS = NodeLauncher.small(192);
+  /**
+   * JVM flags for short-lived nodes. Unlike the demo's nodes, these are under load from their first
+   * moment, so delaying their compilations would only cost CPU time.
+   */
+  private static final List<String> JVM_FLAGS =
+      NodeLauncher.small(192, "-XX:CompileThresholdScaling=1");
 
   /** The faults that also cut the network if they can, but that work without namespaces too. */
   private static final Set<FaultKind> OUTAGES =
