@@ -7,7 +7,7 @@
   <parent>
     <groupId>synod</groupId>
     <artifactId>synod</artifactId>
-    <version>2.2.0</version>
+    <version>3.0.0-SNAPSHOT</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 

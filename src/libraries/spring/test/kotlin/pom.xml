@@ -25,7 +25,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-spring-boot-starter</artifactId>
-      <version>2.2.0</version>
+      <version>3.0.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -2,6 +2,6 @@ apiVersion: v2
 name: synod
 description: A replicated key-value store that speaks etcd's API
 type: application
-version: 2.2.0
-appVersion: 2.2.0
+version: 3.0.0-SNAPSHOT
+appVersion: 3.0.0-SNAPSHOT
 kubeVersion: ">=1.27.0-0"

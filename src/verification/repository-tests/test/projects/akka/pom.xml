@@ -15,7 +15,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-client-akka</artifactId>
-      <version>2.2.0</version>
+      <version>3.0.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -25,7 +25,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-junit</artifactId>
-      <version>2.2.0</version>
+      <version>3.0.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
