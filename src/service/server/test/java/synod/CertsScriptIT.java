@@ -39,7 +39,7 @@ class CertsScriptIT {
     assertThat(certs("n1=[::1]").said()).contains("n1: kept");
   }
 
-  /** Releases up to 2.1 made such a CA. */
+  /** An operator may supply such a CA. */
   @Test
   void aCaWithAnEllipticCurveKeepsIssuingCertificates() throws Exception {
     String command =

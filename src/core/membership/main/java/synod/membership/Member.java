@@ -61,13 +61,6 @@ public record Member(
     return has(Role.ACCEPTOR) ? Kind.VOTER : Kind.REPLICA;
   }
 
-  /**
-   * Whether this member has only an acceptor. Release 1 allowed that, so old epochs may list one.
-   */
-  public boolean isWitness() {
-    return roles.equals(Set.of(Role.ACCEPTOR));
-  }
-
   /** Whether etcd's API and the HTTP API share a port. */
   public boolean hasOnePort() {
     return etcdPort.number() == clientPort;

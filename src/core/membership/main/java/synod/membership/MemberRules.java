@@ -16,10 +16,6 @@ public final class MemberRules {
   /** The syntax of a node's name. */
   public static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");
 
-  /** The reason with which every request for a witness is refused. */
-  public static final String NO_WITNESSES =
-      "witnesses were removed in Synod 2.0: use a voter instead";
-
   /**
    * A reason why one entry of a list is invalid.
    *
@@ -100,9 +96,7 @@ public final class MemberRules {
           case VOTER -> node.has(Role.LEARNER) && node.has(Role.GATEWAY);
           case REPLICA -> node.has(Role.LEARNER);
         };
-    if (node.isWitness()) {
-      report.accept("roles", node.name() + " has only the role acceptor, but " + NO_WITNESSES);
-    } else if (!isValid) {
+    if (!isValid) {
       report.accept(
           "roles",
           node.name()

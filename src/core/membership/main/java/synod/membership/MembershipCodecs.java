@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
@@ -14,16 +12,15 @@ import synod.bytes.ByteWriter;
 final class MembershipCodecs {
   private MembershipCodecs() {}
 
-  static <V> void writeMap(
-      ByteWriter to, SortedMap<String, V> map, BiConsumer<V, ByteWriter> write) {
+  static void writeMap(ByteWriter to, SortedMap<String, String> map) {
     to.list(
         List.copyOf(map.entrySet()),
-        (out, each) -> write.accept(each.getValue(), out.string(each.getKey())));
+        (out, each) -> out.string(each.getKey()).string(each.getValue()));
   }
 
-  static <V> SortedMap<String, V> readMap(ByteReader from, Function<ByteReader, V> read) {
-    SortedMap<String, V> map = new TreeMap<>();
-    from.list(in -> Map.entry(in.string(), read.apply(in)))
+  static SortedMap<String, String> readMap(ByteReader from) {
+    SortedMap<String, String> map = new TreeMap<>();
+    from.list(in -> Map.entry(in.string(), in.string()))
         .forEach(each -> map.put(each.getKey(), each.getValue()));
     return map;
   }

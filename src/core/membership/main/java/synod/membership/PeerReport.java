@@ -29,8 +29,7 @@ import synod.bytes.CodecException;
  * @param health details for the cluster's health and for admission control, opaque to the core
  * @param observations what the sender has seen of the members' disks and connections
  * @param initialMembers the members of epoch 0 if the sender's learner is still in that epoch
- *     although {@code members} are of a later one; otherwise null. Releases before 2.2 never send
- *     them
+ *     although {@code members} are of a later one; otherwise null
  */
 public record PeerReport(
     Member self,
@@ -144,10 +143,7 @@ public record PeerReport(
                 .bool(echo.isCompared)
                 .optional(echo.fork, ByteWriter::varint));
     observations.write(to.bytes(health));
-    if (initialMembers != null) {
-      to.optional(initialMembers, (out, each) -> each.write(out));
-    }
-    return to.toBytes();
+    return to.optional(initialMembers, (out, each) -> each.write(out)).toBytes();
   }
 
   /**
@@ -174,6 +170,6 @@ public record PeerReport(
             in -> new Echo(in.varint(), in.varint(), in.bool(), in.optional(ByteReader::varint))),
         from.bytes(),
         PeerObservations.read(from),
-        from.remaining() > 0 ? from.optional(Members::read) : null);
+        from.optional(Members::read));
   }
 }

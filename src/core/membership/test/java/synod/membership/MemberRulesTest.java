@@ -83,15 +83,6 @@ class MemberRulesTest {
   }
 
   @Test
-  void aWitnessIsRefusedWithOneProblem() {
-    Member witness = voter("w").withRoles(Set.of(Role.ACCEPTOR));
-
-    assertThat(MemberRules.problems(List.of(voter("n1"), witness)))
-        .containsExactly(
-            "w has only the role acceptor, but witnesses were removed in Synod 2.0: use a voter instead");
-  }
-
-  @Test
   void aClusterNeedsAVoterAndAProposer() {
     assertThat(MemberRules.problems(List.of(voter("r").withRoles(Set.of(Role.LEARNER)))))
         .containsExactly(

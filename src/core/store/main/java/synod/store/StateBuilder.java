@@ -54,7 +54,7 @@ public final class StateBuilder {
 
   /**
    * Adds a put or delete. Changes must be added in the order of their revisions, and an uncompacted
-   * revision should change each key only once.
+   * revision must change each key only once.
    */
   public void add(KeyChange change) {
     keys.add(change);

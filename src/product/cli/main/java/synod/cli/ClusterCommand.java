@@ -231,6 +231,7 @@ final class ClusterCommand {
       if (!LocalCluster.exists(directory)) {
         return LocalCluster.create(directory, options, edited, launcher, this::say);
       }
+      new LocalFiles(directory).requireSupportedFormat();
       LocalCluster cluster = open();
       options.requireMatch(cluster);
       edited.reportUnused(new LocalFiles(directory), this::say);

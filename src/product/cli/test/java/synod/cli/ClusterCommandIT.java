@@ -80,6 +80,22 @@ class ClusterCommandIT {
   }
 
   @Test
+  void aClusterOfAnEarlierVersionIsRefusedBeforeAnyNodeStarts() throws IOException {
+    run("start", "--nodes", "1", "--free-ports");
+    Path data = Files.createDirectories(cluster().resolve("data/n1"));
+    Files.writeString(data.resolve("identity"), "synod-format=8\n");
+
+    assertThat(run("start")).isEqualTo(1);
+    assertThat(err.toString()).contains("has format 8", "To begin again", "cluster stop");
+
+    run("stop");
+    assertThat(run("start")).isEqualTo(1);
+    assertThat(err.toString())
+        .contains("rename or delete " + cluster())
+        .doesNotContain("cluster stop", "starting");
+  }
+
+  @Test
   void anotherSizeNeedsAnotherDirectory() {
     run("start", "--nodes", "1", "--free-ports");
 

@@ -162,8 +162,8 @@ public final class Passwords {
   }
 
   /**
-   * Checks a user's password. The empty password never matches, although etcd or an earlier release
-   * may have stored its hash.
+   * Checks a user's password. The empty password never matches, although a restored backup may
+   * contain its hash.
    *
    * @param hash the stored hash; empty if no password can match
    * @param onAbandon registers a task to run when the client stops waiting

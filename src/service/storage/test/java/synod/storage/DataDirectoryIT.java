@@ -110,9 +110,10 @@ class DataDirectoryIT {
   @Test
   void ofANewerFormatIsRefused() throws IOException {
     open().close();
-    rewriteIdentity(9);
+    rewriteIdentity(Identity.FORMAT + 1);
     assertRefused(this::open)
-        .hasMessageContainingAll(path.toString(), "format 9", "run a newer program");
+        .hasMessageContainingAll(
+            path.toString(), "format " + (Identity.FORMAT + 1), "Run a newer version");
   }
 
   @Test
@@ -120,9 +121,9 @@ class DataDirectoryIT {
     open().close();
     for (String rest : List.of("", "crc32c=00000000\n", "\u00ff is not UTF-8")) {
       Files.writeString(
-          path.resolve(Identity.FILE), "synod-format=9\n" + rest, StandardCharsets.ISO_8859_1);
+          path.resolve(Identity.FILE), "synod-format=99\n" + rest, StandardCharsets.ISO_8859_1);
       assertRefused(this::open)
-          .hasMessageContaining("run a newer program")
+          .hasMessageContaining("Run a newer version")
           .matches(refusal -> !StorageFailure.isDamage(refusal));
     }
   }
@@ -130,13 +131,13 @@ class DataDirectoryIT {
   @Test
   void ofAnOlderFormatIsRefusedAndNotModified() throws IOException {
     open().close();
-    rewriteIdentity(4);
+    rewriteIdentity(8);
     Files.delete(path.resolve("LOCK"));
     var permissions = PosixFilePermissions.fromString("rwxr-xr-x");
     Files.setPosixFilePermissions(path, permissions);
 
     assertRefused(this::open)
-        .hasMessageContainingAll(path.toString(), "format 4", "take a backup", "not modified");
+        .hasMessageContainingAll(path.toString(), "format 8", "take a backup", "not modified");
 
     assertThat(path.toFile().list()).containsOnly(Identity.FILE, "acceptor", "state");
     assertThat(Files.getPosixFilePermissions(path)).isEqualTo(permissions);

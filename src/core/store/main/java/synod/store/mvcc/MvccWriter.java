@@ -222,9 +222,7 @@ public final class MvccWriter {
   private void dropTombstone(KeyVersion tombstone) {
     byte[] key = tombstone.key();
     KeyVersion latest = requireNonNull(index.get(key));
-    // A history that release 2.1 or earlier imported may change a key twice in one revision.
-    if (latest.modRevision() == tombstone.modRevision()
-        && latest.position() == tombstone.position()) {
+    if (latest.modRevision() == tombstone.modRevision()) {
       byte[] encoded = tombstone.encode();
       records.delete(StoreKeys.key(key), encoded);
       index = index.remove(key);

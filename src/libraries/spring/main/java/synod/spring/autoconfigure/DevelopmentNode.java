@@ -73,7 +73,7 @@ final class DevelopmentNode {
     }
     if (isInTest() && !Boolean.FALSE.equals(properties.developmentNode())) {
       return new SynodProperties.Replica(
-          null, Map.of(), Map.of(), List.of(), null, null, false, Map.of(), null);
+          null, Map.of(), List.of(), null, null, false, Map.of(), null);
     }
     throw new StartupException(
         "synod.replica.name must name this instance's member of the cluster.",

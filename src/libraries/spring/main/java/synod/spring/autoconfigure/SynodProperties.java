@@ -81,7 +81,6 @@ public record SynodProperties(
    *     gets a private node instead of a member.
    * @param members All replicas by name, as HOST:PEER_PORT:CLIENT_PORT. Must be the same in all
    *     instances.
-   * @param witnesses Must not be set, because witnesses were removed in Synod 2.0.
    * @param allowed Patterns of the form NAME@HOST:PEER_PORT for members that may join later, in
    *     which * matches any characters except a period. The cluster can then grow without a
    *     restart.
@@ -98,7 +97,6 @@ public record SynodProperties(
   public record Replica(
       @Nullable String name,
       @DefaultValue Map<String, String> members,
-      @DefaultValue Map<String, String> witnesses,
       @DefaultValue List<String> allowed,
       @Nullable Path dataDirectory,
       @Nullable String clusterName,
@@ -106,10 +104,6 @@ public record SynodProperties(
       @DefaultValue Map<String, String> settings,
       @Nullable Path settingsFile) {
     public Replica {
-      // Spring would ignore an unknown property that comes from an environment variable.
-      require(
-          witnesses.isEmpty(),
-          "synod.replica.witnesses was removed in Synod 2.0: list a voter in synod.replica.members instead");
       if (name != null && (!members.isEmpty() || settingsFile != null)) {
         require(
             members.isEmpty() || members.containsKey(name),

@@ -339,7 +339,6 @@ class SynodAutoConfigurationIT {
           synod.replica.members.n1=a:1 synod.replica.name=n1 | data-directory must name
           MEMBER synod.replica.members.n1=a:1 | members.n1 must be HOST:PEER_PORT:CLIENT_PORT
           MEMBER synod.replica.members.n1=a:1 synod.client.endpoints=a:2 | set only one
-          synod.replica.witnesses.w=a:1:2 | synod.replica.witnesses was removed
           synod.replica.settings.timing.heartbeat=1s | synod.timing.heartbeat: unknown setting
           """)
   void badPropertiesPreventTheStart(String properties, String message, @TempDir Path data) {

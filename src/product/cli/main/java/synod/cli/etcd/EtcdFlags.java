@@ -30,10 +30,6 @@ public final class EtcdFlags {
 
   private static final String ENVIRONMENT = "ETCD_";
 
-  /** A setting of release 1, as a flag, a variable and a key of the configuration file. */
-  private static final List<String> REMOVED =
-      List.of("--absent-member-wait", "ETCD_ABSENT_MEMBER_WAIT", "absent-member-wait");
-
   private final Map<String, String> given = new HashMap<>();
 
   /** The environment variables and configuration file keys that do not match any flag. */
@@ -56,7 +52,6 @@ public final class EtcdFlags {
       flags.unknown.clear();
       ConfigurationFile.read(file.get(), flags::set, flags.unknown::add);
     }
-    flags.unknown.forEach(EtcdFlags::refuseIfRemoved);
     for (String name : flags.given.keySet()) {
       Flag flag = FlagTable.find(name).orElseThrow();
       if (flags.isInEffect(flag) && flag.support() == Support.REFUSED) {
@@ -82,7 +77,6 @@ public final class EtcdFlags {
             "\"" + arguments.get(i) + "\" is not an etcd flag; --help lists them");
       }
       String name = argument.group(1);
-      refuseIfRemoved("--" + name);
       Flag flag = FlagTable.find(name).orElseThrow(() -> noSuchFlag(name));
       if (argument.group(2) != null) {
         set(flag, argument.group(2));
@@ -93,14 +87,6 @@ public final class EtcdFlags {
       } else {
         throw new CommandFailedException("--" + name + " needs a value");
       }
-    }
-  }
-
-  private static void refuseIfRemoved(String setting) {
-    if (REMOVED.contains(setting)) {
-      throw new CommandFailedException(
-          setting
-              + " was removed in Synod 2.0. Delete it, and see \"Upgrading from 1.2.0\" in docs/versions.md");
     }
   }
 

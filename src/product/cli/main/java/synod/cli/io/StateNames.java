@@ -2,7 +2,6 @@ package synod.cli.io;
 
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
 import synod.node.health.ClusterHealth;
@@ -83,20 +82,14 @@ public final class StateNames {
    */
   public static String leader(StatusJson status) {
     StatusJson.BallotJson leader = status.leader();
-    return leader == null || isOutage(status)
+    return leader == null || status.outage()
         ? "none"
         : leader.proposer()
             + " at "
             + new Ballot(leader.epoch(), leader.round(), leader.proposer(), 0);
   }
 
-  /** A node of release 2.0.0 reveals an outage only by its verdict on the cluster. */
-  private static boolean isOutage(StatusJson status) {
-    Boolean outage = status.outage();
-    return outage != null ? outage : !status.ready() && isUnavailable(status.health());
-  }
-
-  private static boolean isUnavailable(@Nullable HealthJson health) {
-    return health != null && health.verdict().equals(ClusterHealth.Verdict.UNAVAILABLE.label());
+  private static boolean isUnavailable(HealthJson health) {
+    return health.verdict().equals(ClusterHealth.Verdict.UNAVAILABLE.label());
   }
 }

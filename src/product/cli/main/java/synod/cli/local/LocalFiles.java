@@ -20,6 +20,8 @@ import synod.cli.io.Text;
 import synod.concurrent.Causes;
 import synod.node.config.ConfigFiles;
 import synod.storage.file.DurableFiles;
+import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
 
 /**
  * Layout of a local cluster's directory.
@@ -59,6 +61,27 @@ public record LocalFiles(Path directory) {
   public Config load() {
     Map<String, String> overrides = Map.of("synod.data-directory", data().toString());
     return new ConfigFiles(settings(), cluster(), overrides).load();
+  }
+
+  /**
+   * Refuses a cluster whose data another version has written. Call this before {@link #load},
+   * because that version's configuration may be invalid too.
+   *
+   * @throws CommandFailedException with advice on how to begin again
+   */
+  public void requireSupportedFormat() {
+    try {
+      Stream.of(requireNonNullElse(data().toFile().list(), new String[0]))
+          .sorted()
+          .map(data()::resolve)
+          .forEach(Identity::requireSupportedFormat);
+    } catch (StorageRefusedException e) {
+      String stop = "run \"synod cluster stop --dir " + Text.shellWord(directory) + "\", and then ";
+      throw new CommandFailedException(
+          "%s. To begin again with an empty cluster, %srename or delete %s"
+              .formatted(e.getMessage(), runningNodes().isEmpty() ? "" : stop, directory),
+          e);
+    }
   }
 
   Path log(String node) {

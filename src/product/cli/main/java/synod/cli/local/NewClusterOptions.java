@@ -8,15 +8,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
 import synod.concurrent.Causes;
 import synod.membership.Member;
-import synod.membership.MemberRules;
 import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
 import synod.node.config.Ports;
@@ -42,8 +38,6 @@ public final class NewClusterOptions implements AutoCloseable {
       description =
           "Number of nodes in a new cluster (5). Without any option for nodes or ports, a new cluster follows an edited cluster.conf.")
   private @Nullable Integer nodes;
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--free-ports",
@@ -81,13 +75,6 @@ public final class NewClusterOptions implements AutoCloseable {
   /** Whether any option was given. */
   public boolean describesNodes() {
     return nodes != null || freePorts || peerPort != null || clientPort != null;
-  }
-
-  @Option(names = "--witnesses", hidden = true)
-  void refuseWitnesses(String names) {
-    throw new ParameterException(
-        spec.commandLine(),
-        "leave out --witnesses " + names + ", because " + MemberRules.NO_WITNESSES);
   }
 
   private int count() {

@@ -9,7 +9,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.UsageException;
 import synod.membership.Member;
-import synod.membership.MemberRules;
 
 @Command(
     name = "add",
@@ -31,9 +30,6 @@ final class AddMember extends MemberChange {
 
   @Override
   public int run() {
-    if ("witness".equals(kind)) {
-      throw new UsageException(MemberRules.NO_WITNESSES);
-    }
     Member.Kind wanted =
         Stream.of(Member.Kind.values())
             .filter(each -> each.label().equals(kind == null ? "voter" : kind))

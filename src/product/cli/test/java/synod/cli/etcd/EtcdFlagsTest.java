@@ -32,17 +32,6 @@ class EtcdFlagsTest {
   }
 
   @Test
-  void aRemovedSettingIsRefusedInEveryForm() {
-    String advice = " was removed in Synod 2.0. Delete it";
-    assertThatThrownBy(() -> flags("--absent-member-wait forever"))
-        .hasMessageStartingWith("--absent-member-wait" + advice);
-    assertThatThrownBy(() -> EtcdFlags.read(List.of(), Map.of("ETCD_ABSENT_MEMBER_WAIT", "auto")))
-        .hasMessageStartingWith("ETCD_ABSENT_MEMBER_WAIT" + advice);
-    assertThatThrownBy(() -> file("absent-member-wait: 90s"))
-        .hasMessageStartingWith("absent-member-wait" + advice);
-  }
-
-  @Test
   void argumentsAndVariablesHaveGosSyntax() {
     EtcdFlags flags =
         EtcdFlags.read(

@@ -1,12 +1,10 @@
 package synod.cli.io;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -42,25 +40,5 @@ class JsonRecordsTest {
       })
   void anAnswerThatDoesNotFitIsRefusedWithTheReason(String json, String message) {
     assertThatIOException().isThrownBy(() -> read(json)).withMessage(message);
-  }
-
-  /** If this test fails, make the new component nullable, or restore the name of the old one. */
-  @ParameterizedTest
-  @CsvSource({
-    "status, synod.http.live.StatusJson",
-    "health, synod.http.live.HealthJson",
-    "members, synod.http.admin.MembersHandler$MembersJson",
-    "chaos, synod.http.admin.ChaosRequest$Schedule",
-    "log-level, synod.http.admin.LogLevelHandler$Levels",
-    "session, synod.http.kv.SessionHandler$Opened",
-    "sessions, synod.http.kv.SessionHandler$Page",
-    "usage, synod.http.kv.UsageHandler$UsageJson"
-  })
-  void theRecordedAnswersAreStillRead(String name, Class<? extends Record> type)
-      throws IOException {
-    try (InputStream answer =
-        JsonRecordsTest.class.getResourceAsStream("answers/" + name + ".json")) {
-      assertThat(JsonRecords.read(requireNonNull(answer).readAllBytes(), type)).isInstanceOf(type);
-    }
   }
 }

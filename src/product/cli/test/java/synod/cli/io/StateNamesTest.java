@@ -28,13 +28,7 @@ class StateNamesTest {
     assertThat(leader(false, "unavailable")).isEqualTo("n2 at 4.n2");
   }
 
-  @Test
-  void aStatusOfRelease200RevealsAnOutageByItsVerdict() {
-    assertThat(leader(null, "unavailable")).isEqualTo("none");
-    assertThat(leader(null, "degraded")).isEqualTo("n2 at 4.n2");
-  }
-
-  private static String leader(Boolean outage, String verdict) {
+  private static String leader(boolean outage, String verdict) {
     String status =
         """
         {"outage": %s, "health": {"verdict": "%s"}, "leader": {"round": 4, "proposer": "n2"}}

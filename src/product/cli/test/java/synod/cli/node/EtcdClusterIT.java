@@ -273,12 +273,6 @@ class EtcdClusterIT {
   }
 
   @Test
-  void theFlagForWitnessesIsRefused() {
-    assertThatThrownBy(() -> settings("a", a, "--witnesses=a"))
-        .hasMessageContaining("Witnesses were removed");
-  }
-
-  @Test
   void aMemberOnTheDirectoryOfAnotherClusterIsFenced() throws Exception {
     try (Synod other = start(settings("a", a, "--initial-cluster-token=other"))) {
       assertThat(other.isReady()).isTrue();

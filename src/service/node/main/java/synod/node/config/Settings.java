@@ -218,16 +218,6 @@ final class Settings {
     asked.add(path);
   }
 
-  /** Reports a setting of release 1 that no longer exists, if it is given. */
-  void refuseRemoved(String path) {
-    if (config.hasPath(path)) {
-      asked.add(path);
-      problem(
-          path,
-          "was removed in Synod 2.0. Delete the line that sets it, and see \"Upgrading from 1.2.0\" in docs/versions.md");
-    }
-  }
-
   /** Reports every setting with this prefix that was never read. */
   void refuseUnknown(String start) {
     config.entrySet().stream()

@@ -58,7 +58,7 @@ public record NodeHealth(
   /**
    * The node's software.
    *
-   * @param release such as 1.2.0; empty if the classes are not in a jar
+   * @param release such as 3.0.0; empty if the classes are not in a jar
    * @param format the highest format version that the software supports
    * @param clusterFormat the cluster's format version, as far as the node has applied the log
    */
@@ -115,14 +115,14 @@ public record NodeHealth(
   public record Failing(String work, String reason, String remedy) {}
 
   public byte[] encode() {
-    ByteWriter to = new ByteWriter().string(failure).string(notReadyReason.text());
+    ByteWriter to = notReadyReason.write(new ByteWriter().string(failure));
     to.bool(space.nearlyFull)
         .bool(space.overQuota)
         .varint(space.freeBytes)
         .varint(space.dataBytes)
         .varint(space.quotaBytes);
     to.varint(memory.heap).varint(memory.indexBytes).varint(memory.maxRequestBytes);
-    to.string(software.release)
+    return to.string(software.release)
         .varint(software.format)
         .varint(software.clusterFormat)
         .list(differing, ByteWriter::string)
@@ -144,9 +144,7 @@ public record NodeHealth(
                     .optional(
                         each.nomination, (end, own) -> end.varint(own.rank).string(own.founder)))
         .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
-        .list(hangingFiles, ByteWriter::string);
-    return notReadyReason
-        .writeCause(to)
+        .list(hangingFiles, ByteWriter::string)
         .list(failing, (out, each) -> out.string(each.work).string(each.reason).string(each.remedy))
         .toBytes();
   }
@@ -159,7 +157,7 @@ public record NodeHealth(
   public static NodeHealth of(PeerReport report) {
     ByteReader from = new ByteReader(report.health());
     String failure = from.string();
-    String trouble = from.string();
+    NotReadyReason notReadyReason = NotReadyReason.read(from);
     Space space = new Space(from.bool(), from.bool(), from.varint(), from.varint(), from.varint());
     Memory memory = new Memory(from.varint(), from.varint(), from.intVarint());
     Software software = new Software(from.string(), from.intVarint(), from.intVarint());
@@ -173,15 +171,10 @@ public record NodeHealth(
             in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
     List<Refusing> refusing = from.list(in -> new Refusing(in.string(), in.string()));
     List<String> hangingFiles = from.list(ByteReader::string);
-    NotReadyReason withCause = NotReadyReason.readCause(trouble, from);
-    // The conditions of releases before 2.2 have no further fields.
-    List<Failing> failing =
-        from.remaining() == 0
-            ? List.of()
-            : from.list(in -> new Failing(in.string(), in.string(), in.string()));
+    List<Failing> failing = from.list(in -> new Failing(in.string(), in.string(), in.string()));
     return new NodeHealth(
         failure,
-        withCause,
+        notReadyReason,
         space,
         memory,
         software,

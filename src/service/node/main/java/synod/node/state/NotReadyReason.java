@@ -36,19 +36,17 @@ public record NotReadyReason(String text, boolean isOutage, @Nullable RoleNotUp 
     return equals(NONE);
   }
 
-  /** Writes everything but the text, which has an earlier place in a {@link NodeHealth}. */
-  ByteWriter writeCause(ByteWriter to) {
-    return to.bool(isOutage)
+  ByteWriter write(ByteWriter to) {
+    return to.string(text)
+        .bool(isOutage)
         .optional(
             roleNotUp, (out, each) -> out.string(each.role).string(each.state).bool(each.byChaos));
   }
 
-  /** The condition of release 2.0.0 ends before the cause, so its text is shown as it is. */
-  static NotReadyReason readCause(String text, ByteReader from) {
-    if (from.remaining() == 0) {
-      return of(text);
-    }
+  static NotReadyReason read(ByteReader from) {
     return new NotReadyReason(
-        text, from.bool(), from.optional(in -> new RoleNotUp(in.string(), in.string(), in.bool())));
+        from.string(),
+        from.bool(),
+        from.optional(in -> new RoleNotUp(in.string(), in.string(), in.bool())));
   }
 }

@@ -163,8 +163,6 @@ class ConfigReaderTest {
         "synod.timing = 5 | synod.timing.heartbeat-interval: this is not a time",
         // The limits
         "synod.limits.max-txn-ops = 0 | synod.limits.max-txn-ops: 0 must lie between 1 and",
-        "synod.limits.pipeline-depth = 2 | synod.limits.pipeline-depth: was removed in Synod 2.0. Delete the line",
-        "synod.absent-member-wait = auto | synod.absent-member-wait: was removed in Synod 2.0. Delete the line",
         "synod.limits.max-txn-ops = 1.5.2 | synod.limits.max-txn-ops: `1.5.2` is not a whole number",
         "synod.limits.max-batch-bytes = 0 | synod.limits.max-batch-bytes: 0 must lie between",
         "synod.limits.max-batch-bytes = -1 KiB | synod.limits.max-batch-bytes: `-1 KiB` is not a size",
@@ -283,12 +281,11 @@ class ConfigReaderTest {
   }
 
   @Test
-  void aWitnessIsRefused() {
+  void anAcceptorNeedsALearnerAndAGateway() {
     assertThat(problems(two("h", 1, "[acceptor]")))
         .singleElement()
         .asString()
-        .startsWith("synod.cluster.nodes[1].roles: n2 has only the role acceptor")
-        .contains("witnesses were removed");
+        .startsWith("synod.cluster.nodes[1].roles: n2 has the roles [acceptor], but a member is");
   }
 
   @Test

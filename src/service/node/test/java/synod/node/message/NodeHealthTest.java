@@ -40,12 +40,6 @@ class NodeHealthTest {
           List.of("cluster.conf"),
           List.of(new NodeHealth.Failing("a", "b", "c")));
 
-  /** The bytes of {@link #FULL} that release 2.1.0 lacks: a count and three strings. */
-  private static final int SINCE_210 = 7;
-
-  /** Release 2.0.0 also lacks the cause: three flags and two strings. */
-  private static final int SINCE_200 = SINCE_210 + 17;
-
   private static final NodeHealth BARE =
       new NodeHealth(
           "",
@@ -75,35 +69,9 @@ class NodeHealthTest {
   }
 
   @Test
-  void aConditionOfRelease200HasATextButNoCause() {
-    byte[] whole = FULL.encode();
-
-    NodeHealth old = decode(Arrays.copyOf(whole, whole.length - SINCE_200));
-
-    assertThat(old.notReadyReason()).isEqualTo(NotReadyReason.of("trouble"));
-    assertThat(old)
-        .usingRecursiveComparison()
-        .ignoringFields("notReadyReason", "failing")
-        .isEqualTo(FULL);
-  }
-
-  @Test
-  void aConditionOfRelease210HasNoFailingTasks() {
-    byte[] whole = FULL.encode();
-
-    NodeHealth old = decode(Arrays.copyOf(whole, whole.length - SINCE_210));
-
-    assertThat(old.failing()).isEmpty();
-    assertThat(old).usingRecursiveComparison().ignoringFields("failing").isEqualTo(FULL);
-  }
-
-  @Test
   void aTruncatedConditionIsRefused() {
     byte[] whole = FULL.encode();
     for (int length = 0; length < whole.length; length++) {
-      if (length == whole.length - SINCE_200 || length == whole.length - SINCE_210) {
-        continue; // This is a whole condition of an earlier release.
-      }
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);
     }

@@ -252,7 +252,7 @@ public final class AuthService {
    */
   private CompletionStage<String> hash(String password, String given, RpcResponder<?> call) {
     if (isMissing(password, given)) {
-      // Members of earlier releases would accept a login with the hash of the empty password.
+      // No password has this hash, so the user cannot log in, here or in a restored etcd.
       return CompletableFuture.completedFuture(AccessControl.DUMMY_HASH);
     }
     if (!Passwords.isEmpty(password)) {

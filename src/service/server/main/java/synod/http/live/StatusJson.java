@@ -29,8 +29,7 @@ import synod.storage.file.DiskUse;
  * A snapshot of a node's status and configuration, in JSON.
  *
  * @param notReady why linearizable requests can't be served now; null if they can
- * @param outage whether that reason is that the node hears no leader with a quorum; null in the
- *     status of release 2.0.0
+ * @param outage whether that reason is that the node hears no leader with a quorum
  * @param leader the last known leader; null if none
  * @param promised the local acceptor's promise; null if none
  * @param differing nodes whose replica differed from this node's at the last comparison
@@ -46,7 +45,7 @@ public record StatusJson(
     boolean live,
     boolean ready,
     @Nullable String notReady,
-    @Nullable Boolean outage,
+    boolean outage,
     @Nullable BallotJson leader,
     boolean leading,
     @Nullable BallotJson promised,
@@ -98,7 +97,7 @@ public record StatusJson(
   /**
    * The software's release and the format versions.
    *
-   * @param release such as 1.2.0; null if the classes are not in a jar
+   * @param release such as 3.0.0; null if the classes are not in a jar
    * @param program the highest version that this node's software supports
    * @param cluster the version that the cluster uses
    * @param announced the version that each node supports, by node name. Omits the members that do

@@ -154,9 +154,9 @@ final class BackupContents {
   }
 
   /**
-   * etcd can delete and put a key in one revision. Watchers expect one change, and a compaction by
-   * release 2.1 would delete the key. The history therefore starts after such a revision, so that a
-   * watch fails instead of silently missing a change.
+   * etcd can delete and put a key in one revision. Watchers and compaction expect one change. The
+   * history therefore starts after such a revision, so that a watch fails instead of silently
+   * missing a change.
    */
   private void compactRepeatedChanges() {
     if (lastRepeating > compacted) {

@@ -161,6 +161,35 @@ class BackupTest {
         .isEqualTo(AccessControl.Verdict.DENIED);
   }
 
+  /**
+   * The file is from a node on which these commands ran: put changed first, put changed second, put
+   * deleted gone, del deleted, put leased held with a lease of an hour, put changed third, compact
+   * 3, and the users and roles that are checked here.
+   */
+  @Test
+  void aBackupOfVersion220IsRestored() throws IOException {
+    InMemoryReplica restored;
+    try (InputStream in =
+        new GZIPInputStream(getClass().getResourceAsStream("synod-2.2.0.db.gz"))) {
+      restored = restore(in.readAllBytes());
+    }
+
+    assertThat(restored.machine.revision()).isEqualTo(7);
+    assertThat(restored.keys())
+        .hasSize(2)
+        .contains(InMemoryReplica.keyValue("changed", "third", 2, 7, 3));
+    assertThat(history(restored))
+        .extracting(KeyChange::revision)
+        .containsExactly(3L, 4L, 5L, 6L, 7L);
+    assertThat(restored.get("leased").lease()).isEqualTo(6377293603315472268L);
+    assertThat(restored.machine.nextLeaseEnd()).isBetween(3_600_000L, 3_700_000L);
+    AccessControl access = restored.machine.access();
+    Principal ann = new Principal("ann", access.users().get("ann").credentialRevision());
+    KeyRange changed = KeyRange.of(InMemoryReplica.bytes("changed"));
+    assertThat(access.authorize(ann, changed, false)).isEqualTo(AccessControl.Verdict.ALLOWED);
+    assertThat(access.authorize(ann, changed, true)).isEqualTo(AccessControl.Verdict.DENIED);
+  }
+
   @Test
   void anIntactBackupInGzipIsRefusedForThatReason() throws IOException {
     try (InputStream compressed = BackupTest.class.getResourceAsStream("etcd-3.5.db.gz")) {

@@ -76,7 +76,7 @@ class StateAgeTest {
   }
 
   @Test
-  void theTinyTablesOfAnEarlierReleaseAreJoinedWithoutAnyWrite() throws RocksDBException {
+  void tinyTablesThatAStartFindsAreJoinedWithoutAnyWrite() throws RocksDBException {
     writeAFileForEachValue(
         150, MutableColumnFamilyOptions.builder().setEnableBlobFiles(false).build());
 

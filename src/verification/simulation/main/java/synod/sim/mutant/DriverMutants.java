@@ -6,7 +6,7 @@ import synod.paxos.Message;
 import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 
-/** Bugs in the loop around a core. Release 2.1.0 had both. */
+/** Bugs in the loop around a core. */
 final class DriverMutants {
   private DriverMutants() {}
 

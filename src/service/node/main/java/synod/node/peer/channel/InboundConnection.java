@@ -136,7 +136,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
           "the releases are too far apart: the caller speaks "
               + offered
               + " of the peer protocol, and the receiver "
-              + ProtocolRange.SUPPORTED);
+              + ProtocolRange.SUPPORTED
+              + ". Such releases cannot form one cluster: see docs/versions.md");
       return;
     } else if (kind == Frame.REPORT_SUBSCRIPTION) {
       onSubscription(context, ReportSubscription.read(reader));

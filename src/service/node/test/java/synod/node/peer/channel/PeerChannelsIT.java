@@ -224,8 +224,8 @@ class PeerChannelsIT {
     for (ProtocolRange range : List.of(new ProtocolRange(8, 9), new ProtocolRange(100, 101))) {
       try (Socket socket = b.call(range.write(new ByteWriter().oneByte(Frame.HELLO)).toBytes())) {
         assertThat(TestPeer.refusal(socket))
-            .endsWith(
-                "the caller speaks %s of the peer protocol, and the receiver %s"
+            .contains(
+                "the caller speaks %s of the peer protocol, and the receiver %s. "
                     .formatted(range, ProtocolRange.SUPPORTED));
       }
     }
