@@ -110,7 +110,7 @@ has_archive() {
 # prepare ARGS: checks that the program can run with these arguments, and calls find_java.
 prepare() {
   find_java
-  [[ -f "$SYNOD_JAR" ]] || die "$SYNOD_JAR is missing: unpack or install the package again"
+  [[ -f "$SYNOD_JAR" ]] || die "$SYNOD_JAR is missing: unpack the package again"
 }
 
 # locate_package EMPTY_DIRECTORY: sets package to a directory that holds the unpacked package.

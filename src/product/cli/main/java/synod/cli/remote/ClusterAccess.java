@@ -45,7 +45,7 @@ import synod.paxos.Role;
  * thread-safe.
  */
 public final class ClusterAccess implements AutoCloseable {
-  /** The cluster file of the Debian package and of the container image. */
+  /** Where the containers of compose.yaml have their cluster file. */
   private static final Path INSTALLED = Path.of("/etc/synod/cluster.conf");
 
   private static final Duration IDENTITY_TIMEOUT = Duration.ofSeconds(5);
