@@ -124,11 +124,9 @@ def check_restore_runs_once():
     refused = install()()  # A tool such as Argo CD renders the chart again.
     check(refused.returncode == 1 and "has lost its volume" in refused.stderr, "the old backup is restored onto a lost volume")
     check("b.db" in install("b.db")().stdout, "a new installation cannot restore a later backup")
-    (root / "data/synod-0/synod-0").mkdir(parents=True)  # An earlier version of the chart has restored c.db.
-    start = install("c.db")
-    check(start().returncode == 0, "a member that has started does not start again")
-    shutil.rmtree(root / "data/synod-0")
-    check("has lost its volume" in start().stderr, "a backup that an earlier chart has restored is restored again")
+    (root / "data/synod-0/synod-0").mkdir(parents=True)
+    started = install("b.db")()
+    check(started.returncode == 0 and not started.stdout, "a member that has started does not skip the restore")
 
 
 class Release:

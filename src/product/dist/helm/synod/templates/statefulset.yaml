@@ -74,12 +74,7 @@ spec:
             - |
               set -eu
               mark=".restored-$RESTORE_ID-$POD_NAME"
-              if [ -d "/data/$POD_NAME/$POD_NAME" ]; then
-                # An earlier version of the chart has restored without a mark.
-                touch "/restore/$mark" ||
-                  echo "$POD_NAME would restore $FILE again if it lost its volume. Upgrade the release with --set restore.file=" >&2
-                exit 0
-              fi
+              if [ -d "/data/$POD_NAME/$POD_NAME" ]; then exit 0; fi
               if [ -e "/restore/$mark" ] && [ ! -e "/data/$mark" ]; then
                 echo "$POD_NAME has lost its volume since $FILE was restored, and does not restore that old backup again." \
                   "If the other members have a quorum, upgrade the release with --set restore.file= and delete this pod." \

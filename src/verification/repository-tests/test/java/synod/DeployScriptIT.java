@@ -419,20 +419,16 @@ class DeployScriptIT {
   }
 
   @Test
-  void onlyTheProgramIsCopiedAndExposedKeysAreRemoved() throws IOException {
+  void onlyTheProgramIsCopied() throws IOException {
     Path one = Files.writeString(directory.resolve("one.txt"), Files.readAllLines(hosts).get(1));
-    Path app = directory.resolve("m-n1/app");
-    Files.writeString(Files.createDirectories(app.resolve("certs")).resolve("ca.key"), "secret");
-    Files.writeString(app.resolve("id_rsa"), "-----BEGIN OPENSSH PRIVATE KEY-----");
+    Path app = Files.createDirectories(directory.resolve("m-n1/app"));
     Files.writeString(app.resolve("notes.txt"), "");
 
-    assertThat(deploy(one, secured()).said())
-        .contains("PRIVATE KEYS WERE EXPOSED", "n1 had certs/ca.key, id_rsa");
+    assertThat(deploy(one, secured()).exitCode()).isZero();
 
     // The tests' package has further files beside these.
     assertThat(script.resolveSibling("../lock")).exists();
     assertThat(app.toFile().list()).containsOnly("synod.jar", "scripts");
-    assertThat(deploy(one, "install").said()).doesNotContain("EXPOSED");
   }
 
   @Test
@@ -462,14 +458,24 @@ class DeployScriptIT {
   }
 
   @Test
+  void aNodeWithOnlyAnAcceptorDoesNotStart() throws IOException {
+    String line = Files.readAllLines(hosts).get(1) + " roles=acceptor";
+    Path one = Files.writeString(directory.resolve("one.txt"), line);
+    assertThat(deploy(one, secured()).exitCode()).isZero();
+
+    Ended started = deploy(one, "start");
+
+    assertThat(started.exitCode()).isEqualTo(1);
+    assertThat(started.said()).contains("exited at once", "synod.cluster.nodes[0].roles: n1");
+  }
+
+  @Test
   void errorsInTheFileOrTheCommandAreReportedInOneLine() throws IOException {
     Path wrong = hosts("wrong.txt", "n4 10.0.0.4 memory=4g\n");
     assertThat(deploy(wrong, "status").said())
         .contains("wrong.txt: line 5: \"memory=4g\" is none of");
     assertThat(deploy(hosts("twice.txt", "n1 10.0.0.4\n"), "status").said())
         .contains("another node is named n1");
-    assertThat(deploy(hosts("witness.txt", "n4 10.0.0.4 roles=acceptor\n"), "status").said())
-        .contains("witnesses were removed");
     assertThat(deploy(hosts("port.txt", "n4 " + network.address("n1") + "\n"), "status").said())
         .contains("n1 has port 25520 at ");
     assertThat(deploy(directory.resolve("nowhere"), "status").said()).contains("no such file");
