@@ -6,19 +6,19 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.bench.cluster.EtcdServers;
 import synod.testsupport.Repository;
 
-/** Tests {@code scripts/bench report}, which writes docs/performance.md. Needs Python 3. */
+/** Tests how {@code scripts/bench report} writes saved results into documents. Needs Python 3. */
+@Timeout(60)
 class PerformancePageIT {
   /** The results of a run in which only one part finished, and another failed. */
   private static final String RESULTS =
       """
-      {"small": {"build": "a", "date": "2026-01-01", "scale": 1, "shortfalls": [], "versions": ["synod 1", "etcd 3.5"],
+      {"small": {"build": "a", "date": "2026-01-01", "shortfalls": [], "versions": ["synod 1", "etcd 3.5"],
         "machine": {"cores": 2, "processor": "p", "memoryBytes": 1, "java": "j", "fileSystem": "ext4", "syncMicros": 1},
         "rounds": [
           {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 8000, "p99Micros": 30000, "serverCpuMillisPer1000": 100},
@@ -27,37 +27,37 @@ class PerformancePageIT {
           {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000, "p99Micros": 2000},
           {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 7200, "p99Micros": 40000, "compilerPercent": 20},
           {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 700}]},
-       "tls": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+       "tls": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 6000},
          {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 2000}]},
-       "fleet-tls": {"build": "a", "scale": 1, "shortfalls": [], "options": {"--agents": "2000"}, "rounds": [
+       "fleet-tls": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "grpc", "registeredAgents": 1900, "registrationCpuSeconds": 9},
          {"target": "grpc", "resumedWatches": 1800, "resumeSeconds": null, "lostLeases": 100, "restartCpuSeconds": 20, "peakResidentMiB": 400},
          {"target": "etcd", "registeredAgents": 2000, "registrationCpuSeconds": 3},
          {"target": "etcd", "resumedWatches": 2000, "resumeSeconds": 6, "lostLeases": 0, "restartCpuSeconds": 4, "peakResidentMiB": 500}]},
-       "java-10kb": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+       "java-10kb": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "synod", "operation": "get", "perSecond": 9000},
          {"target": "etcd", "operation": "get", "perSecond": 6000}]},
-       "network-3": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+       "network-3": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "grpc", "operation": "20ms steady put", "p50Micros": 21000, "compilerPercent": 5},
          {"target": "akka", "operation": "20ms steady put", "p50Micros": 35000, "compilerPercent": 30},
          {"target": "etcd", "operation": "20ms steady put", "p50Micros": 22000}]},
-       "partition": {"build": "a", "scale": 1, "shortfalls": ["iptables is not installed"], "rounds": []},
-       "failover": {"build": "a", "scale": 1, "shortfalls": ["etcd has no leader"]}}
+       "partition": {"build": "a", "shortfalls": ["iptables is not installed"], "rounds": []},
+       "failover": {"build": "a", "shortfalls": ["etcd has no leader"]}}
       """;
 
   @TempDir private Path directory;
 
-  private int report(String option) throws Exception {
-    ProcessBuilder command =
-        new ProcessBuilder(
-            Repository.path("scripts/bench").toString(), "report", "--output=" + directory, option);
-    command.environment().put("SYNOD_BUILD", "never");
-    // A trial starts over 100 short-lived JVMs, whose optimizing compilers would only cost time.
-    command.environment().put("SYNOD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-    Process process =
-        command.redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start();
-    return process.waitFor();
+  private int report() throws Exception {
+    String bench = Repository.path("scripts/bench").toString();
+    int exitCode =
+        new ProcessBuilder(bench, "report", "--output=" + directory, "--write-only")
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("log").toFile())
+            .start()
+            .waitFor();
+    assumeTrue(exitCode != 127, "there is no python3 here");
+    return exitCode;
   }
 
   private String read(String file) throws IOException {
@@ -65,13 +65,11 @@ class PerformancePageIT {
   }
 
   @Test
-  @Timeout(60)
   void savedResultsAreWrittenWithLossesInBoldAndMissingPartsNamed() throws Exception {
     Files.writeString(directory.resolve("performance.json"), RESULTS);
 
-    int exitCode = report("--write-only");
+    int exitCode = report();
 
-    assumeTrue(exitCode != 127, "there is no python3 here");
     assertThat(exitCode).isEqualTo(1);
     assertThat(read("log"))
         .contains(
@@ -102,23 +100,19 @@ class PerformancePageIT {
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
 
-  @Tag("nightly")
   @Test
-  @Timeout(900)
-  void aShortRunFillsEveryCell() throws Exception {
-    assumeTrue(EtcdServers.installed().isPresent(), "etcd is not on the PATH");
+  void theRecordedResultsFillEveryCellOfThePublishedPage() throws Exception {
+    Files.copy(Repository.path("docs/performance.json"), directory.resolve("performance.json"));
 
-    int exitCode = report("--scale=0.05");
+    int exitCode = report();
 
     assertThat(exitCode).as(read("log")).isZero();
-    assertThat(read("performance.md")).contains("trial run").doesNotContain("incomplete:", " nan ");
-    // The first cold intervals are so short that they may have no answer, and so no latency.
-    assertThat(read("performance.md").lines())
-        .filteredOn(line -> !line.startsWith("| 0"))
-        .noneMatch(line -> line.contains("| - ") || line.contains("(-)"));
-    assertThat(read("README.md").lines())
-        .filteredOn(line -> !line.contains("first 5 s"))
-        .noneMatch(line -> line.contains("| - "));
-    assertThat(read("performance.svg")).doesNotContain("not measured");
+    for (String document : List.of("README.md", "docs/performance.md", "docs/performance.svg")) {
+      Path published = Repository.path(document);
+      assertThat(read(published.getFileName().toString()))
+          .as(document)
+          .isEqualToNormalizingWhitespace(Files.readString(published))
+          .doesNotContain("incomplete:", " nan ", "| - ", "(-)", ">not measured<");
+    }
   }
 }
