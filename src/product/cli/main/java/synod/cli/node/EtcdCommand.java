@@ -76,7 +76,7 @@ public final class EtcdCommand implements Runnable {
    */
   public static void rehearse(List<String> flags) {
     EtcdSettings settings = new EtcdSettings(EtcdFlags.read(flags, Map.of()));
-    settings.config();
+    settings.prepareStart();
     settings.options();
   }
 
@@ -100,7 +100,7 @@ public final class EtcdCommand implements Runnable {
     EtcdSettings settings = new EtcdSettings(given);
     settings.warnings().forEach(log::warn);
     settings.checkClientPorts();
-    Config config = settings.config();
+    Config config = settings.prepareStart();
     NodeConfig node = ConfigReader.read(config, settings.cluster().node(), log::warn);
     EtcdOptions options = settings.options();
     settings.data().assignTo(node);

@@ -257,12 +257,14 @@ final class EtcdSettings {
   }
 
   /**
-   * Returns the node's complete configuration. At the first start with {@code --force-new-cluster},
-   * this also takes the node out of its old cluster, which blocks.
+   * Prepares the data directory for a start, and returns the node's complete configuration. This
+   * generates the certificates of {@code --auto-tls} and {@code --peer-auto-tls}, and records
+   * whether {@code --force-new-cluster} is set. At the first start with that flag, it also takes
+   * the node out of its old cluster. Blocks.
    *
-   * @throws synod.node.config.ConfigurationException if it can't be read
+   * @throws synod.node.config.ConfigurationException if the configuration cannot be read
    */
-  Config config() {
+  Config prepareStart() {
     Path data = dataDirectory();
     data().requireUsable(members.keySet(), isForced());
     if (!isForced() && flags.list("initial-cluster").isEmpty()) {
@@ -288,7 +290,6 @@ final class EtcdSettings {
     if (!isForced()) {
       data().setForced(false);
     } else if (!data().wasForced()) {
-
       // Report invalid flags and files before the old data is replaced.
       ConfigReader.read(cluster.ofFlags(settings, name), name);
       options();

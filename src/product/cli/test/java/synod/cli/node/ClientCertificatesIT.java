@@ -147,7 +147,7 @@ class ClientCertificatesIT {
                 Map.of(
                     "synod.security.tools.certificate", lab.certificate("ann").toString(),
                     "synod.security.tools.key", lab.key("ann").toString()))
-            .withFallback(settings.config());
+            .withFallback(settings.prepareStart());
     ConfigReader.read(config, settings.cluster().node());
     HttpClient web =
         HttpClient.newBuilder()

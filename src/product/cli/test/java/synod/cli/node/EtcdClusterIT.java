@@ -69,7 +69,7 @@ class EtcdClusterIT {
   }
 
   static Synod start(EtcdSettings settings) {
-    return start(settings, settings.config());
+    return start(settings, settings.prepareStart());
   }
 
   private static Synod start(EtcdSettings settings, Config config) {
@@ -79,7 +79,7 @@ class EtcdClusterIT {
   }
 
   private static Synod launch(EtcdSettings settings) {
-    return launch(settings, settings.config());
+    return launch(settings, settings.prepareStart());
   }
 
   private static void awaitState(Synod node, MemberState.Kind kind, String problem) {
@@ -131,17 +131,17 @@ class EtcdClusterIT {
     Path old = directory.resolve("a/a");
     Files.createDirectories(old);
     EtcdSettings invalid = settings("a", a, force, "--heartbeat-interval=0");
-    assertThatThrownBy(invalid::config).isInstanceOf(ConfigurationException.class);
+    assertThatThrownBy(invalid::prepareStart).isInstanceOf(ConfigurationException.class);
     Files.delete(old);
 
-    settings("a", a, force).config();
+    settings("a", a, force).prepareStart();
     Files.createDirectory(old);
     EtcdSettings again = settings("a", a, force);
     assertThat(again.warnings()).singleElement().asString().contains("has taken effect already");
-    again.config();
+    again.prepareStart();
     assertThat(old).isEmptyDirectory();
 
-    settings("a", a).config();
+    settings("a", a).prepareStart();
     assertThat(settings("a", a, force).warnings()).isEmpty();
   }
 
@@ -155,7 +155,7 @@ class EtcdClusterIT {
     assertThat(directory).isEmptyDirectory();
 
     // The marker has survived the node's own directory.
-    settings("a", a, "--force-new-cluster").config();
+    settings("a", a, "--force-new-cluster").prepareStart();
     assertForcingIsRefused(both);
 
     // A start that has not reached the other member leaves an identity, but no data.
@@ -164,7 +164,7 @@ class EtcdClusterIT {
   }
 
   private void assertForcingIsRefused(String flag) {
-    assertThatThrownBy(() -> settings("a", a, "--force-new-cluster", flag).config())
+    assertThatThrownBy(() -> settings("a", a, "--force-new-cluster", flag).prepareStart())
         .hasMessageContainingAll("needs this member's data", "remove the flag");
   }
 
@@ -172,7 +172,7 @@ class EtcdClusterIT {
   void aPortInUseIsNamedWithItsFlag() throws Exception {
     InetAddress loopback = InetAddress.getByName("127.0.0.1");
     EtcdSettings settings = settings("a", a);
-    NodeConfig node = ConfigReader.read(settings.config(), "a");
+    NodeConfig node = ConfigReader.read(settings.prepareStart(), "a");
     try (ServerSocket stranger = new ServerSocket(a.client(), 1, loopback)) {
       assertThatThrownBy(settings::checkClientPorts)
           .hasMessageContaining(":" + stranger.getLocalPort() + ", from --listen-client-urls");
@@ -189,8 +189,9 @@ class EtcdClusterIT {
   void restoredDataNeedsAListOfMembers() throws Exception {
     Files.createDirectories(directory.resolve("a/_restored"));
     String alone = "a=http://127.0.0.1:" + a.peer();
-    assertThatThrownBy(settings("a", a)::config).hasMessageEndingWith("--initial-cluster " + alone);
-    settings("a", a, "--initial-cluster=" + alone).config();
+    assertThatThrownBy(settings("a", a)::prepareStart)
+        .hasMessageEndingWith("--initial-cluster " + alone);
+    settings("a", a, "--initial-cluster=" + alone).prepareStart();
   }
 
   @Test
@@ -313,7 +314,7 @@ class EtcdClusterIT {
 
   /** Runs the one command in the message with which a start is refused. */
   private void followAdvice(EtcdSettings refused) throws Exception {
-    String message = catchThrowable(refused::config).getMessage();
+    String message = catchThrowable(refused::prepareStart).getMessage();
     List<String> commands = message.lines().filter(line -> line.startsWith("  ")).toList();
     assertThat(commands).as(message).hasSize(1);
     assertThat(new ProcessBuilder("sh", "-c", commands.get(0)).start().waitFor()).isZero();
@@ -349,7 +350,7 @@ class EtcdClusterIT {
             "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
                 .formatted(a.peer(), b.peer()),
             "--initial-cluster-state=existing");
-    Supplier<NodeConfig> node = () -> ConfigReader.read(settings.config(), "a");
+    Supplier<NodeConfig> node = () -> ConfigReader.read(settings.prepareStart(), "a");
     assertThat(node.get().joining().formsCluster()).as("without data").isFalse();
 
     Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
@@ -372,7 +373,7 @@ class EtcdClusterIT {
     runEtcd();
     followAdvice(settings);
 
-    settings.config();
+    settings.prepareStart();
     assertThat(settings.data().isRestoredBySynod()).isTrue();
     assertThat(directory.resolve("a/member.etcd2/wal")).exists();
   }
@@ -384,7 +385,7 @@ class EtcdClusterIT {
 
   private static Config withVersion(EtcdSettings settings, String version) {
     return settings
-        .config()
+        .prepareStart()
         .withValue("synod.etcd-version", ConfigValueFactory.fromAnyRef(version));
   }
 

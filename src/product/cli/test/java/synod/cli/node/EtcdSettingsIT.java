@@ -42,7 +42,7 @@ class EtcdSettingsIT {
 
   private static NodeConfig node(EtcdFlags flags) {
     EtcdSettings settings = new EtcdSettings(flags);
-    return ConfigReader.read(settings.config(), settings.cluster().node());
+    return ConfigReader.read(settings.prepareStart(), settings.cluster().node());
   }
 
   @Test
@@ -188,7 +188,10 @@ class EtcdSettingsIT {
               "--peer-key-file=a.key",
               "--peer-trusted-ca-file=ca.crt",
               "--peer-skip-client-san-verification=" + skips);
-      assertThat(new EtcdSettings(flags).config().getString("synod.security.tls.check-addresses"))
+      assertThat(
+              new EtcdSettings(flags)
+                  .prepareStart()
+                  .getString("synod.security.tls.check-addresses"))
           .isEqualTo(skips ? "outgoing" : "both");
     }
   }
@@ -220,7 +223,7 @@ class EtcdSettingsIT {
                 "--peer-client-key-file=" + lab.key("b"),
                 "--peer-cert-allowed-cn=a,b",
                 "--peer-trusted-ca-file=" + lab.ca()));
-    NodeConfig node = ConfigReader.read(settings.config(), "default");
+    NodeConfig node = ConfigReader.read(settings.prepareStart(), "default");
     Tls tls = node.security().tls().orElseThrow();
     assertThat(tls.expiries().map(Expiry::file))
         .containsExactly(lab.certificate("a"), lab.ca(), lab.certificate("b"), lab.ca());
@@ -263,7 +266,7 @@ class EtcdSettingsIT {
             () -> {
               EtcdSettings settings = new EtcdSettings(flags(Map.of(), arguments.split(" ")));
               settings.options();
-              settings.config();
+              settings.prepareStart();
             })
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining(message);

@@ -81,8 +81,12 @@ public final class RoleRestartState {
     return ++generations;
   }
 
-  /** The remaining downtime of a restarted role in nanoseconds; 0 if there is none. */
-  public synchronized long downtimeLeft() {
+  /**
+   * Hands the remaining downtime to a new instance of the role, and clears it here.
+   *
+   * @return the downtime in nanoseconds; 0 if there is none
+   */
+  public synchronized long takeDowntime() {
     Long until = downUntil;
     downUntil = null;
     return until == null ? 0 : Math.max(0, until - node.now());

@@ -162,7 +162,7 @@ class ChaosActorTest {
     configure(chaos, Set.of());
 
     proposer.expectMessage(new RoleMessage.DowntimeOver());
-    assertThat(roles.restartState(Role.PROPOSER).downtimeLeft()).isZero();
+    assertThat(roles.restartState(Role.PROPOSER).takeDowntime()).isZero();
   }
 
   @Test

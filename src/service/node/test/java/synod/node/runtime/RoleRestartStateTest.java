@@ -21,7 +21,7 @@ class RoleRestartStateTest {
   }
 
   private long comeBack() {
-    Duration downtime = Duration.ofNanos(restartState.downtimeLeft());
+    Duration downtime = Duration.ofNanos(restartState.takeDowntime());
     node.pass(downtime);
     restartState.resumed(restartState.nextGeneration());
     return downtime.toMillis();

@@ -131,7 +131,7 @@ public final class RoleInstance {
   }
 
   private Behavior<RoleProtocol> start() {
-    long downtime = restartState.downtimeLeft();
+    long downtime = restartState.takeDowntime();
     if (generation > 1) {
       LOG.info(
           "{} {} is restarted by its supervisor{}",
