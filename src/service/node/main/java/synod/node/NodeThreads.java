@@ -37,11 +37,6 @@ public final class NodeThreads {
     return system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
-  /** Returns the executor of the actors that are not roles. Its tasks must not block. */
-  public Executor general() {
-    return system.executionContext();
-  }
-
   /**
    * Stops a server when the node stops: after the node has handed over its leadership, and before
    * its gateway ends.

@@ -98,7 +98,6 @@ class AuthorizationHttpIT {
         "POST   /v1/sessions?timeout=0 | 401  | 403  | 400   | 403",
         "DELETE /v1/sessions/x         | 401  | 403  | 400   | 403",
         "POST   /v1/sessions/x/keep-alive | 401 | 403 | 400  | 403",
-        "GET    /v1/watch?from=0       | 401  | 400  | 400   | 400",
         "POST   /v1/leader             | 401  | 403  | 403   | 403",
         "POST   /v1/bootstrap          | 401  | 403  | 403   | 403",
         "POST   /v1/finalize           | 401  | 403  | 403   | 403",

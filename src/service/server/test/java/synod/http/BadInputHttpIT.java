@@ -110,7 +110,7 @@ class BadInputHttpIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/v1/snapshot", "/v1/watch", "/v1/events"})
+  @ValueSource(strings = {"/v1/snapshot", "/v1/events"})
   void aHeadRequestOpensNoStream(String target) {
     Answer answer = server.send("HEAD", target, BodyPublishers.noBody());
 

@@ -54,7 +54,7 @@ class ForeignPagesHttpIT {
         "PUT /v1/kv/a",
         "GET /v1/kv",
         "GET /v1/status",
-        "GET /v1/watch",
+        "GET /v1/events",
         "POST /v1/sessions",
         "POST /v1/leader?node=n1",
         "POST /v1/chaos/kill",

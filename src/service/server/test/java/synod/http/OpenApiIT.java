@@ -58,7 +58,7 @@ class OpenApiIT {
     Map<String, Requirement> routes;
     try (Metrics metrics = new Metrics()) {
       Authorization authorization = new Authorization(shared);
-      routes = new Routes(shared, authorization, metrics, null, null, null).requirements();
+      routes = new Routes(shared, authorization, metrics, null, null).requirements();
     }
     String ofKeys = node.send("PATCH", "/v1/kv/a", "").headers().firstValue("Allow").orElseThrow();
     for (String method : ofKeys.split(", ")) {

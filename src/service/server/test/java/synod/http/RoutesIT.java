@@ -18,7 +18,7 @@ class RoutesIT {
     OneNode node = new OneNode(directory);
     try (Metrics metrics = new Metrics()) {
       SharedResources shared = node.resources();
-      Routes routes = new Routes(shared, new Authorization(shared), metrics, null, null, null);
+      Routes routes = new Routes(shared, new Authorization(shared), metrics, null, null);
       String path = "/".repeat(32_000);
       Runnable find =
           () -> assertThatThrownBy(() -> routes.find("GET", path)).isInstanceOf(Problem.class);

@@ -186,7 +186,7 @@ class MemoryBudgetTest {
   void aStalledClientLosesItsReservationToWaitingRequests() throws Exception {
     AtomicBoolean evicted = new AtomicBoolean();
     MemoryBudget.Reservation stalled = budget.reserve("a", 60).get(10, TimeUnit.SECONDS);
-    LOOP.execute(() -> stalled.evictBy(() -> evicted.set(true)));
+    LOOP.execute(() -> stalled.evictBy(() -> evicted.set(true), time -> true));
     MemoryBudget.Reservation beingRead = budget.reserve("b", 20).get(10, TimeUnit.SECONDS);
 
     CompletableFuture<MemoryBudget.Reservation> other = budget.reserve("c", 40);

@@ -21,7 +21,7 @@ final class TrafficMetrics {
     traffic.collect().forEach(scrape::add);
     scrape.gauge(
         "etcd_debugging_mvcc_watcher_total",
-        "Open watches of gRPC, JSON and HTTP clients, including those of lock waiters",
+        "Open watches of gRPC and JSON clients, including those of lock waiters",
         traffic.watches().get());
   }
 

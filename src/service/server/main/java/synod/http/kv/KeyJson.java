@@ -32,7 +32,7 @@ record KeyJson(
    * The key as text; null if it isn't UTF-8, is very long or needs many escapes. Responses reserve
    * memory by the size of their keys, and escaping could make the text six times as long.
    */
-  static @Nullable String text(byte[] key) {
+  private static @Nullable String text(byte[] key) {
     String text = key.length > MAX_URL_KEY_BYTES ? null : PercentEncoding.text(key);
     return text == null || text.codePoints().filter(KeyJson::isEscaped).count() > MAX_ESCAPED
         ? null

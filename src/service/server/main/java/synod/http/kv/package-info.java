@@ -1,5 +1,5 @@
 /**
- * HTTP handlers for keys, sessions, watches and the Java client's batches.
+ * HTTP handlers for keys, sessions and the Java client's batches.
  *
  * <p>Internal API: may change in any release.
  */

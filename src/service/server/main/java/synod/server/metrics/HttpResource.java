@@ -8,7 +8,6 @@ public enum HttpResource {
   KEY("/v1/kv/", true),
   LIST("/v1/kv", true),
   BATCH("/v1/batch", false),
-  WATCH("/v1/watch", false),
   SESSION("/v1/sessions", false),
   OTHER("", false);
 

@@ -117,15 +117,9 @@ class MetricsIT {
   @Test
   void watchesAreCountedWhileTheyAreOpen() throws Exception {
     InputStream json = call("watch", "{\"create_request\":{\"key\":\"YQ==\"}}").body();
-    InputStream http =
-        OneNode.CLIENT
-            .send(
-                HttpRequest.newBuilder(node.uri("/v1/watch")).build(), BodyHandlers.ofInputStream())
-            .body();
-    ServerFixture.await(() -> metric(WATCHES) == 2);
+    ServerFixture.await(() -> metric(WATCHES) == 1);
 
     json.close();
-    http.close();
 
     ServerFixture.await(() -> metric(WATCHES) == 0);
     assertThat(metric(handled("Watch", "Watch", "bidi_stream", "Canceled"))).isEqualTo(1);

@@ -33,8 +33,11 @@ final class SlowReadersFault {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final String LARGE = "/v1/kv/large";
+  private static final String WATCH = "/v3/watch";
+  private static final String ALL_CHANGES =
+      "{\"create_request\":{\"key\":\"AA==\",\"range_end\":\"AA==\",\"start_revision\":1}}";
   private static final List<String> TARGETS =
-      List.of("/v1/watch?from=1", "/v1/kv?prefix=large&timeout=60s", LARGE + "?timeout=60s");
+      List.of(WATCH, "/v1/kv?prefix=large&timeout=60s", LARGE + "?timeout=60s");
 
   private final List<Socket> readers = new ArrayList<>();
 
@@ -84,7 +87,8 @@ final class SlowReadersFault {
     readers.add(socket);
     try {
       socket.setReceiveBufferSize(RECEIVE_BYTES);
-      clients.add(lab.request(socket, victim, target, CONNECT_MILLIS));
+      String body = target.equals(WATCH) ? ALL_CHANGES : "";
+      clients.add(lab.request(socket, victim, target, body, CONNECT_MILLIS));
     } catch (IOException e) {
       // The failed connection is counted as a reader that received no response.
     }

@@ -362,12 +362,24 @@ public final class Lab implements AutoCloseable {
    */
   public Socket request(Socket socket, LocalNode node, String target, int millis)
       throws IOException {
+    return request(socket, node, target, "", millis);
+  }
+
+  /**
+   * Like {@link #request(Socket, LocalNode, String, int)}, but posts the body unless it is empty.
+   *
+   * @param body ASCII text
+   */
+  public Socket request(Socket socket, LocalNode node, String target, String body, int millis)
+      throws IOException {
     Socket client =
         machines.connect(
             socket,
             new InetSocketAddress(node.config().host(), node.config().clientPort()),
             millis);
-    String request = "GET " + target + " HTTP/1.1\r\nHost: " + node.name() + "\r\n\r\n";
+    String request =
+        "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(body.isEmpty() ? "GET" : "POST", target, node.name(), body.length(), body);
     client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     return client;
   }
