@@ -55,11 +55,8 @@ class OpenApiIT {
   @Test
   void everyRouteIsDescribedAndNoOther() {
     SharedResources shared = node.resources();
-    Map<String, Requirement> routes;
-    try (Metrics metrics = new Metrics()) {
-      Authorization authorization = new Authorization(shared);
-      routes = new Routes(shared, authorization, metrics, null, null).requirements();
-    }
+    Map<String, Requirement> routes =
+        new Routes(shared, new Authorization(shared), new Metrics(), null, null).requirements();
     String ofKeys = node.send("PATCH", "/v1/kv/a", "").headers().firstValue("Allow").orElseThrow();
     for (String method : ofKeys.split(", ")) {
       routes.put(method + " /v1/kv/*", Requirement.READ_KEYS);

@@ -16,9 +16,9 @@ class RoutesIT {
   @Test
   void theCostOfRoutingIsLinearInThePath(@TempDir Path directory) throws Exception {
     OneNode node = new OneNode(directory);
-    try (Metrics metrics = new Metrics()) {
+    try {
       SharedResources shared = node.resources();
-      Routes routes = new Routes(shared, new Authorization(shared), metrics, null, null);
+      Routes routes = new Routes(shared, new Authorization(shared), new Metrics(), null, null);
       String path = "/".repeat(32_000);
       Runnable find =
           () -> assertThatThrownBy(() -> routes.find("GET", path)).isInstanceOf(Problem.class);

@@ -7,10 +7,11 @@ import io.prometheus.metrics.core.metrics.Histogram;
 /** Returns builders for counters and histograms, with the settings that all of them share. */
 public final class Instruments {
   /**
-   * The client would otherwise read system properties and the environment, where the settings of an
-   * application could change the buckets of its embedded replica.
+   * The settings for every collector. The client would otherwise read system properties and the
+   * environment, where the settings of an application could change the buckets of its embedded
+   * replica.
    */
-  private static final PrometheusProperties DEFAULTS = PrometheusProperties.builder().build();
+  public static final PrometheusProperties DEFAULTS = PrometheusProperties.builder().build();
 
   private Instruments() {}
 

@@ -115,6 +115,15 @@ class MetricsIT {
   }
 
   @Test
+  void theJvmIsReportedWithoutASearchForDeadlocks() {
+    assertThat(metric("jvm_memory_used_bytes{area=\"heap\"}")).isPositive();
+    assertThat(metric("jvm_threads_current")).isPositive();
+    assertThat(node.send("GET", "/metrics", "").body())
+        .contains("jvm_gc_collection_seconds_sum")
+        .doesNotContain("deadlocked");
+  }
+
+  @Test
   void watchesAreCountedWhileTheyAreOpen() throws Exception {
     InputStream json = call("watch", "{\"create_request\":{\"key\":\"YQ==\"}}").body();
     ServerFixture.await(() -> metric(WATCHES) == 1);

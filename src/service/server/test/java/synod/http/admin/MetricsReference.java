@@ -13,10 +13,6 @@ final class MetricsReference {
       Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\w+ (\\w+)\n(.*)");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
 
-  /** Micrometer's metrics, which depend on the JVM and its garbage collector. */
-  private static final Pattern OF_THE_JVM =
-      Pattern.compile("(jvm|system)_.*|process_(cpu_usage|cpu_time.*|uptime.*|start.*)");
-
   private static final String INTRODUCTION =
       """
       # Metrics
@@ -24,8 +20,8 @@ final class MetricsReference {
       <!-- Generated in a source tree from a running node: scripts/test -Dtest=OperationsDocIT -Ddocs.update -->
 
       Every node serves these metrics at `/metrics`, in Prometheus's text format. Counters start at 0 when the process starts.
-      The [monitoring guide](monitoring.md) explains the alerts. Micrometer's standard `jvm_*`, `system_*` and `process_*`
-      metrics are also available. The `jvm_gc_*` counters start at the first scrape.
+      The [monitoring guide](monitoring.md) explains the alerts. The Prometheus client's standard `jvm_*` metrics of memory,
+      garbage collection and threads are also available.
       """;
 
   /** The types of the metrics, by name. */
@@ -47,7 +43,7 @@ final class MetricsReference {
                           family.group(1),
                           family.group(3),
                           labels(family.group(4)),
-                          family.group(2)));
+                          family.group(2).replaceFirst("\\.$", "")));
             });
   }
 
@@ -68,10 +64,7 @@ final class MetricsReference {
       text.append("\n| Metric | Type | Labels | Meaning |\n|---|---|---|---|\n");
       for (Map.Entry<String, String> row : rows.entrySet()) {
         String name = row.getKey();
-        boolean isMaximum = name.endsWith("_max") && types.containsKey(name.replace("_max", ""));
-        if (name.startsWith("synod_") == isOwn
-            && !isMaximum
-            && !OF_THE_JVM.matcher(name).matches()) {
+        if (name.startsWith("synod_") == isOwn && !name.startsWith("jvm_")) {
           text.append(row.getValue());
         }
       }

@@ -37,7 +37,8 @@ import synod.testsupport.Repository;
 class OperationsDocIT {
   private static final Path RUNBOOK = Repository.path("docs/alerts.md");
   private static final Path ALERTS = Repository.path("docs/alerts.yml");
-  private static final Pattern METRIC = Pattern.compile("\\b(?:synod|etcd|grpc_server)_[a-z0-9_]+");
+  private static final Pattern METRIC =
+      Pattern.compile("\\b(?:synod|etcd|grpc_server|jvm|process)_[a-z0-9_]+");
   private static final Pattern ALERT = Pattern.compile("alert: (\\w+)");
   private static final Pattern SECTION = Pattern.compile("### (Synod\\w+)");
 
