@@ -45,6 +45,7 @@ import java.util.Scanner;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import synod.node.message.PaxosEnvelope;
 
 /** Checks the dependencies between packages that Maven's modules cannot express. */
 @AnalyzeClasses(packages = "synod", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -60,17 +61,20 @@ class ArchitectureTest {
   static final ArchRule packagesFormNoCycle =
       slices().matching("synod.(**)").should().beFreeOfCycles();
 
-  /** An envelope takes any Paxos message, whereas {@code Effect.Send} checks its receiver. */
+  /** Roles use an {@code Effect.Send}, for which {@code Peers} checks the node's membership. */
   @ArchTest
   static final ArchRule onlyTransportsMakeEnvelopes =
       noClasses()
           .that()
-          .resideOutsideOfPackages("synod.node.peer..", "synod.actorkit..", "synod.sim..")
+          .resideOutsideOfPackages(
+              "synod.node.message", "synod.node.peer..", "synod.actorkit..", "synod.sim..")
           .should()
-          .callConstructorWhere(
+          .callCodeUnitWhere(
               DescribedPredicate.describe(
                   "an envelope is made",
-                  call -> call.getTargetOwner().getName().contains("RoleMessage$From")));
+                  call ->
+                      call.getTargetOwner().isAssignableTo(PaxosEnvelope.class)
+                          && List.of("<init>", "of").contains(call.getName())));
 
   /** JDK 26 and later warn when reflection sets a final field, and plan to forbid it. */
   @ArchTest

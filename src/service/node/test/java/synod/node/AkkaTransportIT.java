@@ -22,8 +22,8 @@ import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
 import synod.node.health.AkkaStatus;
 import synod.node.health.NodeMonitor;
+import synod.node.message.FromAkka;
 import synod.node.message.MalformedMessage;
-import synod.node.message.RoleMessage;
 import synod.node.peer.channel.PeerTraffic;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -68,15 +68,15 @@ class AkkaTransportIT {
   void aRoleIgnoresMessagesWithoutTheTicketOfAChannel() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
       awaitRoutes(cluster, List.of("n1", "n2"));
-      ActorRef<RoleMessage> acceptor =
+      ActorRef<FromAkka> acceptor =
           ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
               .resolveActorRef(route(cluster, "n1", "n2").acceptor());
       long ticket = status(cluster, "n1").peers().get("n2").ticket();
       long epoch = cluster.members("n2").epoch();
 
       acceptor.<Object>unsafeUpcast().tell("a message of another type");
-      acceptor.tell(new RoleMessage.FromAkka(ticket + 1, prepare(epoch, 2_000_000)));
-      acceptor.tell(new RoleMessage.FromAkka(ticket, prepare(epoch, 1_000_000)));
+      acceptor.tell(new FromAkka(ticket + 1, prepare(epoch, 2_000_000)));
+      acceptor.tell(new FromAkka(ticket, prepare(epoch, 1_000_000)));
 
       await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
       assertThat(cluster.status("n2").promised().round()).isLessThan(2_000_000);
@@ -88,14 +88,13 @@ class AkkaTransportIT {
   void aMisroutedMessageIsCountedAndRestartsNoRole() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
       awaitRoutes(cluster, List.of("n1", "n2"));
-      ActorRef<RoleMessage> acceptor =
+      ActorRef<FromAkka> acceptor =
           ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
               .resolveActorRef(route(cluster, "n1", "n2").acceptor());
       long ticket = status(cluster, "n1").peers().get("n2").ticket();
 
-      acceptor.tell(new RoleMessage.FromAkka(ticket, new Message.ProgressQuery()));
-      acceptor.tell(
-          new RoleMessage.FromAkka(ticket, prepare(cluster.members("n2").epoch(), 1_000_000)));
+      acceptor.tell(new FromAkka(ticket, new Message.ProgressQuery()));
+      acceptor.tell(new FromAkka(ticket, prepare(cluster.members("n2").epoch(), 1_000_000)));
 
       await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
       assertThat(status(cluster, "n2").peers().get("n1").misroutedMessages()).isOne();
@@ -139,7 +138,7 @@ class AkkaTransportIT {
       long epoch = cluster.members("n2").epoch();
 
       MalformedMessage.all().forEach(acceptor::tell);
-      acceptor.tell(new RoleMessage.FromAkka(ticket, prepare(epoch, 1_000_000)));
+      acceptor.tell(new FromAkka(ticket, prepare(epoch, 1_000_000)));
 
       await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
       assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();

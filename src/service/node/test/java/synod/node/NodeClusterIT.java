@@ -32,7 +32,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.admin.ReplicaDigest;
-import synod.node.message.RoleMessage;
+import synod.node.message.ProposerMessage;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.storage.DiskStorage;
@@ -142,7 +142,7 @@ class NodeClusterIT {
               TestCluster.bytes("garbage"),
               BatchCodec.encode(7, "n1", List.of(raise)))) {
         leader.tell(
-            new RoleMessage.FromLocalRole(new Message.Submit(7, commands.length, commands)),
+            new ProposerMessage.Paxos("n1", new Message.Submit(7, commands.length, commands)),
             ActorRef.noSender());
       }
 

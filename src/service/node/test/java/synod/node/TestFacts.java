@@ -21,8 +21,8 @@ import synod.node.health.BackupStatus;
 import synod.node.health.NodeMonitor;
 import synod.node.membership.MembershipActor;
 import synod.node.membership.MembershipPublishers;
+import synod.node.message.LearnerMessage;
 import synod.node.message.MembershipMessage;
-import synod.node.message.RoleMessage;
 import synod.node.peer.channel.NodeLoops;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.replica.LearnerPublishers;
@@ -232,8 +232,8 @@ public final class TestFacts {
       actors(node)
           .learner()
           .tell(
-              new RoleMessage.FromLocalRole(
-                  new Message.ChosenHere(1000, Ballot.NONE, new byte[] {value})));
+              new LearnerMessage.Paxos(
+                  "n1", new Message.ChosenHere(1000, Ballot.NONE, new byte[] {value})));
     }
   }
 }

@@ -1,8 +1,17 @@
 package synod.node.message;
 
-/** The protocol of the acceptor actor. Paxos messages arrive as a {@link RoleMessage}. */
+import synod.paxos.Message;
+
+/** The protocol of the acceptor actor. */
 public sealed interface AcceptorMessage extends RoleProtocol
-    permits RoleMessage, AcceptorMessage.SpaceChanged {
+    permits RoleMessage, AcceptorMessage.Paxos, AcceptorMessage.SpaceChanged {
+  /**
+   * A proposer's {@link Message.Prepare} (phase 1a) or {@link Message.Accept} (phase 2a), or
+   * another message for an acceptor, such as a {@link Message.Heartbeat}.
+   */
+  record Paxos(String from, Message.ForAcceptor message)
+      implements AcceptorMessage, PaxosEnvelope {}
+
   /** Reports that the disk has become nearly full or has free space again. */
   record SpaceChanged(boolean low) implements AcceptorMessage {}
 }

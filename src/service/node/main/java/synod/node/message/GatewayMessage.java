@@ -5,11 +5,13 @@ import akka.actor.typed.ActorRef;
 import java.util.List;
 import synod.gateway.Gateway;
 import synod.model.internal.Query;
+import synod.paxos.Message;
 import synod.store.log.AppliedCommand;
 
-/** The protocol of the gateway actor. Paxos messages arrive as a {@link RoleMessage}. */
+/** The protocol of the gateway actor. */
 public sealed interface GatewayMessage extends RoleProtocol
     permits RoleMessage,
+        GatewayMessage.Paxos,
         GatewayMessage.RequestsQueued,
         GatewayMessage.Drain,
         GatewayMessage.ReadAnswers,
@@ -19,6 +21,11 @@ public sealed interface GatewayMessage extends RoleProtocol
         GatewayMessage.LocalResults,
         GatewayMessage.LearnerResumed,
         GatewayMessage.ResultsLost {
+  /**
+   * The leader's {@link Message.ReadIndex}, or another message for a gateway, such as the learner's
+   * {@link Message.LeaderKnown}.
+   */
+  record Paxos(String from, Message.ForGateway message) implements GatewayMessage, PaxosEnvelope {}
 
   /** Requests are waiting in the node's request queue. */
   record RequestsQueued() implements GatewayMessage {}

@@ -3,11 +3,12 @@ package synod.node.message;
 import akka.actor.typed.ActorRef;
 import synod.model.internal.Command;
 import synod.node.admin.ReplicaDigest;
+import synod.paxos.Message;
 import synod.paxos.Snapshot;
 
-/** The protocol of the learner actor. Paxos messages arrive as a {@link RoleMessage}. */
+/** The protocol of the learner actor. */
 public sealed interface LearnerMessage extends RoleProtocol
-    permits RoleMessage,
+    permits RoleMessage, LearnerMessage.Paxos,
         LearnerMessage.ReclaimSpace,
         LearnerMessage.SnapshotTaken,
         LearnerMessage.SnapshotPartWritten,
@@ -16,6 +17,9 @@ public sealed interface LearnerMessage extends RoleProtocol
         LearnerMessage.Scrub,
         LearnerMessage.ReportQuery,
         LearnerMessage.DigestQuery {
+  /** The leader's {@link Message.Chosen}, an acceptor's {@link Message.AcceptedEntries}, or another message for a learner, such as a peer's {@link Message.FetchChosen}. */
+  record Paxos(String from, Message.ForLearner message) implements LearnerMessage, PaxosEnvelope {}
+
   /**
    * Asks the learner to take a snapshot so that the log can be trimmed, because a quota is
    * exhausted.

@@ -3,13 +3,23 @@ package synod.node.message;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import java.time.Duration;
+import synod.paxos.Message;
 
-/** The protocol of the proposer actor. Paxos messages arrive as a {@link RoleMessage}. */
+/** The protocol of the proposer actor. */
 public sealed interface ProposerMessage extends RoleProtocol
     permits RoleMessage,
+        ProposerMessage.Paxos,
         ProposerMessage.TransferLeadership,
         ProposerMessage.LearnerRolledBack,
         ProposerMessage.StopAfterProposing {
+  /**
+   * An acceptor's {@link Message.Promise} (phase 1b), {@link Message.Accepted} (phase 2b) or {@link
+   * Message.Rejected}, or another message for a proposer, such as a gateway's {@link
+   * Message.Submit}.
+   */
+  record Paxos(String from, Message.ForProposer message)
+      implements ProposerMessage, PaxosEnvelope {}
+
   /**
    * Asks the proposer to transfer leadership, if it is the leader, because the node is stopping.
    * The proposer replies when another proposer has taken over or the transfer has failed.

@@ -10,6 +10,7 @@ public sealed interface RoleProtocol
         AcceptorMessage,
         LearnerMessage,
         GatewayMessage,
+        PaxosEnvelope,
         RoleProtocol.Internal {
   /** A message that an actor sends to itself. The implementations are private to the actor. */
   non-sealed interface Internal extends RoleProtocol {}

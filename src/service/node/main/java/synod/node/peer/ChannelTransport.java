@@ -19,9 +19,11 @@ import synod.membership.PeerReport;
 import synod.node.config.Addresses;
 import synod.node.config.StartException;
 import synod.node.health.NodeEvent;
+import synod.node.message.AcceptorMessage;
 import synod.node.message.ActorMessage;
 import synod.node.message.MembershipMessage;
-import synod.node.message.RoleMessage;
+import synod.node.message.PaxosEnvelope;
+import synod.node.message.ProposerMessage;
 import synod.node.peer.akka.AkkaTransport;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.peer.channel.PeerChannels;
@@ -175,14 +177,14 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   @Override
   public void receive(String from, long incarnation, Role role, Message message) {
     if (node.membership().get().mayReceive(from, incarnation, message, node.now())) {
-      roles.get(role).send(new RoleMessage.FromPeer(from, message));
+      roles.deliver(PaxosEnvelope.of(role, from, message));
     }
   }
 
   @Override
   public void exited(String peer) {
-    roles.acceptor().send(new RoleMessage.FromPeer(peer, new Message.ProposerDown()));
-    roles.proposer().send(new RoleMessage.FromPeer(peer, new Message.ProposerDown()));
+    roles.acceptor().send(new AcceptorMessage.Paxos(peer, new Message.ProposerDown()));
+    roles.proposer().send(new ProposerMessage.Paxos(peer, new Message.ProposerDown()));
   }
 
   @Override

@@ -3,7 +3,7 @@ package synod.node.peer;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
-import synod.node.message.RoleMessage;
+import synod.node.message.PaxosEnvelope;
 import synod.node.peer.akka.AkkaTransport;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
@@ -79,7 +79,7 @@ public final class Peers {
       return;
     }
     if (to.equals(node.name())) {
-      roles.get(role).send(new RoleMessage.FromLocalRole(message));
+      roles.deliver(PaxosEnvelope.of(role, node.name(), message));
       return;
     }
     NetworkFaults current = faults;

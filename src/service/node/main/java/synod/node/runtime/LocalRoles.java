@@ -11,6 +11,7 @@ import synod.node.health.NodeMonitor;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
+import synod.node.message.PaxosEnvelope;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.state.Publisher;
@@ -70,6 +71,19 @@ public final class LocalRoles {
       case LEARNER -> learner;
       case GATEWAY -> gateway;
     };
+  }
+
+  /** Passes a Paxos message to the role for which its envelope was made. */
+  public void deliver(PaxosEnvelope envelope) {
+    if (envelope instanceof AcceptorMessage.Paxos paxos) {
+      acceptor.send(paxos);
+    } else if (envelope instanceof ProposerMessage.Paxos paxos) {
+      proposer.send(paxos);
+    } else if (envelope instanceof LearnerMessage.Paxos paxos) {
+      learner.send(paxos);
+    } else {
+      gateway.send((GatewayMessage.Paxos) envelope);
+    }
   }
 
   public void broadcast(RoleMessage message) {

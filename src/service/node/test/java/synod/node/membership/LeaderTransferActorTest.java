@@ -23,7 +23,6 @@ import synod.node.admin.LeaderTransfer.Result;
 import synod.node.config.ConfigFiles;
 import synod.node.message.LeaderTransferMessage;
 import synod.node.message.ProposerMessage;
-import synod.node.message.RoleMessage;
 import synod.node.peer.Peers;
 import synod.node.role.RoleActorTest;
 import synod.node.runtime.LocalRoles;
@@ -89,7 +88,7 @@ class LeaderTransferActorTest {
 
   private void expectHandover(Ballot of) {
     assertThat(proposer.receiveMessage())
-        .isEqualTo(new RoleMessage.FromLocalRole(new Message.Handover(of)));
+        .isEqualTo(new ProposerMessage.Paxos("n1", new Message.Handover(of)));
   }
 
   @Test

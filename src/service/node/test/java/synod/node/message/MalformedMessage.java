@@ -7,7 +7,7 @@ import akka.serialization.jackson.JacksonSerializer;
 import java.util.List;
 import synod.node.peer.akka.workaround.BoundedJacksonSerializer;
 
-/** Bytes that claim to be a {@link RoleMessage.FromAkka} in CBOR, and that a node must drop. */
+/** Bytes that claim to be a {@link FromAkka} in CBOR, and that a node must drop. */
 public record MalformedMessage(String fault, byte[] bytes) {
   /** Lets a node send these bytes. Its Jackson serializer is replaced by a {@link Forger}. */
   public static final String SENDER_SETTINGS =
@@ -63,7 +63,7 @@ public record MalformedMessage(String fault, byte[] bytes) {
     @Override
     public String manifest(Object message) {
       return message instanceof MalformedMessage
-          ? RoleMessage.FromAkka.class.getName()
+          ? FromAkka.class.getName()
           : super.manifest(message);
     }
 

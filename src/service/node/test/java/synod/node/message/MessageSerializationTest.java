@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.node.config.ConfigFiles;
-import synod.node.message.RoleMessage.FromAkka;
 import synod.node.peer.channel.MessageCodec;
 import synod.node.peer.channel.Messages;
 import synod.node.peer.channel.PinnedMessage;

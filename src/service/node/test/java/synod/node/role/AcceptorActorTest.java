@@ -2,7 +2,6 @@ package synod.node.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.node.role.SingleNode.next;
-import static synod.node.role.SingleNode.paxos;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.node.TestCluster;
 import synod.node.health.NodeEvent;
 import synod.node.message.AcceptorMessage;
+import synod.node.message.AcceptorMessage.Paxos;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.paxos.Ballot;
@@ -38,7 +38,7 @@ class AcceptorActorTest {
   @Test
   void votesOnlyAfterTheValueIsDurable() {
     node.disk.hold();
-    acceptor.tell(paxos(new Message.Accept(LOW, 1, new byte[] {42})));
+    acceptor.tell(new Paxos("n1", new Message.Accept(LOW, 1, new byte[] {42})));
     proposer.expectNoMessage();
 
     node.disk.release();
@@ -47,13 +47,13 @@ class AcceptorActorTest {
 
   @Test
   void keepsItsPromiseWhenItsSupervisorRestartsIt() {
-    acceptor.tell(paxos(new Message.Prepare(HIGH, 1)));
+    acceptor.tell(new Paxos("n1", new Message.Prepare(HIGH, 1)));
     assertThat(next(proposer, Message.Promise.class).ballot()).isEqualTo(HIGH);
 
     acceptor.tell(new RoleMessage.Stop(Duration.ofMillis(100)));
     node.awaitRestart(Role.ACCEPTOR);
 
-    acceptor.tell(paxos(new Message.Prepare(LOW, 1)));
+    acceptor.tell(new Paxos("n1", new Message.Prepare(LOW, 1)));
     assertThat(next(proposer, Message.class)).isEqualTo(new Message.Rejected(LOW, HIGH));
   }
 
@@ -74,8 +74,8 @@ class AcceptorActorTest {
   void aRejectionIsSentAtOnceButReportedAfterThePromiseThatCausedIt() {
     List<ProtocolEvent> events = recordEvents();
     node.disk.hold();
-    acceptor.tell(paxos(new Message.Prepare(HIGH, 1)));
-    acceptor.tell(paxos(new Message.Prepare(LOW, 1)));
+    acceptor.tell(new Paxos("n1", new Message.Prepare(HIGH, 1)));
+    acceptor.tell(new Paxos("n1", new Message.Prepare(LOW, 1)));
     assertThat(next(proposer, Message.class)).isEqualTo(new Message.Rejected(LOW, HIGH));
 
     node.disk.release();
@@ -89,7 +89,7 @@ class AcceptorActorTest {
   @Test
   void reportsWhatItRecoveredWhenItsDowntimeIsEndedEarly() {
     List<ProtocolEvent> events = recordEvents();
-    acceptor.tell(paxos(new Message.Accept(HIGH, 7, new byte[] {42})));
+    acceptor.tell(new Paxos("n1", new Message.Accept(HIGH, 7, new byte[] {42})));
     next(proposer, Message.Accepted.class);
 
     acceptor.tell(new RoleMessage.Stop(Duration.ofDays(1_000)));

@@ -2,7 +2,6 @@ package synod.node.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.node.role.SingleNode.next;
-import static synod.node.role.SingleNode.paxos;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
@@ -21,6 +20,7 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.TestCluster;
 import synod.node.message.GatewayMessage;
+import synod.node.message.GatewayMessage.Paxos;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.state.RequestQueue;
@@ -47,7 +47,7 @@ class GatewayActorTest {
 
   @Test
   void aCallerThatThrowsDoesNotKeepAStoppingGatewayFromAnsweringTheOthers() {
-    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     List<CompletableFuture<Outcome>> reads =
         List.of(new CompletableFuture<>(), new CompletableFuture<>());
     for (CompletableFuture<Outcome> read : reads) {
@@ -70,11 +70,11 @@ class GatewayActorTest {
   void asksTheLeaderForAReadIndexAndReadsTheFirstViewThatHasIt() {
     KvStateMachine replica =
         new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
-    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     CompletableFuture<Outcome> read = offer(GET);
 
     Message.ReadIndexRequest request = next(leader, Message.ReadIndexRequest.class);
-    gateway.tell(paxos(new Message.ReadIndex(request.incarnation(), request.id(), 1)));
+    gateway.tell(new Paxos("n1", new Message.ReadIndex(request.incarnation(), request.id(), 1)));
 
     leader.expectNoMessage(Duration.ofMillis(100));
     assertThat(read).isNotDone();
@@ -89,31 +89,31 @@ class GatewayActorTest {
   @Test
   void aReadDoesNotShareABarrierThatStartedBeforeItArrived() {
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
-    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     CompletableFuture<Outcome> early = offer(GET);
     Message.ReadIndexRequest first = next(leader, Message.ReadIndexRequest.class);
     CompletableFuture<Outcome> late = offer(GET);
     Message.ReadIndexRequest second = next(leader, Message.ReadIndexRequest.class);
 
-    gateway.tell(paxos(new Message.ReadIndex(first.incarnation(), first.id(), 0)));
+    gateway.tell(new Paxos("n1", new Message.ReadIndex(first.incarnation(), first.id(), 0)));
     assertThat(early).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Answered.class);
     assertThat(late).isNotDone();
 
-    gateway.tell(paxos(new Message.ReadIndex(second.incarnation(), second.id(), 0)));
+    gateway.tell(new Paxos("n1", new Message.ReadIndex(second.incarnation(), second.id(), 0)));
     assertThat(late).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Answered.class);
   }
 
   @Test
   void readsThatArriveWhileTheGatewayIsBusyShareOneBarrier() {
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
-    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     List<CompletableFuture<Outcome>> reads = new CopyOnWriteArrayList<>();
     // A caller is answered on the gateway's thread, so the gateway cannot take these reads yet.
     Request stale = new Request(0, new Operation.StaleRead(new Query.Revisions(), 0), null, 5_000);
     queue.offer(new Call(stale, done -> reads.addAll(List.of(offer(GET), offer(GET), offer(GET)))));
 
     Message.ReadIndexRequest only = next(leader, Message.ReadIndexRequest.class);
-    gateway.tell(paxos(new Message.ReadIndex(only.incarnation(), only.id(), 0)));
+    gateway.tell(new Paxos("n1", new Message.ReadIndex(only.incarnation(), only.id(), 0)));
 
     assertThat(reads).hasSize(3).allSatisfy(read -> assertThat(read).succeedsWithin(TIMEOUT));
   }
@@ -132,7 +132,7 @@ class GatewayActorTest {
 
   @Test
   void aGatewayThatIsStoppedAnswersEveryRequestAndTakesNoMoreUntilItIsBack() {
-    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     Operation write = new Operation.Write(new Command.OpenSession(60_000));
     CompletableFuture<Outcome> sent = offer(write);
     next(leader, Message.Submit.class);
@@ -162,7 +162,7 @@ class GatewayActorTest {
   @Test
   void requestsThatTheLeaderIgnoresEndAtTheirTimeout() {
     long start = node.context.now();
-    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     CompletableFuture<Outcome> write = offer(new Operation.Write(new Command.OpenSession(60_000)));
     next(leader, Message.Submit.class);
     CompletableFuture<Outcome> read = offer(GET);

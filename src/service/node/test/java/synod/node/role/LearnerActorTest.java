@@ -2,7 +2,6 @@ package synod.node.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.node.role.SingleNode.next;
-import static synod.node.role.SingleNode.paxos;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
@@ -20,6 +19,7 @@ import synod.node.TestMembers;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
+import synod.node.message.LearnerMessage.Paxos;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -56,7 +56,8 @@ class LearnerActorTest {
     long slot = 1;
     node.roles.awaitView();
 
-    learner.tell(paxos(new Message.ChosenHere(slot, Ballot.NONE, entryThatPuts(KEY, VALUE))));
+    learner.tell(
+        new Paxos("n1", new Message.ChosenHere(slot, Ballot.NONE, entryThatPuts(KEY, VALUE))));
 
     next(gateway, GatewayMessage.ViewPublished.class);
     try (ReadView view = node.context.views().pin()) {
@@ -84,10 +85,11 @@ class LearnerActorTest {
           threads.add(Thread.currentThread().getName());
         };
 
-    learner.tell(paxos(new Message.ChosenHere(1, Ballot.NONE, entryThatPuts(KEY, VALUE))));
+    learner.tell(
+        new Paxos("n1", new Message.ChosenHere(1, Ballot.NONE, entryThatPuts(KEY, VALUE))));
     applying.join();
     for (long slot = 2; slot <= 200; slot++) {
-      learner.tell(paxos(new Message.ChosenHere(slot, Ballot.NONE, put(slot, VALUE))));
+      learner.tell(new Paxos("n1", new Message.ChosenHere(slot, Ballot.NONE, put(slot, VALUE))));
     }
     allSent.complete(null);
     for (long slot = 1; slot <= 200; slot++) {
@@ -118,7 +120,7 @@ class LearnerActorTest {
   }
 
   private String threadThatApplies(long slot, byte[] entry) {
-    learner.tell(paxos(new Message.ChosenHere(slot, Ballot.NONE, entry)));
+    learner.tell(new Paxos("n1", new Message.ChosenHere(slot, Ballot.NONE, entry)));
     next(gateway, GatewayMessage.LocalResults.class);
     return applier;
   }

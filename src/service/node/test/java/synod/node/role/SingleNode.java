@@ -20,13 +20,12 @@ import synod.node.TestCluster;
 import synod.node.TestFacts;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
-import synod.node.message.RoleMessage;
+import synod.node.message.PaxosEnvelope;
 import synod.node.peer.Peers;
 import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
-import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.storage.FakeStorage;
 
@@ -103,11 +102,6 @@ public final class SingleNode implements AfterEachCallback {
     return probe;
   }
 
-  /** Wraps a Paxos message as if another role of this node had sent it. */
-  public static RoleMessage paxos(Message message) {
-    return new RoleMessage.FromLocalRole(message);
-  }
-
   /** Returns the probe's next message of the given type, skipping others such as heartbeats. */
   public static <T> T next(TestProbe<?> probe, Class<T> type) {
     return next(probe, type, any -> true);
@@ -125,7 +119,7 @@ public final class SingleNode implements AfterEachCallback {
   }
 
   private static Object unwrap(Object message) {
-    return message instanceof RoleMessage.FromLocalRole local ? local.message() : message;
+    return message instanceof PaxosEnvelope sent ? sent.message() : message;
   }
 
   @Override

@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import synod.node.config.ConfigFiles;
-import synod.node.message.RoleMessage;
+import synod.node.message.FromAkka;
 import synod.testsupport.FuzzTarget;
 
 /** The fuzz target for the CBOR messages between nodes. */
 public final class AkkaFuzzTargets implements AutoCloseable {
   /** The message types. The first byte of an input selects one of them. */
   private static final List<Class<?>> MESSAGES =
-      List.of(directoryMessage("Roles"), directoryMessage("GetRoles"), RoleMessage.FromAkka.class);
+      List.of(directoryMessage("Roles"), directoryMessage("GetRoles"), FromAkka.class);
 
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import synod.node.VirtualNode;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
-import synod.node.message.RoleMessage;
+import synod.node.message.PaxosEnvelope;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Role;
 import synod.sim.base.TraceFormatter;
@@ -149,7 +149,7 @@ final class Machine {
 
   /** Observes a message between two actors of this process, and returns whether it arrives. */
   boolean admitsHere(String actor, Object message) {
-    if (!(message instanceof RoleMessage.FromLocalRole local)) {
+    if (!(message instanceof PaxosEnvelope local) || !local.from().equals(host.name())) {
       return true;
     }
     if (sim.trace().isReadable()) {

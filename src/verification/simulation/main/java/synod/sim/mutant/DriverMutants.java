@@ -1,6 +1,6 @@
 package synod.sim.mutant;
 
-import synod.node.message.RoleMessage;
+import synod.node.message.PaxosEnvelope;
 import synod.node.message.RoleProtocol;
 import synod.paxos.Message;
 import synod.sim.node.Mutant;
@@ -24,8 +24,7 @@ final class DriverMutants {
 
     @Override
     public RoleProtocol asQueued(RoleProtocol message) {
-      return message instanceof RoleMessage.FromPeer sent
-              && sent.message() instanceof Message.Chosen
+      return message instanceof PaxosEnvelope sent && sent.message() instanceof Message.Chosen
           ? new Completion()
           : message;
     }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import synod.log.Log;
-import synod.node.message.RoleMessage;
+import synod.node.message.FromAkka;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Role;
@@ -56,8 +56,7 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
   record GetRoles(long ticket, long askedAt, ActorRef<Command> replyTo) implements Remote {}
 
   /** The answer to {@link GetRoles}, whose ticket and time it repeats. */
-  record Roles(long ticket, long askedAt, Map<Role, ActorRef<RoleMessage>> roles)
-      implements Remote {}
+  record Roles(long ticket, long askedAt, Map<Role, ActorRef<FromAkka>> roles) implements Remote {}
 
   private record Listed(Set<ActorRef<Command>> directories) implements Command {}
 
@@ -166,11 +165,12 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
 
   private Behavior<Command> onGetRoles(GetRoles question) {
     if (routes.channels().holderOf(question.ticket()) != null) {
-      Map<Role, ActorRef<RoleMessage>> actors = new EnumMap<>(Role.class);
+      Map<Role, ActorRef<FromAkka>> actors = new EnumMap<>(Role.class);
       for (Role role : Role.values()) {
-        ActorRef<? super RoleMessage> actor = roles.get(role).actor();
+        ActorRef<?> actor = roles.get(role).actor();
         if (actor != null) {
-          actors.put(role, actor.narrow());
+          // AkkaRoutes.checkingSenders turns a FromAkka into a message of the role's protocol.
+          actors.put(role, actor.unsafeUpcast());
         }
       }
       question.replyTo().tell(new Roles(question.ticket(), question.askedAt(), actors));

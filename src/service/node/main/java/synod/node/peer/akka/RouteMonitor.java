@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import synod.log.Log;
 import synod.node.config.AkkaSettings;
 import synod.node.health.AkkaStatus;
-import synod.node.message.RoleMessage;
+import synod.node.message.FromAkka;
 import synod.node.runtime.NodeContext;
 import synod.node.state.NodeHealth;
 import synod.node.state.Publisher;
@@ -62,7 +62,7 @@ final class RouteMonitor {
     for (AkkaPeer peer : AkkaPeer.all(node, routes.channels())) {
       AkkaRoutes.Route route = routes.routeTo(peer.name());
       if (route != null) {
-        ActorRef<RoleMessage> acceptor = route.roles().get(Role.ACCEPTOR);
+        ActorRef<FromAkka> acceptor = route.roles().get(Role.ACCEPTOR);
         shown.put(
             peer.name(),
             AkkaStatus.Route.akka(acceptor == null ? null : acceptor.path().toString()));

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
-import synod.node.message.RoleMessage.FromAkka;
+import synod.node.message.FromAkka;
 
 /**
  * Akka's Jackson CBOR serializer, with limits for which Akka has no settings. Akka logs and drops a
