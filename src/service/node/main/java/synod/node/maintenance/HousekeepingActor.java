@@ -199,7 +199,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onCheck() {
     logHungRoles();
-    roles.learner().send(new LearnerMessage.Scrub(SCRUB_STEPS));
+    roles.learner().send(new LearnerMessage.Maintain(SCRUB_STEPS));
     ReplicaStats replica = monitor.replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();

@@ -8,16 +8,20 @@ import synod.paxos.Snapshot;
 
 /** The protocol of the learner actor. */
 public sealed interface LearnerMessage extends RoleProtocol
-    permits RoleMessage, LearnerMessage.Paxos,
+    permits RoleMessage,
+        LearnerMessage.Paxos,
         LearnerMessage.ReclaimSpace,
         LearnerMessage.SnapshotTaken,
         LearnerMessage.SnapshotPartWritten,
         LearnerMessage.SnapshotVerified,
         LearnerMessage.SnapshotUnusable,
-        LearnerMessage.Scrub,
+        LearnerMessage.Maintain,
         LearnerMessage.ReportQuery,
         LearnerMessage.DigestQuery {
-  /** The leader's {@link Message.Chosen}, an acceptor's {@link Message.AcceptedEntries}, or another message for a learner, such as a peer's {@link Message.FetchChosen}. */
+  /**
+   * The leader's {@link Message.Chosen}, an acceptor's {@link Message.AcceptedEntries}, or another
+   * message for a learner, such as a peer's {@link Message.FetchChosen}.
+   */
   record Paxos(String from, Message.ForLearner message) implements LearnerMessage, PaxosEnvelope {}
 
   /**
@@ -41,11 +45,12 @@ public sealed interface LearnerMessage extends RoleProtocol
   record SnapshotUnusable(Snapshot snapshot, String reason) implements LearnerMessage {}
 
   /**
-   * Makes the learner continue to verify its stored records.
+   * The learner's periodic timer. The learner discards an obsolete download, writes an idle state,
+   * retries failed storage tasks, and continues the scrub, which verifies its stored records.
    *
-   * @param steps the maximum number of steps; other messages are handled between steps
+   * @param scrubSteps the maximum number of scrub steps; other messages are handled between steps
    */
-  record Scrub(int steps) implements LearnerMessage {}
+  record Maintain(int scrubSteps) implements LearnerMessage {}
 
   /** Asks for the report that the other replicas compare with their own state. */
   record ReportQuery(ActorRef<ReplicaReport> replyTo) implements LearnerMessage {}
