@@ -223,6 +223,12 @@ record EtcdData(Path directory) {
    * files beside the node's own directory, so this must be called before any of them is used.
    */
   void requireSupportedFormat() {
+    if (Files.isRegularFile(directory.resolve(Identity.FILE))) {
+      // A new, empty store would otherwise begin inside the node's data.
+      throw new CommandFailedException(
+          "--data-dir %s is the directory of one node, and was not changed. Name its parent, %s"
+              .formatted(directory, DurableFiles.parent(directory)));
+    }
     if (Files.isDirectory(directory)) {
       try (Stream<Path> files = Files.list(directory)) {
         files.forEach(Identity::requireSupportedFormat);

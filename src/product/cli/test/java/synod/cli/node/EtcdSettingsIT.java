@@ -57,6 +57,15 @@ class EtcdSettingsIT {
   }
 
   @Test
+  void theDirectoryOfOneNodeIsNotTakenForAnEmptyDataDir() throws IOException {
+    Path node = Files.createDirectory(directory.resolve("n1"));
+    Files.writeString(node.resolve("identity"), "synod-format=8\n");
+
+    assertThatThrownBy(() -> node(flags(Map.of(), "--name=n1", "--data-dir=" + node)))
+        .hasMessageEndingWith("Name its parent, " + directory);
+  }
+
+  @Test
   void severalMembersAreNamedByTheirPeerUrls() {
     NodeConfig node =
         node(
