@@ -33,6 +33,17 @@ final class ReadMutants {
     }
   }
 
+  /** An acceptor that is low on disk space withholds its votes, so a recovery cannot finish. */
+  static final class WithholdsVotesOnFullDisks implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (!(message instanceof Message.Accept && node.isSpaceLow())) {
+        core.accept(from, message);
+      }
+    }
+  }
+
   /** An acceptor confirms its own node's reads even if its disk has no vote. */
   static final class ConfirmsWithoutAVote implements Mutant {
     @Override

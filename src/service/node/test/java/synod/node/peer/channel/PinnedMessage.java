@@ -47,9 +47,9 @@ public record PinnedMessage(Message message, String channelHex, String json) {
             "07 0102026e3103 07 ac02",
             "['Heartbeat',[$ballot,7,300]]"),
         pin(
-            new Message.HeartbeatAck(BALLOT, 7, OTHER),
-            "08 0102026e3103 07 0405026e3206",
-            "['HeartbeatAck',[$ballot,7,$other]]"),
+            new Message.HeartbeatAck(BALLOT, 7, OTHER, true),
+            "08 0102026e3103 07 0405026e3206 01",
+            "['HeartbeatAck',[$ballot,7,$other,true]]"),
         pin(new Message.PreCampaign(7), "09 07", "['PreCampaign',[7]]"),
         pin(
             new Message.PreCampaignReply(7, true, BALLOT),
