@@ -133,9 +133,9 @@ groups:
           runbook_url: docs/alerts.md#synodcertificateexpires
 
       - alert: SynodSpaceLow
-        expr: synod_space_low == 1
+        expr: synod_space_low == 1 or synod_disk_free_bytes < 512 * 1024 * 1024
         labels: { severity: critical }
         annotations:
-          summary: "the disk of {{ $labels.instance }} is nearly full: its acceptor refuses new values"
+          summary: "the disk of {{ $labels.instance }} is nearly full"
           description: "Free space on the disk. Never delete individual files from a data directory."
           runbook_url: docs/alerts.md#synodspacelow

@@ -78,6 +78,13 @@ public record ActorAdmin(
   }
 
   @Override
+  public CompletableFuture<Void> reclaimSpace() {
+    CompletableFuture<Void> merged = new CompletableFuture<>();
+    learner.tell(new LearnerMessage.ReclaimSpace(merged));
+    return merged;
+  }
+
+  @Override
   public CompletionStage<NodeConfig.Chaos> chaosSchedule() {
     return ask(chaos, ANSWER_TIMEOUT, ChaosMessage.Describe::new);
   }

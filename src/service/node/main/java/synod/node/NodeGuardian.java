@@ -330,7 +330,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** Runs on a storage thread. */
   private DiskUse measureDisk() {
     Optional<String> whyNoRepair = node.storage().whyNoRepair();
-    wiring.disk.update(last -> new DiskStatus(last.use(), last.refusesAccepts(), whyNoRepair));
+    wiring.disk.update(last -> new DiskStatus(last.use(), last.isLow(), whyNoRepair));
     return node.storage().diskUse();
   }
 
@@ -354,7 +354,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     hasSpaceCheckFailed = false;
     spaceCheckAge = 0;
     boolean low = checked.use().low();
-    boolean wasLow = wiring.disk.get().refusesAccepts();
+    boolean wasLow = wiring.disk.get().isLow();
     wiring.disk.update(last -> new DiskStatus(checked.use(), low, last.whyNoRepair()));
     if (low != wasLow) {
       node.events().publish(new NodeEvent.SpaceChanged(node.name(), low));

@@ -141,7 +141,7 @@ public final class NodeWiring {
         acceptor.get(),
         proposer.get(),
         learner.status().get(),
-        disk.get().refusesAccepts(),
+        disk.get().isLow(),
         isStopping.get());
   }
 
@@ -167,7 +167,7 @@ public final class NodeWiring {
             akka)
         .forEach(publisher -> onChange(publisher, value -> value, waiters::wake));
     onChange(learner.users(), AccessControl::revision, waiters::wake);
-    onChange(disk, DiskStatus::refusesAccepts, waiters::wake);
+    onChange(disk, DiskStatus::isLow, waiters::wake);
     onChange(
         membership.view(),
         view -> List.of(view.state(), view.durable().isFormed(), view.durable().clusterId()),

@@ -12,6 +12,7 @@ import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 import synod.storage.file.DescriptorBudget;
+import synod.storage.rocksdb.SpaceReserve;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.backend.OrderedStore;
 
@@ -93,7 +94,7 @@ class AgreementClusterIT {
   /** Changes the last byte of the value of the key "a". */
   private static void tamper(Path directory) {
     try (DataDirectory opened = DataDirectory.open(directory, "synod", "n3");
-        StateStorage state = opened.openState(DescriptorBudget.ofProcess(100))) {
+        StateStorage state = opened.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE)) {
       byte[] key = {'k', 'a'};
       byte[] value = state.get(key);
       value[value.length - 1]++;

@@ -169,7 +169,7 @@ class MembersClusterIT {
       nodes.add(asLearner(TestCluster.newNode("n2")));
       assertDone(cluster.change("n1", nodes));
       put(cluster, "n1", "before");
-      TestFacts.actors(nodeApi).learner().tell(new LearnerMessage.ReclaimSpace(false));
+      TestFacts.actors(nodeApi).learner().tell(new LearnerMessage.ReclaimSpace(null));
       TestCluster.await(() -> !taken.isEmpty(), "the log is trimmed");
       assertDone(cluster.change("n1", nodes));
 

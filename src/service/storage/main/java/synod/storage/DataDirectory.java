@@ -19,6 +19,7 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.NativeLibrary;
+import synod.storage.rocksdb.SpaceReserve;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.Checkpoints;
 import synod.storage.snapshot.IncomingSnapshot;
@@ -248,11 +249,11 @@ public final class DataDirectory implements AutoCloseable {
    *
    * @throws StorageRefusedException if the state is corrupt or has lost flushed data
    */
-  public StateStorage openState(DescriptorBudget descriptors) {
+  public StateStorage openState(DescriptorBudget descriptors, SpaceReserve reserve) {
     NativeLibrary.load(path);
     finishSwap(path.resolve(StateStorage.DIRECTORY));
     return StateStorage.openExisting(
-        path.resolve(StateStorage.DIRECTORY), descriptors, damage::report, failures);
+        path.resolve(StateStorage.DIRECTORY), descriptors, reserve, damage::report, failures);
   }
 
   TaskFailures failures() {

@@ -2,9 +2,11 @@ package synod.storage;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -32,7 +34,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     Supplier<PinnedFiles> pin();
 
     /** Frees the disk space of deleted data, in the background. */
-    void dropDeleted();
+    void dropDeleted(CompletableFuture<Void> done);
 
     /** The last slot applied. */
     long applied();
@@ -90,9 +92,6 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     this.incoming = incoming;
     this.afterBytes = afterBytes;
     this.rate = rate;
-    // The number of bytes applied since the newest snapshot is unknown after a restart. Starting
-    // from 0 each time could postpone the next snapshot forever.
-    this.sinceTaken = state.applied() > newestSlot() ? afterBytes : 0;
     this.worker =
         Executors.newSingleThreadExecutor(
             task -> {
@@ -102,8 +101,13 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
             });
   }
 
-  private long newestSlot() {
-    return checkpoints.newest().map(Snapshot::slot).orElse(0L);
+  /**
+   * Must be called once the state is open. The number of bytes applied since the newest snapshot is
+   * unknown after a restart. Starting from 0 each time could postpone the next snapshot forever.
+   */
+  void resume() {
+    long newest = checkpoints.newest().map(Snapshot::slot).orElse(0L);
+    sinceTaken = state.applied() > newest ? afterBytes : 0;
   }
 
   @Override
@@ -139,6 +143,16 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
                 onFailed));
   }
 
+  /** See {@link Checkpoints#releaseReplacedFiles}. Any thread may call this. Blocks. */
+  void releaseFiles(PinnedFiles current, Consumer<String> onFailed) {
+    try (current) {
+      Runnable release = () -> attempt(() -> checkpoints.releaseReplacedFiles(current), onFailed);
+      CompletableFuture.runAsync(release, worker).join();
+    } catch (RejectedExecutionException closed) {
+      // The storage is being closed, which also ends the merge that asked for the files.
+    }
+  }
+
   void retryCleanup() {
     worker.execute(checkpoints::retryCleanup);
   }
@@ -149,8 +163,8 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   }
 
   @Override
-  public void dropDeleted() {
-    state.dropDeleted();
+  public void dropDeleted(CompletableFuture<Void> done) {
+    state.dropDeleted(done);
   }
 
   @Override

@@ -12,7 +12,7 @@ import synod.storage.file.DescriptorBudget;
  * @param libraryDirectory where RocksDB's native library is unpacked; empty for the default
  * @param snapshotAfterBytes the size of the log entries between two snapshots
  * @param snapshotFetchRate the bytes per second at which a snapshot is fetched
- * @param lowSpaceBytes the free space below which the acceptor refuses new values
+ * @param lowSpaceBytes the free space that the node keeps for elections and the values in flight
  * @param bufferBytes see {@link synod.paxos.PaxosSettings#bufferBytes}
  */
 public record StorageSettings(

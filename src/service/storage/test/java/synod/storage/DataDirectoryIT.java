@@ -23,6 +23,7 @@ import synod.storage.file.DescriptorBudget;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
+import synod.storage.rocksdb.SpaceReserve;
 import synod.storage.rocksdb.StateStorage;
 import synod.testsupport.Background;
 import synod.testsupport.Programs;
@@ -169,7 +170,8 @@ class DataDirectoryIT {
   @Test
   void withDatabasesButNoIdentityIsRefused() throws IOException {
     try (DataDirectory directory = open();
-        StateStorage state = directory.openState(DescriptorBudget.ofProcess(100))) {
+        StateStorage state =
+            directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE)) {
       state.flush();
     }
     Files.delete(path.resolve(Identity.FILE));
@@ -217,7 +219,7 @@ class DataDirectoryIT {
   @Test
   void ofARunningNodeIsNotOpenedForReading() {
     try (DataDirectory directory = open()) {
-      directory.openState(DescriptorBudget.ofProcess(100)).close();
+      directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE).close();
       assertRefused(() -> DataDirectory.openStateReadOnly(path)).hasMessageContaining("in use");
     }
     DataDirectory.openStateReadOnly(path).close();

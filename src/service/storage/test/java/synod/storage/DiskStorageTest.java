@@ -33,6 +33,8 @@ import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore.Change;
 
 class DiskStorageTest {
+  static final long LOW_SPACE_BYTES = 128 << 20;
+
   @TempDir Path directory;
 
   @Test
@@ -225,7 +227,7 @@ class DiskStorageTest {
       new KvStateMachine(storage.state()).apply(1, noOps(3));
       storage.state().flush();
       List<Path> inTheWay = blockNewTables();
-      storage.snapshots().dropDeleted();
+      storage.snapshots().dropDeleted(new CompletableFuture<>());
       await(() -> storage.failures().hasFailed(MaintenanceTask.MERGE));
       for (Path file : inTheWay) {
         Files.deleteIfExists(file);
@@ -310,7 +312,6 @@ class DiskStorageTest {
     Files.createDirectories(directory.resolve(data));
     long snapshotAfterBytes = 64 << 20;
     long snapshotFetchRate = 128 << 20;
-    long lowSpaceBytes = 256 << 20;
     DiskStorage storage =
         new DiskStorage(
             new StorageSettings(
@@ -320,7 +321,7 @@ class DiskStorageTest {
                 Optional.empty(),
                 snapshotAfterBytes,
                 snapshotFetchRate,
-                lowSpaceBytes,
+                LOW_SPACE_BYTES,
                 PaxosSettings.FULL_BUFFER_BYTES,
                 DescriptorBudget.ofProcess(100)));
     storage.save(TestRecords.formed(storage.membership(), "cluster"));

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,7 +95,7 @@ class FullFileTableStateIT {
       SnapshotStore snapshots = storage.snapshots();
       switch (random.nextInt(40)) {
         case 0 -> snapshots.take(taken -> {}, reason -> {});
-        case 2 -> snapshots.dropDeleted();
+        case 2 -> snapshots.dropDeleted(new CompletableFuture<>());
         case 3 -> storage.state().flush();
         case 4, 5, 6 -> requireSound();
         default -> LongLog.apply(machine, 1 + random.nextInt(4));

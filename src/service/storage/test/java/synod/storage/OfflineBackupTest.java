@@ -16,6 +16,7 @@ import synod.paxos.Entry;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DescriptorBudget;
 import synod.storage.log.WriteAheadLog;
+import synod.storage.rocksdb.SpaceReserve;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.InMemoryReplica;
 import synod.store.StoredPosition;
@@ -45,7 +46,7 @@ class OfflineBackupTest {
     Path scratch = Files.createDirectory(temporary.resolve("scratch"));
     try (DataDirectory directory = DataDirectory.open(data, "synod", "n1");
         WriteAheadLog log = directory.openAcceptor()) {
-      directory.openState(DescriptorBudget.ofProcess(100)).close();
+      directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE).close();
       log.write(records);
       assertThatThrownBy(() -> OfflineBackup.backUp(data, scratch)).hasMessageContaining("in use");
     }

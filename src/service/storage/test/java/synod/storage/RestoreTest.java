@@ -19,6 +19,7 @@ import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.WriteAheadLog;
+import synod.storage.rocksdb.SpaceReserve;
 import synod.storage.rocksdb.StateNode;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.InMemoryReplica;
@@ -49,7 +50,8 @@ class RestoreTest {
     restore();
     try (DataDirectory directory = open();
         WriteAheadLog wal = directory.openAcceptor();
-        StateStorage state = directory.openState(DescriptorBudget.ofProcess(100))) {
+        StateStorage state =
+            directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE)) {
       assertThat(directory.identity().membership().stage()).isEqualTo(NodeRecord.Stage.EMPTY);
       assertThat(directory.identity().clusterId()).isEmpty();
       assertThat(directory.identity().membership().restoredFrom()).isEqualTo(origin);
@@ -99,7 +101,8 @@ class RestoreTest {
           .isInstanceOf(StorageRefusedException.class);
       restore();
       try (DataDirectory directory = open();
-          StateStorage state = directory.openState(DescriptorBudget.ofProcess(100))) {
+          StateStorage state =
+              directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE)) {
         assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
       }
     }

@@ -23,6 +23,16 @@ public record SmallDisk(Path path) implements AutoCloseable {
     return new SmallDisk(path);
   }
 
+  public long freeBytes() {
+    return path.toFile().getUsableSpace();
+  }
+
+  /** Resizes the disk so that this many bytes are free. */
+  public void leaveFree(long bytes) throws IOException {
+    long size = path.toFile().getTotalSpace() - freeBytes() + bytes;
+    assertThat(run("mount", "-o", "remount,size=" + size, path.toString())).isEmpty();
+  }
+
   @Override
   public void close() throws IOException {
     assertThat(run("umount", "--lazy", path.toString())).isEmpty();

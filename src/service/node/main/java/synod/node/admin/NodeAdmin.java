@@ -37,6 +37,13 @@ public interface NodeAdmin {
   /** Computes the digest of this node's replica. */
   CompletionStage<ReplicaDigest> digest(Duration timeout);
 
+  /**
+   * Frees the disk space of all compacted data on this node. This takes as long as rewriting the
+   * data, so it has no timeout. The result fails if a merge fails, and never completes if the
+   * learner stops first.
+   */
+  CompletableFuture<Void> reclaimSpace();
+
   // Chaos
 
   CompletionStage<NodeConfig.Chaos> chaosSchedule();

@@ -26,6 +26,9 @@ final class ReclaimSchedule {
   /** The largest size of the data since the last merge. */
   private long peakBytes;
 
+  /** Until the first merge, the files may hold data that was deleted before the node started. */
+  private boolean hasMerged;
+
   private int snapshotsLeft;
   private long nextAt = Long.MIN_VALUE / 2;
 
@@ -45,7 +48,10 @@ final class ReclaimSchedule {
       return Step.NONE;
     }
     Step step = Step.NONE;
-    if (!sweeping && peakBytes - dataBytes > (nearlyFull ? 0 : Math.max(MIN_BYTES, dataBytes))) {
+    long freed = peakBytes - dataBytes;
+    boolean isDue = nearlyFull ? freed > 0 || !hasMerged : freed > Math.max(MIN_BYTES, dataBytes);
+    if (isDue && !sweeping) {
+      hasMerged = true;
       peakBytes = dataBytes;
       snapshotsLeft = SNAPSHOTS;
       step = Step.MERGE;

@@ -17,6 +17,7 @@ import synod.paxos.Role;
 import synod.storage.Restore;
 import synod.storage.backup.BackupDirectory;
 import synod.storage.backup.BackupWriter;
+import synod.storage.file.DiskSpace;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 
@@ -141,8 +142,9 @@ public final class ScheduledBackups {
       if (view == null) {
         return;
       }
-      // Puts are refused below twice the low-space limit, so a backup must stay clear of it.
-      long reserve = 3 * Math.min(config.limits().lowSpaceBytes(), Long.MAX_VALUE / 3);
+      // Puts are refused on a nearly full disk, so a backup must stay clear of that threshold.
+      int factor = DiskSpace.NEARLY_FULL_FACTOR + 2;
+      long reserve = factor * Math.min(config.limits().lowSpaceBytes(), Long.MAX_VALUE / factor);
       BackupWriter writer = new BackupWriter(view, cluster, config.admission().heap());
       Path file = directory.add(writer, now, settings.keep(), config.dataDirectory(), reserve);
       attempted = Optional.of(now);

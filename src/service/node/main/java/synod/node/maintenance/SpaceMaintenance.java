@@ -1,6 +1,7 @@
 package synod.node.maintenance;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
@@ -13,7 +14,6 @@ import synod.node.state.Publisher;
 import synod.node.state.ReplicaStats;
 import synod.storage.DataDirectory;
 import synod.storage.file.DiskUse;
-import synod.storage.rocksdb.StateStorage;
 import synod.storage.task.MaintenanceTask;
 import synod.storage.task.TaskFailures;
 
@@ -78,10 +78,8 @@ final class SpaceMaintenance {
     if (step == ReclaimSchedule.Step.NONE) {
       return false;
     }
-    // A merge writes the live data again, which takes less than its size if it compresses.
-    long stateBytes = use.usedBytes().getOrDefault(StateStorage.DIRECTORY, Long.MAX_VALUE);
-    boolean fits = !use.low() && use.freeBytes() > Math.min(bytes, stateBytes);
-    learner.send(new LearnerMessage.ReclaimSpace(step == ReclaimSchedule.Step.MERGE && fits));
+    boolean merges = step == ReclaimSchedule.Step.MERGE;
+    learner.send(new LearnerMessage.ReclaimSpace(merges ? new CompletableFuture<>() : null));
     return true;
   }
 

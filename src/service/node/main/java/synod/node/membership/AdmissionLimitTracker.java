@@ -137,7 +137,7 @@ final class AdmissionLimitTracker {
       reasons.add(
           "the disk of "
               + String.join(", ", full)
-              + " has less than twice synod.limits.low-space-bytes free: delete keys and compact"
+              + " has less than four times synod.limits.low-space-bytes free: delete keys and compact"
               + " the history, or free or add disk space");
     }
     return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));

@@ -1,6 +1,8 @@
 package synod.node.message;
 
 import akka.actor.typed.ActorRef;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.Command;
 import synod.node.admin.ReplicaDigest;
 import synod.paxos.Message;
@@ -28,9 +30,10 @@ public sealed interface LearnerMessage extends RoleProtocol
    * Asks the learner to take a snapshot so that the log can be trimmed, because a quota is
    * exhausted.
    *
-   * @param merges whether the learner also merges its tables to free the space of deleted data
+   * @param merged if not null, the learner also merges its tables to free the space of deleted
+   *     data, and this future receives the outcome
    */
-  record ReclaimSpace(boolean merges) implements LearnerMessage {}
+  record ReclaimSpace(@Nullable CompletableFuture<Void> merged) implements LearnerMessage {}
 
   /** A snapshot that this node took is durable. */
   record SnapshotTaken(Snapshot snapshot) implements LearnerMessage {}

@@ -1,7 +1,9 @@
 package synod.node.replica;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.node.health.NodeEvent;
 import synod.node.message.LearnerMessage;
@@ -95,11 +97,11 @@ final class LearnerSnapshots {
   /**
    * Takes a snapshot, so that the log can be trimmed. Blocks until the state is durable.
    *
-   * @param merges whether the space of deleted data is freed too
+   * @param merged see {@link LearnerMessage.ReclaimSpace}
    */
-  void reclaimSpace(boolean merges) {
-    if (merges) {
-      store.dropDeleted();
+  void reclaimSpace(@Nullable CompletableFuture<Void> merged) {
+    if (merged != null) {
+      store.dropDeleted(merged);
     }
     if (!store.isTaking()) {
       take();

@@ -16,7 +16,7 @@ import synod.paxos.Role;
  *
  * @param clusterId null until the node belongs to a cluster
  * @param promised see {@link AcceptorStatus}
- * @param lowSpace see {@link DiskStatus#refusesAccepts}
+ * @param lowSpace see {@link DiskStatus#isLow}
  * @param stopping whether the node is stopping: it still serves requests, but clients should switch
  *     to other nodes
  */

@@ -35,7 +35,8 @@ class ReclaimScheduleTest {
   }
 
   @Test
-  void onANearlyFullDiskEveryDeletionCounts() {
+  void onANearlyFullDiskEveryDeletionCountsEvenIfItPrecededTheStart() {
+    assertThat(steps(200, false, 0, true)).startsWith(MERGE).endsWith(NONE);
     assertThat(steps(200, false, 0, true)).containsOnly(NONE);
     assertThat(steps(199, false, 0, true)).startsWith(MERGE).endsWith(NONE);
   }

@@ -56,7 +56,7 @@ class AdmissionLimitTrackerTest {
         .containsSubsequence(
             "the disk quota of n2 is used up",
             "raise synod.storage.quota",
-            "the disk of n1, n3 has less than twice synod.limits.low-space-bytes free",
+            "the disk of n1, n3 has less than four times synod.limits.low-space-bytes free",
             "add disk space");
   }
 

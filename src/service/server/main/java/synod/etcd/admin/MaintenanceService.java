@@ -153,10 +153,14 @@ public final class MaintenanceService {
     return answer.build();
   }
 
-  /** The store reclaims space automatically, so defragmenting only waits for that to happen. */
+  /**
+   * The store reclaims space automatically, so defragmenting only waits for that to happen. It
+   * fails if this node's disk stays nearly full.
+   */
   public CompletionStage<DefragmentResponse> defragment(
       DefragmentRequest request, RpcResponder<?> call) {
     return SpaceReclaimWaiter.await(resources, call)
+        .thenCompose(swept -> SpaceReclaimWaiter.awaitDisk(resources, call))
         .thenApply(freed -> DefragmentResponse.newBuilder().setHeader(ids.header(0)).build());
   }
 

@@ -3,6 +3,7 @@ package synod.etcd.admin;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import synod.concurrent.Causes;
 import synod.etcd.kv.EtcdErrorMapper;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.RpcResponder;
@@ -12,6 +13,7 @@ import synod.model.request.Operation;
 import synod.node.health.NodeMonitor;
 import synod.node.state.ReplicaStats;
 import synod.server.SharedResources;
+import synod.storage.file.DiskUse;
 
 /**
  * Delays a maintenance call until earlier compactions have freed their space. The store deletes
@@ -27,6 +29,9 @@ final class SpaceReclaimWaiter {
    * lasts longer has another cause, such as a full disk.
    */
   private static final Duration CLEARED_WITHIN = Duration.ofSeconds(1);
+
+  /** The node measures its disk once a second, so a merge shows its effect within this time. */
+  private static final Duration MEASURED_WITHIN = Duration.ofSeconds(3);
 
   private final SharedResources resources;
   private final NodeMonitor monitor;
@@ -58,6 +63,43 @@ final class SpaceReclaimWaiter {
    */
   static CompletionStage<Void> awaitOwn(SharedResources resources, RpcResponder<?> call) {
     return new SpaceReclaimWaiter(resources, call).awaitSweep(0);
+  }
+
+  /**
+   * Frees all disk space that can be freed, if this node's disk is nearly full. The stage fails if
+   * that is impossible or not enough. With ample space, a merge would not be worth its writes.
+   */
+  static CompletionStage<Void> awaitDisk(SharedResources resources, RpcResponder<?> call) {
+    SpaceReclaimWaiter space = new SpaceReclaimWaiter(resources, call);
+    if (!space.monitor.disk().use().nearlyFull()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    space.awaitRoom(resources.nodeApi().admin().reclaimSpace(), System.nanoTime());
+    return space.done;
+  }
+
+  /**
+   * @param mergingAt the latest time at which the merge was seen to be running
+   */
+  private void awaitRoom(CompletableFuture<Void> merged, long mergingAt) {
+    DiskUse disk = monitor.disk().use();
+    long now = System.nanoTime();
+    if (!disk.nearlyFull()) {
+      done.complete(null);
+    } else if (call.isClosed() || now - mergingAt >= MEASURED_WITHIN.toNanos()) {
+      String reason =
+          merged
+              .handle((none, e) -> e == null ? "no compacted data is left" : Causes.message(e))
+              .getNow("the merge continues");
+      done.completeExceptionally(
+          EtcdError.of(
+              EtcdError.Code.FAILED_PRECONDITION,
+              "the disk of %s is still nearly full, with %d MiB free (%s): delete more keys and compact the history, or free or add disk space"
+                  .formatted(monitor.summary().node(), disk.freeBytes() >> 20, reason)));
+    } else {
+      long seenAt = merged.isDone() ? mergingAt : now;
+      resources.loop().after(POLL_INTERVAL, () -> awaitRoom(merged, seenAt));
+    }
   }
 
   /**

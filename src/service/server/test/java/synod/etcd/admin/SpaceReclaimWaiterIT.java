@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,20 @@ class SpaceReclaimWaiterIT {
 
   private JsonNode status() {
     return OneNode.json(post("maintenance/status", "{}"));
+  }
+
+  @Test
+  void defragmentingFailsIfTheDiskStaysNearlyFull(@TempDir Path directory) {
+    long half = directory.toFile().getUsableSpace() / 2;
+    node = new OneNode(directory, "synod.limits.low-space-bytes = " + half);
+    try {
+      HttpResponse<String> answer = post("maintenance/defragment", "{}");
+
+      assertThat(answer.statusCode()).isEqualTo(400);
+      assertThat(answer.body()).contains("n1 is still nearly full", "no compacted data is left");
+    } finally {
+      node.close();
+    }
   }
 
   @ParameterizedTest

@@ -10,10 +10,13 @@ import java.util.TreeMap;
 /**
  * Monitors the disk space of a data directory, so that writes can be refused before the disk is
  * full. Space is considered low when free space falls below a threshold. The disk is considered
- * nearly full when free space falls below twice that threshold. Each condition lasts until free
- * space is 10% above its own threshold. Not thread-safe.
+ * nearly full when free space falls below {@link #NEARLY_FULL_FACTOR} times that threshold. Each
+ * condition lasts until free space is 10% above its own threshold. Not thread-safe.
  */
 public final class DiskSpace {
+  /** Puts stop long before other writes do, which leaves room for deletes and for merges. */
+  public static final int NEARLY_FULL_FACTOR = 4;
+
   /** Supplies the number of bytes that this process may still write. */
   interface Usable {
     long bytes() throws IOException;
@@ -62,8 +65,8 @@ public final class DiskSpace {
     } catch (IOException e) {
       throw new StorageFailure("can't find out how much space is free", e);
     }
-    low = isLow(free, low);
-    nearlyFull = isLow(free / 2, nearlyFull);
+    low = isLow(free, lowBytes, low);
+    nearlyFull = isNearlyFull(free, lowBytes, nearlyFull);
     if (reusesLeft > 0) {
       reusesLeft--;
     } else {
@@ -100,7 +103,12 @@ public final class DiskSpace {
     return false;
   }
 
-  private boolean isLow(long free, boolean wasLow) {
+  /** Whether a disk with this many free bytes is nearly full, given whether it was before. */
+  public static boolean isNearlyFull(long free, long lowBytes, boolean wasNearlyFull) {
+    return isLow(Math.floorDiv(free, NEARLY_FULL_FACTOR), lowBytes, wasNearlyFull);
+  }
+
+  private static boolean isLow(long free, long lowBytes, boolean wasLow) {
     return free - (wasLow ? lowBytes / 10 : 0) < lowBytes;
   }
 }

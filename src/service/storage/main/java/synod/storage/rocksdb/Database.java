@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -84,7 +85,7 @@ final class Database implements AutoCloseable {
       Flushes flushes = new Flushes(handle, mark);
       SpaceReclaimer reclaimer = new SpaceReclaimer(handle, flushes, failures);
       // An earlier run may have left work undone, and an idle store does not flush.
-      reclaimer.afterFlush(0, false, false);
+      reclaimer.afterFlush(0, null, false);
       return new Database(handle, flushes, reclaimer);
     } catch (RocksDBException | IOException | RuntimeException e) {
       StartupCleanup.close(e, handle, options, mark);
@@ -229,15 +230,16 @@ final class Database implements AutoCloseable {
   /**
    * Starts flushing all writes so far. Blocks while the previous flush runs or compaction lags.
    *
-   * @param merges whether all tables are merged afterwards, in the background
+   * @param merged if not null, all tables are merged afterwards, in the background, and this future
+   *     receives the outcome
    */
-  void startFlush(boolean merges) {
+  void startFlush(@Nullable CompletableFuture<Void> merged) {
     attempt(
         () -> {
           flushes().awaitStarted();
           flushes().awaitCompaction();
           requireNonNull(reclaimer).beforeFlush(unflushed);
-          reclaimer.afterFlush(flushes().start(), merges, unflushed.hasDeletes());
+          reclaimer.afterFlush(flushes().start(), merged, unflushed.hasDeletes());
           unflushed = new UnflushedValues();
         });
   }

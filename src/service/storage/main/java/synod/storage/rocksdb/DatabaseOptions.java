@@ -12,6 +12,8 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.ConcurrentTaskLimiter;
+import org.rocksdb.ConcurrentTaskLimiterImpl;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
@@ -55,6 +57,15 @@ final class DatabaseOptions implements AutoCloseable {
 
   /** The approximate size of the tables and blob files that compaction writes. */
   static final long FILE_BYTES = 16 << 20;
+
+  /**
+   * The size of the tables that one table may overlap in the next level, which bounds the time and
+   * the disk space that its merge takes.
+   */
+  static final long MERGE_BYTES = 4 * FILE_BYTES;
+
+  /** The number of compactions that run at once while disk space is ample. */
+  static final int COMPACTIONS = 3;
 
   /**
    * The memtable size, which RocksDB lowers to its maximum of 64 GiB. Memory is allocated only as
@@ -110,6 +121,11 @@ final class DatabaseOptions implements AutoCloseable {
   private final ColumnFamilyOptions values;
 
   final Consumer<String> onDamage;
+  final SpaceReserve reserve;
+
+  /** RocksDB begins no compaction until the {@link MergeThrottle} has looked at the disk. */
+  final ConcurrentTaskLimiter compactions = new ConcurrentTaskLimiterImpl("compactions", 0);
+
   final DBOptions database = new DBOptions();
   final WriteOptions write = new WriteOptions().setDisableWAL(true);
 
@@ -119,16 +135,19 @@ final class DatabaseOptions implements AutoCloseable {
    * @param openFiles the number of files that it keeps open
    * @param onDamage called, on any thread, if a corrupt or missing file is found
    */
-  static DatabaseOptions withCompaction(int openFiles, Consumer<String> onDamage) {
-    return new DatabaseOptions(true, openFiles, onDamage);
+  static DatabaseOptions withCompaction(
+      int openFiles, SpaceReserve reserve, Consumer<String> onDamage) {
+    return new DatabaseOptions(true, openFiles, reserve, onDamage);
   }
 
   /** Returns the options for a database that is opened briefly, and whose files must not change. */
   static DatabaseOptions withoutCompaction(Consumer<String> onDamage) {
-    return new DatabaseOptions(false, FEW_OPEN_FILES, onDamage);
+    return new DatabaseOptions(false, FEW_OPEN_FILES, SpaceReserve.NONE, onDamage);
   }
 
-  private DatabaseOptions(boolean compacts, int openFiles, Consumer<String> onDamage) {
+  private DatabaseOptions(
+      boolean compacts, int openFiles, SpaceReserve reserve, Consumer<String> onDamage) {
+    this.reserve = reserve;
     this.onDamage = onDamage;
     this.compacts = compacts;
     // Set every option that durability depends on explicitly, even if it matches the default.
@@ -147,7 +166,7 @@ final class DatabaseOptions implements AutoCloseable {
         // Backups and scans read files in order, so the operating system should read ahead.
         .setAdviseRandomOnOpen(false)
         .setMaxManifestFileSize(MANIFEST_BYTES)
-        .setMaxBackgroundJobs(4)
+        .setMaxBackgroundJobs(COMPACTIONS + 1)
         .setBytesPerSync(WRITE_BACK_BYTES)
         .setMaxOpenFiles(openFiles)
         // RocksDB rounds the limit up for each shard of its cache of open files.
@@ -169,7 +188,6 @@ final class DatabaseOptions implements AutoCloseable {
             .setBlobCompressionType(VALUE_COMPRESSION)
             .setMinBlobSize(UnflushedValues.LARGE_BYTES)
             .setBlobFileSize(2 * FILE_BYTES)
-            .setBlobGarbageCollectionAgeCutoff(0.5)
             .setBlobGarbageCollectionForceThreshold(0);
   }
 
@@ -206,6 +224,8 @@ final class DatabaseOptions implements AutoCloseable {
         .setSoftPendingCompactionBytesLimit(0)
         .setHardPendingCompactionBytesLimit(0)
         .setDisableAutoCompactions(!compacts)
+        .setCompactionThreadLimiter(compactions)
+        .setMaxCompactionBytes(MERGE_BYTES)
         // Size the base level to match the input of one compaction, which limits write
         // amplification.
         .setMaxBytesForLevelBase(4 * FILE_BYTES)
@@ -241,6 +261,7 @@ final class DatabaseOptions implements AutoCloseable {
     values.close();
     records.close();
     database.close();
+    compactions.close();
     deletions.close();
     lastLevel.close();
     bloom.close();

@@ -112,9 +112,18 @@ final class Flushes {
     durable = started;
   }
 
-  /** Blocks while too many flushed tables are waiting for compaction. */
+  /** The sequence number up to which all writes are in files. */
+  synchronized long durable() {
+    return durable;
+  }
+
+  /**
+   * Blocks while too many flushed tables are waiting for compaction. It does not wait for disk
+   * space, because reads and deletes must continue on a full disk.
+   */
   void awaitCompaction() {
     while (handle.options.compacts()
+        && !handle.lacksRoom
         && handle.families.stream().anyMatch(this::hasFullLevel0)
         && !handle.hasBackgroundError()) {
       LockSupport.parkNanos(POLL_NANOS);

@@ -91,7 +91,11 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   public static StateStorage open(Path directory) {
     Database.createIfMissing(directory);
     return openExisting(
-        directory, DescriptorBudget.ofProcess(100), reason -> {}, new TaskFailures());
+        directory,
+        DescriptorBudget.ofProcess(100),
+        SpaceReserve.NONE,
+        reason -> {},
+        new TaskFailures());
   }
 
   /**
@@ -103,9 +107,11 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   public static StateStorage openExisting(
       Path directory,
       DescriptorBudget descriptors,
+      SpaceReserve reserve,
       Consumer<String> onDamage,
       TaskFailures failures) {
-    DatabaseOptions options = DatabaseOptions.withCompaction(descriptors.stateFiles(), onDamage);
+    DatabaseOptions options =
+        DatabaseOptions.withCompaction(descriptors.stateFiles(), reserve, onDamage);
     return new StateStorage(Database.open(directory, options, failures), null, System::nanoTime);
   }
 
@@ -230,9 +236,9 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   @Override
   public synchronized void write() {
     if (unflushedBytes >= WRITE_BYTES) {
-      startFlush(false);
+      startFlush(null);
     } else if (isReadySoon()) {
-      startFlushNow(false);
+      startFlushNow(null);
     } else {
       unflushedSince = nanoTime.getAsLong();
     }
@@ -252,27 +258,29 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   @Override
   public synchronized void flush() {
-    startFlush(false);
+    startFlush(null);
     database.awaitFlush();
   }
 
   /**
    * Like {@link #write}, and then frees the disk space of deleted data in the background, by
    * merging all tables into the last level.
+   *
+   * @param done completes when that work has ended, or fails with its error
    */
-  public void dropDeleted() {
-    startFlush(true);
+  public void dropDeleted(CompletableFuture<Void> done) {
+    startFlush(done);
   }
 
-  private synchronized void startFlush(boolean merges) {
+  private synchronized void startFlush(@Nullable CompletableFuture<Void> merged) {
     beforeFlush.get().join();
-    startFlushNow(merges);
+    startFlushNow(merged);
   }
 
-  private void startFlushNow(boolean merges) {
+  private void startFlushNow(@Nullable CompletableFuture<Void> merged) {
     requireCommitted();
     queue.drain();
-    database.startFlush(merges);
+    database.startFlush(merged);
     unflushedBytes = 0;
   }
 
@@ -290,7 +298,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
    *     StorageFailure} if the state has been closed.
    */
   public Supplier<PinnedFiles> pin() {
-    startFlush(false);
+    startFlush(null);
     return database.pin();
   }
 

@@ -2,6 +2,7 @@ package synod.storage.rocksdb;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -23,7 +24,7 @@ record TableJoin<T>(int level, List<T> tables, long bytes, double growth) {
   static final int SPARE_TABLES = 32;
 
   /** Maximum size of a join, which bounds its duration and the disk space that it needs. */
-  static final long MAX_BYTES = 4 * DatabaseOptions.FILE_BYTES;
+  static final long MAX_BYTES = DatabaseOptions.MERGE_BYTES;
 
   /** Maximum number of tables in a join. RocksDB holds its lock while it looks them up. */
   static final int MAX_TABLES = 2048;
@@ -40,13 +41,15 @@ record TableJoin<T>(int level, List<T> tables, long bytes, double growth) {
   }
 
   /**
-   * Chooses the best join. There is always one if the levels have more than {@link #maxTables},
-   * because some pair of neighbors is then small enough.
+   * Chooses the best join. Its result overlaps at most {@link #MAX_BYTES} of lower tables, so that
+   * a later merge of the result stays small too.
    *
    * @param levels the tables of each level, in the order of their keys. Level 0 is ignored, because
    *     RocksDB limits the number of its tables.
+   * @param overlap the size of the lower tables that lie below the keys from one table to another
    */
-  static <T> Optional<TableJoin<T>> best(List<List<T>> levels, ToLongFunction<T> size) {
+  static <T> Optional<TableJoin<T>> best(
+      List<List<T>> levels, ToLongFunction<T> size, ToLongBiFunction<T, T> overlap) {
     TableJoin<T> best = null;
     for (int level = 1; level < levels.size(); level++) {
       List<T> tables = levels.get(level);
@@ -56,6 +59,9 @@ record TableJoin<T>(int level, List<T> tables, long bytes, double growth) {
         long largest = bytes;
         int end = Math.min(sizes.length, first + MAX_TABLES);
         for (int last = first + 1; last < end && bytes + sizes[last] <= MAX_BYTES; last++) {
+          if (overlap.applyAsLong(tables.get(first), tables.get(last)) > MAX_BYTES) {
+            break;
+          }
           bytes += sizes[last];
           largest = Math.max(largest, sizes[last]);
           double growth = (double) bytes / largest;

@@ -1,6 +1,7 @@
 package synod.storage.snapshot;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import synod.paxos.Snapshot;
@@ -18,8 +19,8 @@ public abstract class MemorySnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public void dropDeleted() {
-    // Nothing to do: deleted data is not retained in memory.
+  public void dropDeleted(CompletableFuture<Void> done) {
+    done.complete(null); // Deleted data is not retained in memory.
   }
 
   @Override

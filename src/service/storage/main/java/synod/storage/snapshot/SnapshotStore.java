@@ -1,5 +1,6 @@
 package synod.storage.snapshot;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import synod.paxos.Snapshot;
@@ -34,8 +35,10 @@ public interface SnapshotStore extends Snapshots {
    * Frees the disk space of data deleted from the state, in the background. Older snapshots still
    * retain that data. Blocks for as long as a {@link synod.store.backend.OrderedStore#write()}
    * does.
+   *
+   * @param done completes when that work has ended, or fails with its error
    */
-  void dropDeleted();
+  void dropDeleted(CompletableFuture<Void> done);
 
   /** The last slot applied in this node's oldest snapshot; 0 if there is none. */
   long oldestSlot();

@@ -65,12 +65,12 @@ class DiskSpaceTest {
   }
 
   @Test
-  void isNearlyFullBelowTwiceTheMarkUntilATenthAboveThat() {
+  void isNearlyFullBelowFourTimesTheMarkUntilATenthAboveThat() {
     DiskSpace space = new DiskSpace(directory, () -> usable, 1000);
-    assertThat(nearlyFullAt(space, 2000)).isFalse();
-    assertThat(nearlyFullAt(space, 1999)).isTrue();
-    assertThat(nearlyFullAt(space, 2199)).isTrue();
-    assertThat(nearlyFullAt(space, 2200)).isFalse();
+    assertThat(nearlyFullAt(space, 4000)).isFalse();
+    assertThat(nearlyFullAt(space, 3999)).isTrue();
+    assertThat(nearlyFullAt(space, 4399)).isTrue();
+    assertThat(nearlyFullAt(space, 4400)).isFalse();
   }
 
   private boolean nearlyFullAt(DiskSpace space, long bytes) {

@@ -19,6 +19,7 @@ import synod.paxos.PaxosSettings;
 import synod.storage.DataDirectory;
 import synod.storage.file.DescriptorBudget;
 import synod.storage.file.StorageFailure;
+import synod.storage.rocksdb.SpaceReserve;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.backend.OrderedStore.Change;
 import synod.testsupport.Programs;
@@ -55,7 +56,8 @@ class FailingDiskIT {
     Path path = temporary.resolve("n1");
     assertThat(run(StateWriter.class, path)).containsExactly("failed", "failed");
     try (DataDirectory directory = open(path);
-        StateStorage storage = directory.openState(DescriptorBudget.ofProcess(100))) {
+        StateStorage storage =
+            directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE)) {
       assertThat(storage.get(key(0))).hasSize(10);
       for (int i = 1; i <= TOO_MUCH; i++) {
         assertThat(storage.get(key(i))).isNull();
@@ -122,7 +124,8 @@ class FailingDiskIT {
 
   static final class StateWriter {
     public static void main(String[] arguments) {
-      StateStorage storage = open(Path.of(arguments[0])).openState(DescriptorBudget.ofProcess(100));
+      StateStorage storage =
+          open(Path.of(arguments[0])).openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE);
       storage.commit(List.of(new Change(key(0), new byte[10])));
       storage.flush();
       List<Change> large = new ArrayList<>();

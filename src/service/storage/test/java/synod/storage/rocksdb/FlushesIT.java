@@ -110,7 +110,9 @@ class FlushesIT {
     StateStorage.open(directory).close();
     try (DatabaseHandle handle =
             new DatabaseHandle(
-                directory, DatabaseOptions.withCompaction(100, reason -> {}), false);
+                directory,
+                DatabaseOptions.withCompaction(100, SpaceReserve.NONE, reason -> {}),
+                false);
         FlushOptions flush = new FlushOptions()) {
       handle.rocks.put(handle.options.write, new byte[] {1}, new byte[0]);
       List<Path> full = fillFutureTables(directory);

@@ -116,7 +116,8 @@ class StateAgeTest {
   }
 
   private void open() {
-    DatabaseOptions options = DatabaseOptions.withCompaction(OPEN_FILES, reason -> {});
+    DatabaseOptions options =
+        DatabaseOptions.withCompaction(OPEN_FILES, SpaceReserve.NONE, reason -> {});
     state =
         new StateStorage(Database.open(directory, options, new TaskFailures()), null, () -> nanos);
   }

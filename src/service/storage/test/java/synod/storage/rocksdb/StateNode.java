@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -56,7 +57,7 @@ public final class StateNode implements AutoCloseable {
 
   public void open() {
     directory = DataDirectory.open(path, "synod", "n1");
-    state = directory.openState(DescriptorBudget.ofProcess(100));
+    state = directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE);
     Identity identity = directory.identity();
     checkpoints =
         new Checkpoints(
@@ -99,7 +100,7 @@ public final class StateNode implements AutoCloseable {
    * size.
    */
   public static void awaitSize(StateStorage state, Path data, long bytes) {
-    state.dropDeleted();
+    state.dropDeleted(new CompletableFuture<>());
     long deadline = System.nanoTime() + 20_000_000_000L;
     long size;
     while ((size = DirectorySize.byPart(data).get("state")) > bytes) {
@@ -149,7 +150,7 @@ public final class StateNode implements AutoCloseable {
     try {
       incoming.install(snapshot);
     } finally {
-      state = directory.openState(DescriptorBudget.ofProcess(100));
+      state = directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE);
     }
   }
 

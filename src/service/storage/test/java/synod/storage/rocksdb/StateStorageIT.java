@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -46,7 +47,7 @@ class StateStorageIT {
   @BeforeEach
   void open() {
     directory = DataDirectory.open(path(), "synod", "n1");
-    storage = directory.openState(DescriptorBudget.ofProcess(100));
+    storage = directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE);
   }
 
   @AfterEach
@@ -224,7 +225,7 @@ class StateStorageIT {
     commit("a", "1", "v", "1");
     OrderedStore.Snapshot snapshot = storage.snapshot();
     commit("a", null, "v", "2");
-    storage.dropDeleted();
+    storage.dropDeleted(new CompletableFuture<>());
     storage.flush();
     assertThat(snapshot.get(bytes("v"))).isEqualTo(bytes("1"));
     assertThat(rest(snapshot.scan(bytes(""), bytes("z")))).containsExactly("a=1", "v=1");
@@ -316,7 +317,9 @@ class StateStorageIT {
     try (StateStorage timed =
         new StateStorage(
             Database.open(
-                copied(), DatabaseOptions.withCompaction(100, reason -> {}), new TaskFailures()),
+                copied(),
+                DatabaseOptions.withCompaction(100, SpaceReserve.NONE, reason -> {}),
+                new TaskFailures()),
             null,
             nanos::get)) {
       timed.commit(List.of(new Change(bytes("a"), bytes("1"))));
@@ -362,7 +365,7 @@ class StateStorageIT {
     for (int i = 100; i < 200; i++) {
       commit("k" + i, "v".repeat(100_000));
       commit("k" + (i - 50), null);
-      storage.dropDeleted();
+      storage.dropDeleted(new CompletableFuture<>());
     }
     close();
     open();
@@ -440,14 +443,16 @@ class StateStorageIT {
     storage =
         new StateStorage(
             Database.open(
-                database(), DatabaseOptions.withCompaction(100, reason -> {}), new TaskFailures()),
+                database(),
+                DatabaseOptions.withCompaction(100, SpaceReserve.NONE, reason -> {}),
+                new TaskFailures()),
             null,
             closesMeanwhile);
 
     storage.commit(List.of(new Change(bytes("a"), bytes("1"))));
 
     closer.join();
-    storage = directory.openState(DescriptorBudget.ofProcess(100));
+    storage = directory.openState(DescriptorBudget.ofProcess(100), SpaceReserve.NONE);
     assertThat(get("a")).isEqualTo("1");
   }
 

@@ -48,12 +48,23 @@ class TableJoinTest {
     assertThat(rewrittenBytes).isZero();
   }
 
+  @Test
+  void tablesAboveManyOtherTablesAreNotJoined() {
+    // Each number stands for a tiny table, and is the size of the lower tables before it.
+    List<Long> level = List.of(0L, TableJoin.MAX_BYTES + 1, TableJoin.MAX_BYTES + 2);
+
+    assertThat(TableJoin.best(List.of(List.of(), level), any -> 1, (first, last) -> last - first))
+        .map(TableJoin::tables)
+        .contains(level.subList(1, 3));
+  }
+
   private void add(int count, long size) {
     tables.addAll(Collections.nCopies(count, size));
     bytes += count * size;
     while (tables.size() > TableJoin.maxTables(bytes)) {
       TableJoin<Long> join =
-          TableJoin.best(List.of(List.of(), tables), Long::longValue).orElseThrow();
+          TableJoin.best(List.of(List.of(), tables), Long::longValue, (first, last) -> 0)
+              .orElseThrow();
       assertThat(join.bytes()).isLessThanOrEqualTo(TableJoin.MAX_BYTES);
       assertThat(join.tables().size()).isBetween(2, TableJoin.MAX_TABLES);
       // The join's list is a view of the level.

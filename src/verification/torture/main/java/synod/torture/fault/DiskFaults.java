@@ -25,8 +25,8 @@ record DiskFaults(Lab lab, Disks disks) {
   /** How full the fault makes the disks. */
   enum Depth {
     /**
-     * Free space is below the low-space limit, so the node rejects new values. Enough space remains
-     * for the node's other writes.
+     * Free space is below the low-space limit, so the node asks for no new values. Enough space
+     * remains for the node's other writes.
      */
     NEARLY,
     /** The disk fills up completely before the node's next free-space check. */

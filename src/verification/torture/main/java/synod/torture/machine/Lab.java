@@ -46,7 +46,7 @@ public final class Lab implements AutoCloseable {
   public static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
   /** Free disk space below which nodes refuse new values. */
-  public static final long LOW_SPACE_BYTES = 48L << 20;
+  public static final long LOW_SPACE_BYTES = 24L << 20;
 
   /** Time limit for a node to stop. */
   public static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
