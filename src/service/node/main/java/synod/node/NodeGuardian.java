@@ -272,7 +272,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       String why = wiring.summary().role(Role.LEARNER).detail();
       roles
           .restartState(Role.PROPOSER)
-          .ended("it can't lead without this node's learner, which failed: " + why);
+          .ended("it cannot lead without this node's learner, which failed: " + why);
     }
     return this;
   }

@@ -194,11 +194,17 @@ public final class RoleRestartState {
 
   // Facts and events
 
+  /**
+   * A permanent failure is final. A role that the guardian has ended can still report from its own
+   * thread, which must not replace the cause.
+   */
   private void publish(UnaryOperator<RoleStatus> change) {
     statuses.update(
         before -> {
           Map<Role, RoleStatus> after = new EnumMap<>(before);
-          after.computeIfPresent(role, (same, status) -> change.apply(status));
+          after.computeIfPresent(
+              role,
+              (same, status) -> status.state() == RoleState.FAILED ? status : change.apply(status));
           return Map.copyOf(after);
         });
   }

@@ -27,9 +27,7 @@ public record RoleStatus(
   }
 
   public RoleStatus with(String reason) {
-    return state == RoleState.FAILED
-        ? this
-        : new RoleStatus(state, downUntilMillis, stops, failures, reason);
+    return new RoleStatus(state, downUntilMillis, stops, failures, reason);
   }
 
   public RoleStatus stopped(long backAtMillis) {

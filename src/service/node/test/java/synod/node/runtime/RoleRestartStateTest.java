@@ -28,6 +28,16 @@ class RoleRestartStateTest {
   }
 
   @Test
+  void aLateReportOfAnEndedRoleDoesNotReplaceTheCause() {
+    restartState.ended("the heap is too small");
+    restartState.resumed(restartState.nextGeneration());
+    restartState.ended("an unknown error");
+
+    assertThat(node.facts.monitor.summary().role(Role.LEARNER).detail())
+        .isEqualTo("the heap is too small");
+  }
+
+  @Test
   void repeatedFailuresDoubleTheDowntimeUntilTheRoleHasRunForAWhile() {
     assertThat(Stream.generate(this::fail).limit(8))
         .containsExactly(0L, 100L, 200L, 400L, 800L, 1600L, 3200L, 5000L);
