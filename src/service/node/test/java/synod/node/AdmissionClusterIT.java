@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.internal.Command;
+import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -138,21 +139,56 @@ class AdmissionClusterIT {
   }
 
   @Test
-  void sessionsCountAsHeapAndAreRefusedWhenTheBudgetIsFull() throws Exception {
-    // With this heap limit, the budget is 7.0 MiB.
+  void aClientGetsASessionToDeleteKeysFromAnIndexThatExceedsItsBudget() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
+      fillIndex(cluster, 8);
+      cluster.stop("n1");
+      // With this heap limit, the budget is 7.0 MiB.
+      cluster.configure("n1", "synod.limits.heap = 64 MiB");
+      cluster.startAll();
+      TestCluster.await(
+          () ->
+              cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
+                  && refused.reason() == Reason.QUOTA_EXCEEDED,
+          "new keys are refused");
+
+      assertThat(openSession(cluster, "client").join())
+          .isInstanceOfSatisfying(
+              Outcome.Written.class,
+              written -> assertThat(written.result()).isInstanceOf(Result.SessionOpened.class));
+    }
+  }
+
+  @Test
+  void sessionsCountAsHeapAndAreRefusedBeforeTheIndexIsTooLargeForARestart() throws Exception {
+    // With this heap limit, a node starts with an index of up to 10.4 MiB.
     try (TestCluster cluster =
         new TestCluster(directory, 1, "synod.limits.heap = 64 MiB").startAll()) {
       fillIndex(cluster, 6);
-      for (int round = 0; round < 4; round++) {
-        Stream.generate(() -> cluster.send("n1", new Command.OpenSession(60_000, "client")))
-            .limit(450)
+      for (int round = 0; round < 25; round++) {
+        String client = "client" + round;
+        Stream.generate(() -> openSession(cluster, client))
+            .limit(350)
             .toList()
             .forEach(CompletableFuture::join);
       }
-      assertThat(cluster.send("n1", new Command.OpenSession(60_000, "client")).join())
+      assertThat(openSession(cluster, "client").join())
           .isInstanceOfSatisfying(
               Outcome.Refused.class,
-              refused -> assertThat(refused.reason()).isEqualTo(Reason.QUOTA_EXCEEDED));
+              refused -> {
+                assertThat(refused.reason()).isEqualTo(Reason.QUOTA_EXCEEDED);
+                assertThat(refused.detail()).contains("revoke leases", "close sessions");
+              });
+
+      cluster.stop("n1");
+      cluster.startAll();
+      assertThat(
+              cluster.ask("n1", transaction(List.of(new Transaction.Delete(KeyRange.ALL, false)))))
+          .isInstanceOf(Outcome.Written.class);
     }
+  }
+
+  private static CompletableFuture<Outcome> openSession(TestCluster cluster, String client) {
+    return cluster.send("n1", new Command.OpenSession(600_000, client));
   }
 }

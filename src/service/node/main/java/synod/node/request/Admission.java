@@ -61,8 +61,8 @@ final class Admission {
     long indexBytes = inputs.size().get().indexBytes();
     long room = heaps.roomForPendingKeys(indexBytes);
     if (room < 0) {
-      // A member has been given too small a heap. The index is full, so this write is an overwrite,
-      // and limiting overwrites would not help that member.
+      // A member has been given too small a heap. The index is full, so this write is an overwrite
+      // or opens a session, and limiting those would not help that member.
       room = Long.MAX_VALUE;
     } else if (growth > room && heaps.isIndexFull(indexBytes)) {
       // An overwrite can enlarge its key's version, so it must fit too.
@@ -107,12 +107,9 @@ final class Admission {
     long indexBytes = inputs.size().get().indexBytes();
     MemberHeaps.Heap smallest = heaps.smallest();
     Command command = write.command().unwrap();
-    // Opening a session may use the reserved part of the memory budget, because a client needs a
-    // session to delete keys.
-    if (command instanceof Command.OpenSession
-        ? indexBytes >= HeapBudget.KEY_INDEX.of(heaps.smallest().bytes())
-        : heaps.isIndexFull(indexBytes)
-            && (command instanceof Command.GrantLease || longestNewKey(command) > 0)) {
+    // A client needs a session to delete keys, so only the room for pending keys limits sessions.
+    if (heaps.isIndexFull(indexBytes)
+        && (command instanceof Command.GrantLease || longestNewKey(command) > 0)) {
       return Optional.of(
           new Outcome.Refused(Reason.QUOTA_EXCEEDED, heaps.describeFullIndex(indexBytes)));
     }

@@ -63,7 +63,8 @@ public record MemberHeaps(Map<String, Long> bytes, Heap smallest) {
   public String describeFullIndex(long indexBytes) {
     return "the key index has reached its limit of "
         + (smallest.indexLimit() >> 20)
-        + " MiB, so new keys and leases are refused. Delete keys and compact the history, or raise the limit on "
+        + " MiB, so new keys and leases are refused. Delete keys and compact the history,"
+        + " revoke leases, close sessions, or raise the limit on "
         + smallest.member()
         + ": "
         + HeapBudget.adviceForIndex(smallest.bytes(), indexBytes);
