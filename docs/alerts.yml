@@ -94,7 +94,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has used up its disk quota: the cluster refuses puts"
-          description: "Delete keys, or raise synod.storage.quota with a rolling restart. Reads and deletes still work."
+          description: "Delete keys and compact the history, or raise synod.storage.quota with a rolling restart. Reads and deletes still work."
           runbook_url: docs/alerts.md#synodquotaexceeded
 
       - alert: SynodMaintenanceFails

@@ -32,7 +32,7 @@ public enum Limit {
   /** The number of connections for which the process has file descriptors. */
   CONNECTIONS(
       "the file descriptors for connections are used up",
-      "Raise the node's limit on open files (ulimit -Hn, or LimitNOFILE with systemd)."),
+      "Raise the node's limit on open files (ulimit -Hn, or LimitNOFILE with systemd), and restart it."),
 
   /** The number of requests that wait for the cluster. */
   GATEWAY(
