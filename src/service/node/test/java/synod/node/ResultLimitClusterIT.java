@@ -79,7 +79,9 @@ class ResultLimitClusterIT {
             Outcome.Refused.class,
             refused -> {
               assertThat(refused.reason()).isEqualTo(Reason.OVERLOADED);
-              assertThat(refused.detail()).contains("3 MiB", "writes up to " + upTo + " ");
+              assertThat(refused.detail())
+                  .contains(
+                      "3 MiB", "writes up to " + upTo + " ", "synod sessions --close SESSION");
             });
   }
 

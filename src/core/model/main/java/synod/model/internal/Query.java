@@ -253,8 +253,11 @@ public sealed interface Query {
    * @param client the holder's address; empty for a gateway's own session
    * @param node the node whose gateway opened the session
    * @param idleMillis the time since the session's last use, measured in log time
+   * @param results the number of results that the session keeps for retries. Sequence numbers that
+   *     the client has skipped count too.
    */
-  record OpenSession(SessionId id, String client, String node, long ttlMillis, long idleMillis) {}
+  record OpenSession(
+      SessionId id, String client, String node, long ttlMillis, long idleMillis, long results) {}
 
   /**
    * A page of open sessions.

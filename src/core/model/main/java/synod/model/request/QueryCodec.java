@@ -178,12 +178,17 @@ public final class QueryCodec {
   private static void writeOpenSession(ByteWriter to, Query.OpenSession session) {
     FieldCodec.writeSessionId(to, session.id());
     to.string(session.client()).string(session.node());
-    to.varint(session.ttlMillis()).varint(session.idleMillis());
+    to.varint(session.ttlMillis()).varint(session.idleMillis()).varint(session.results());
   }
 
   private static Query.OpenSession readOpenSession(ByteReader from) {
     return new Query.OpenSession(
-        FieldCodec.readSessionId(from), from.string(), from.string(), from.varint(), from.varint());
+        FieldCodec.readSessionId(from),
+        from.string(),
+        from.string(),
+        from.varint(),
+        from.varint(),
+        from.varint());
   }
 
   private static void writeOpenLease(ByteWriter to, Query.OpenLease lease) {

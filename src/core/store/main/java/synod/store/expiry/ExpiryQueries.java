@@ -109,14 +109,35 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
                 ? StoreKeys.start(StoreKeys.SESSIONS)
                 : after(StoreKeys.session(query.after())),
             record -> {
-              Query.OpenSession session =
-                  Session.decode(StoreKeys.sessionId(record.key()), record.value())
-                      .toSummary(logTime);
-              return query.client().isEmpty() || query.client().equals(session.client())
-                  ? session
+              Session session = Session.decode(StoreKeys.sessionId(record.key()), record.value());
+              return query.client().isEmpty() || query.client().equals(session.holder().client())
+                  ? session.toSummary(logTime, lastResult(session) - session.acknowledged())
                   : null;
             });
     return new Query.SessionsAnswer(page, more, revision);
+  }
+
+  /**
+   * Returns the sequence number of a session's last result, or the acknowledged number if it keeps
+   * none. This is a binary search, because a scan would read all results, which can fill the disk.
+   */
+  private long lastResult(Session session) {
+    long low = session.acknowledged();
+    long high = session.windowEnd();
+    try (StoreReader.Cursor results =
+        store.scan(
+            StoreKeys.result(session.id(), low), after(StoreKeys.result(session.id(), high)))) {
+      while (low < high) {
+        long middle = high - (high - low) / 2;
+        results.seek(StoreKeys.result(session.id(), middle));
+        if (results.next()) {
+          low = StoreKeys.sequence(results.key());
+        } else {
+          high = middle - 1;
+        }
+      }
+    }
+    return low;
   }
 
   /**

@@ -129,9 +129,9 @@ public final class Session {
   }
 
   /** Converts the session for a query response. */
-  Query.OpenSession toSummary(long logTime) {
+  Query.OpenSession toSummary(long logTime, long results) {
     return new Query.OpenSession(
-        id, holder.client(), holder.node(), ttlMillis, Math.max(0, logTime - lastUsed));
+        id, holder.client(), holder.node(), ttlMillis, Math.max(0, logTime - lastUsed), results);
   }
 
   /**

@@ -377,6 +377,17 @@ class SessionsTest {
   }
 
   @Test
+  void theListCountsTheResultsThatASessionKeeps() {
+    SessionId session = replica.open(TTL);
+    for (int sequence = 1; sequence <= 70; sequence++) {
+      replica.applyOne(sent(session, sequence, sequence < 70 ? 0 : 3, put("a", "1")));
+    }
+    assertThat(list("", null, 1).sessions().get(0).results()).isEqualTo(67);
+    replica.restart();
+    assertThat(list("", null, 1).sessions().get(0).results()).isEqualTo(67);
+  }
+
+  @Test
   void theHolderOfASessionIsStored() {
     SessionId first = replica.open(TTL);
     SessionId ofGateway = replica.open(TTL);
@@ -384,9 +395,9 @@ class SessionsTest {
     SessionId ofClient = ((Result.SessionOpened) replica.applyOne(openingOf("10.0.0.1"))).session();
     replica.restart();
 
-    Query.OpenSession firsts = new Query.OpenSession(first, "", "n1", TTL, 3_000);
-    Query.OpenSession gateways = new Query.OpenSession(ofGateway, "", "n1", TTL, 3_000);
-    Query.OpenSession clients = new Query.OpenSession(ofClient, "10.0.0.1", "n1", TTL, 0);
+    Query.OpenSession firsts = new Query.OpenSession(first, "", "n1", TTL, 3_000, 0);
+    Query.OpenSession gateways = new Query.OpenSession(ofGateway, "", "n1", TTL, 3_000, 0);
+    Query.OpenSession clients = new Query.OpenSession(ofClient, "10.0.0.1", "n1", TTL, 0, 0);
     assertThat(list("", null, 2))
         .isEqualTo(new Query.SessionsAnswer(List.of(firsts, gateways), true, 1));
     assertThat(list("", ofGateway, 2))

@@ -66,7 +66,9 @@ final class SessionKeeper {
       if (written.result() instanceof Result.SessionOpened opened) {
         session = new ClientSession(opened.session(), clock.getAsLong());
       } else {
-        String why = "the store has no room for another session: " + written.result();
+        String why =
+            "too many sessions are open, for this client or in total: list them with"
+                + " \"synod sessions\", and close a client's with \"synod sessions --close --client ADDRESS\"";
         refused.accept(new Outcome.Refused(Reason.OVERLOADED, why));
       }
     } else if (outcome instanceof Outcome.Refused refusal

@@ -193,7 +193,11 @@ class ClientCoreTest {
     cluster.reply(written(cluster.receive("n1").only(), new Result.TooManySessions()));
     assertThat(outcome())
         .isInstanceOfSatisfying(
-            Outcome.Refused.class, r -> assertThat(r.reason()).isEqualTo(Reason.OVERLOADED));
+            Outcome.Refused.class,
+            r -> {
+              assertThat(r.reason()).isEqualTo(Reason.OVERLOADED);
+              assertThat(r.detail()).contains("synod sessions --close --client ADDRESS");
+            });
   }
 
   @Test

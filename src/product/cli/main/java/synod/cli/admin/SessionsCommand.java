@@ -27,7 +27,8 @@ import synod.http.kv.SessionHandler;
     },
     exitCodeList = {"0:listed, or closed", "1:failed, or not all were closed", "2:wrong usage"})
 public final class SessionsCommand extends StoreCommand {
-  private static final List<String> HEADINGS = List.of("SESSION", "CLIENT", "NODE", "TTL", "IDLE");
+  private static final List<String> HEADINGS =
+      List.of("SESSION", "CLIENT", "NODE", "TTL", "IDLE", "RESULTS");
   private static final int GONE = 410;
 
   @Parameters(
@@ -111,7 +112,8 @@ public final class SessionsCommand extends StoreCommand {
               requireNonNullElse(session.client(), node.isEmpty() ? "unknown" : "the node itself"),
               node,
               Text.seconds(session.ttlMillis()),
-              Text.seconds(session.idleMillis())));
+              Text.seconds(session.idleMillis()),
+              Long.toString(session.results())));
     }
     return Table.render(lines);
   }

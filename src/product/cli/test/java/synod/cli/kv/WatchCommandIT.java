@@ -149,9 +149,9 @@ class WatchCommandIT {
     assertThat(run("sessions")).as(err.toString()).isZero();
     assertThat(printed().lines().map(line -> line.split(" {2,}")))
         .containsExactly(
-            new String[] {"SESSION", "CLIENT", "NODE", "TTL", "IDLE"},
-            new String[] {"7-0", "10.0.0.1", "n1", "60 s", "2 s"},
-            new String[] {"9-0", "the node itself", "n2", "60 s", "0 s"});
+            new String[] {"SESSION", "CLIENT", "NODE", "TTL", "IDLE", "RESULTS"},
+            new String[] {"7-0", "10.0.0.1", "n1", "60 s", "2 s", "900"},
+            new String[] {"9-0", "the node itself", "n2", "60 s", "0 s", "1"});
     assertThat(node.received.get(1).target()).contains("&after=7-0&");
   }
 
@@ -186,11 +186,11 @@ class WatchCommandIT {
         ? Reply.json(
             200,
             "{\"sessions\":[{\"session\":\"9-0\",\"client\":null,\"node\":\"n2\","
-                + "\"ttlMillis\":60000,\"idleMillis\":0}],\"revision\":9,\"more\":false,\"next\":null}")
+                + "\"ttlMillis\":60000,\"idleMillis\":0,\"results\":1}],\"revision\":9,\"more\":false,\"next\":null}")
         : Reply.json(
             200,
             "{\"sessions\":[{\"session\":\"7-0\",\"client\":\"10.0.0.1\",\"node\":\"n1\","
-                + "\"ttlMillis\":60000,\"idleMillis\":2500}],\"revision\":9,\"more\":true,\"next\":\"7-0\"}");
+                + "\"ttlMillis\":60000,\"idleMillis\":2500,\"results\":900}],\"revision\":9,\"more\":true,\"next\":\"7-0\"}");
   }
 
   @Test

@@ -55,7 +55,8 @@ final class ResultLimit {
                 + (limit >> 20)
                 + " MiB that the quota or the disks allow: acknowledge this session's writes up to "
                 + needed
-                + " and retry, or close the sessions that keep results with \"synod sessions --close\""));
+                + " and retry, or find the sessions that keep many results with \"synod sessions\","
+                + " and close them with \"synod sessions --close SESSION\""));
   }
 
   private static int window(Command command) {

@@ -67,20 +67,24 @@ public final class SessionHandler {
    *
    * @param client the owner's IP address; null for a gateway's own session, or if unknown
    * @param node the node that opened it; null if unknown
+   * @param results the number of results that it keeps for retries, including skipped sequence
+   *     numbers
    */
   public record SessionJson(
       String session,
       @Nullable String client,
       @Nullable String node,
       long ttlMillis,
-      long idleMillis) {
+      long idleMillis,
+      long results) {
     static SessionJson of(Query.OpenSession session) {
       return new SessionJson(
           session.id().toString(),
           session.client().isEmpty() ? null : session.client(),
           session.node(),
           session.ttlMillis(),
-          session.idleMillis());
+          session.idleMillis(),
+          session.results());
     }
   }
 
