@@ -35,6 +35,13 @@ final class EtcdSettings {
   private static final String CLIENT_URL = "http://localhost:2379";
   private static final String PEER_URL = "http://localhost:2380";
   private static final String ADVERTISED = "initial-advertise-peer-urls";
+  private static final String REQUEST_TIMEOUT = "synod.timing.request-timeout";
+
+  /** The default of {@code --election-timeout} in etcd. */
+  private static final long ETCD_ELECTION_MILLIS = 1_000;
+
+  /** The default of {@code synod.timing.request-timeout-max}, which no timeout may exceed. */
+  private static final long MAX_REQUEST_MILLIS = 60_000;
 
   /**
    * The longest token lifetime that the configuration accepts. Clients log in again when a token
@@ -127,6 +134,11 @@ final class EtcdSettings {
   }
 
   private URI url(String flag, String text) {
+    if (text.matches("unixs?:.*")) {
+      throw new CommandFailedException(
+          "--%s: %s is a Unix socket, which Synod does not support; use a TCP address such as http://127.0.0.1:PORT"
+              .formatted(flag, text));
+    }
     try {
       URI url = URI.create(text);
       if (List.of("http", "https").contains(url.getScheme())
@@ -334,6 +346,11 @@ final class EtcdSettings {
         .number("heartbeat-interval")
         .ifPresent(millis -> settings.put("synod.timing.heartbeat-interval", millis + " ms"));
     Optional<Long> election = flags.number("election-timeout");
+    // As in etcd, 5 s plus two election timeouts. Patroni tries another member only if its own
+    // timeout comes first, so an earlier error would keep it at a member that is cut off.
+    long requestMillis =
+        Math.min(5_000 + 2 * election.orElse(ETCD_ELECTION_MILLIS), MAX_REQUEST_MILLIS);
+    settings.put(REQUEST_TIMEOUT, System.getProperty(REQUEST_TIMEOUT, requestMillis + " ms"));
     if (election.isPresent()) {
       settings.put("synod.timing.election-timeout-min", election.get() + " ms");
       settings.put("synod.timing.election-timeout-max", 2 * election.get() + " ms");

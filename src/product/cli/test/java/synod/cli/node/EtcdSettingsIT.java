@@ -97,6 +97,12 @@ class EtcdSettingsIT {
     assertThat(node.housekeeping().historyRevisions()).isEqualTo(Long.MAX_VALUE);
   }
 
+  @ParameterizedTest
+  @CsvSource({"--name=default, 7", "--election-timeout=2500, 10", "--election-timeout=50000, 60"})
+  void theRequestTimeoutFollowsTheElectionTimeoutAsInEtcd(String flag, long seconds) {
+    assertThat(node(flags(Map.of(), flag)).timing().requestTimeout()).hasSeconds(seconds);
+  }
+
   @Test
   void aMemberWaitsForTheListedMembers() {
     assertThat(node(flags(Map.of())).membership().awaitsListed()).isTrue();
@@ -263,6 +269,8 @@ class EtcdSettingsIT {
         "--initial-cluster-state old | must be one of new, existing",
         "--watch-progress-notify-interval 5 | 5 must be like 500ms",
         "--listen-client-urls localhost:2379 | --listen-client-urls: localhost:2379 must be like",
+        "--listen-client-urls unix://localhost:2379 | unix://localhost:2379 is a Unix socket",
+        "--listen-peer-urls unixs:///run/peer | --listen-peer-urls: unixs:///run/peer is a Unix",
         "--listen-client-urls http://a:1,https://a:1 | a:1 is used twice",
         "--listen-metrics-urls http://localhost:2379 | --listen-metrics-urls: localhost:2379 is used",
         "--initial-cluster a=http://h:1 | lacks this member, --name default: it has a",
