@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -124,8 +122,7 @@ class EmbeddedClusterIT {
   @Test
   void theClientItsWatchAndTheHealthSurviveARepair() throws Exception {
     List<String> three = NAMES.subList(0, 3);
-    // A snapshot writes the values to the files of the state.
-    three.forEach(name -> start(name, three, "synod.replica.settings.snapshots.after-bytes=1MiB"));
+    three.forEach(name -> start(name, three));
     three.forEach(this::awaitUp);
     Random random = new Random(1);
     for (int i = 0; i < 20; i++) {
@@ -133,9 +130,10 @@ class EmbeddedClusterIT {
       random.nextBytes(value);
       client("n3").put(new byte[] {'k', (byte) i}, value).block();
     }
-    await(() -> largestFile(directory.resolve("n3/state")).length() > 900_000);
-    // After a restart, the values are only on the disk.
+    // The stop writes all values to one table. After the restart, they are only on the disk.
     instances.remove("n3").close();
+    Path state = directory.resolve("n3/state");
+    File flushed = onlyTableOfValues(state);
     start("n3", three);
     awaitUp("n3");
     SynodReplica replica = bean("n3", SynodReplica.class);
@@ -149,7 +147,9 @@ class EmbeddedClusterIT {
       client("n1").put("watched/before", "").block();
       assertThat(seen.take()).isEqualTo("watched/before");
 
-      damage(largestFile(directory.resolve("n3/state")));
+      // RocksDB rewrites a flushed table once, and the copy could miss the damage.
+      await(() -> !flushed.exists());
+      damage(onlyTableOfValues(state));
       assertThatThrownBy(client("n3").range(RangeQuery.prefix("k"))::block)
           .isInstanceOf(RefusedException.class);
       await(() -> !replica.status().isReady());
@@ -170,10 +170,10 @@ class EmbeddedClusterIT {
     assertThat(replica.whenStopped()).isNotDone();
   }
 
-  private static File largestFile(Path directory) {
-    return Stream.of(directory.toFile().listFiles())
-        .max(Comparator.comparingLong(File::length))
-        .orElseThrow();
+  private static File onlyTableOfValues(Path directory) {
+    File[] tables = directory.toFile().listFiles(file -> file.length() >= 100_000);
+    assertThat(tables).hasSize(1);
+    return tables[0];
   }
 
   private static void damage(File damaged) throws IOException {
