@@ -34,6 +34,9 @@ import synod.client.exception.RefusedException;
  * calling thread has locked, they throw an {@link IllegalStateException}. In both cases the lock
  * can be lost; {@link Ownership} describes when, and how to guard against it.
  *
+ * <p>If a thread ends without unlocking, the lock stays held, as a {@link
+ * java.util.concurrent.locks.ReentrantLock} does, and the client logs a warning.
+ *
  * <p>Only the {@code Async} methods wait without blocking a thread. A call that times out, is
  * interrupted or throws withdraws its request in the background, and releases the lock if it was
  * granted at the same moment. Waiting continues through outages of the store. A {@link
@@ -220,7 +223,11 @@ public final class SynodLock implements Lock {
   }
 
   private boolean enter(Optional<Ownership> acquired) {
-    acquired.ifPresent(ownership -> count(new Hold(ownership, 0, 0), 1));
+    acquired.ifPresent(
+        ownership -> {
+          count(new Hold(ownership, 0, 0), 1);
+          ownership.warnIfAbandonedBy(Thread.currentThread());
+        });
     return acquired.isPresent();
   }
 

@@ -9,6 +9,7 @@ import static synod.client.internal.RecipeKind.SEMAPHORE;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -24,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -69,6 +71,7 @@ import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.CapturedLog;
 
 /** Tests the recipes against a real node. Each test uses its own keys. */
 class RecipesHttpIT {
@@ -326,6 +329,32 @@ class RecipesHttpIT {
     lock.unlock();
     assertThat(lock.isHeldByCurrentThread()).isFalse();
     assertThat(onOtherThread(lock::tryLock)).isTrue();
+  }
+
+  @Test
+  void aLockWhoseThreadHasEndedIsReportedAndStaysHeldUntilItsKeyIsDeleted() throws Exception {
+    SynodLock lock = client.lock("abandoned", LONG_TTL);
+    try (CapturedLog log = new CapturedLog(Ownership.class.getName())) {
+      FutureTask<Ownership> locking =
+          new FutureTask<>(
+              () -> {
+                lock.lock();
+                return lock.ownership();
+              });
+      new Thread(locking, "forgetful").start();
+      String key = new String(get(locking).key(), StandardCharsets.UTF_8);
+
+      ServerFixture.await(
+          () ->
+              log.warnings().stream()
+                  .map(event -> event.getFormattedMessage())
+                  .anyMatch(line -> line.contains("forgetful has ended") && line.contains(key)));
+      assertThat(lock.tryLock()).isFalse();
+
+      client.delete(key).block();
+      assertThat(lock.tryLock()).isTrue();
+      lock.unlock();
+    }
   }
 
   @Test
