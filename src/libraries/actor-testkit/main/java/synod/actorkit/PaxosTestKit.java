@@ -181,7 +181,8 @@ public final class PaxosTestKit implements AutoCloseable {
   /** Advances the clock of all nodes. Heartbeats, retries and elections happen meanwhile. */
   public void timePasses(Duration duration) {
     if (duration.isNegative()) {
-      throw new IllegalArgumentException("time cannot go back: " + duration);
+      throw new IllegalArgumentException(
+          "time cannot go back, so the duration must not be negative");
     }
     requireOutsidePredicate();
     clock.advance(duration.toNanos());

@@ -88,7 +88,7 @@ public final class SynodNode {
    */
   public void slowDown(Duration each) {
     if (each.isNegative()) {
-      throw new IllegalArgumentException("the delay must not be negative, but is " + each);
+      throw new IllegalArgumentException("the delay must not be negative");
     }
     delay = each;
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.membership.Members;
 import synod.membership.PollResult;
 import synod.model.internal.Command;
@@ -50,9 +51,14 @@ public record Finalization(Status status, int format, String problem) {
     }
     return node.admin()
         .poll()
-        .thenCompose(seen -> raise(node, seen, timeout))
+        .thenApply(seen -> raise(node, seen, timeout))
         .exceptionally(
-            failure -> failed(Status.UNAVAILABLE, "polling the members failed: " + failure));
+            failure ->
+                CompletableFuture.completedFuture(
+                    failed(
+                        Status.UNAVAILABLE,
+                        "this node did not poll the members in time. Try again, or ask another node")))
+        .thenCompose(raising -> raising);
   }
 
   private static CompletionStage<Finalization> raise(
@@ -75,10 +81,13 @@ public record Finalization(Status status, int format, String problem) {
     Command raise = new Command.RaiseVersion(support.target(), members.epoch());
     return node.requests()
         .submitAsNode(new Operation.Write(raise), null, timeout)
-        .thenApply(outcome -> of(outcome, support.target()));
+        .handle((outcome, failure) -> of(outcome, support.target()));
   }
 
-  private static Finalization of(Outcome outcome, int format) {
+  /**
+   * @param outcome null if the write has failed with an exception, so that it may still be applied
+   */
+  private static Finalization of(@Nullable Outcome outcome, int format) {
     if (outcome instanceof Outcome.Written written) {
       return written.result() instanceof Result.Done
           ? new Finalization(Status.RAISED, format, "")

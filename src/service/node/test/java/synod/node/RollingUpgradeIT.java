@@ -2,9 +2,12 @@ package synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.internal.FormatVersion;
@@ -12,6 +15,7 @@ import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.Finalization.Status;
+import synod.node.admin.NodeAdmin;
 import synod.paxos.Role;
 
 /**
@@ -83,6 +87,28 @@ class RollingUpgradeIT {
         () ->
             cluster.health("n1").findings().isEmpty() && !cluster.health("n1").notices().isEmpty(),
         "finalizing is due");
+  }
+
+  @Test
+  void aPollWithoutAnAnswerIsExplained() {
+    try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
+      NodeApi real = cluster.node("n1").api();
+      NodeAdmin silent =
+          (NodeAdmin)
+              Proxy.newProxyInstance(
+                  NodeAdmin.class.getClassLoader(),
+                  new Class<?>[] {NodeAdmin.class},
+                  (proxy, method, arguments) ->
+                      CompletableFuture.failedFuture(new TimeoutException()));
+      NodeApi api =
+          new NodeApi(
+              real.config(), real.requests(), real.views(), real.monitor(), silent, real.threads());
+
+      Finalization done = Finalization.run(api, TestCluster.TIMEOUT).toCompletableFuture().join();
+
+      assertThat(done.status()).isEqualTo(Status.UNAVAILABLE);
+      assertThat(done.problem()).contains("ask another node").doesNotContain("Exception");
+    }
   }
 
   private static Finalization finish(TestCluster cluster) {

@@ -718,6 +718,8 @@ class RecipesHttpIT {
     assertThatThrownBy(() -> client.etcdLock("_synod")).hasMessageContaining("reserved");
     assertThatThrownBy(() -> client.lock("endless", Duration.ofSeconds(Long.MAX_VALUE)))
         .hasMessageContaining("at most 285 years");
+    assertThatThrownBy(() -> client.lock("brief", Duration.ofMillis(500)))
+        .hasMessageStartingWith("the TTL 500ms is too short");
   }
 
   @Test

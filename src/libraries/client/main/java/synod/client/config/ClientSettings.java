@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 
 /**
  * Immutable client settings. Use {@link #builder} to start from the defaults. An invalid setting
@@ -202,7 +203,8 @@ public final class ClientSettings {
     try {
       return isSecure && builder.tls.isEmpty() ? Optional.of(SSLContext.getDefault()) : builder.tls;
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalArgumentException("the JVM's default TLS context can't be used: " + e, e);
+      throw new IllegalArgumentException(
+          "the JVM's default TLS context cannot be used: " + Causes.message(e), e);
     }
   }
 
@@ -316,7 +318,7 @@ public final class ClientSettings {
   }
 
   private static void requireMillis(Duration duration, String name) {
-    require(duration.toMillis() > 0, name + " is " + duration + ", less than a millisecond");
+    require(duration.toMillis() > 0, name + " must be at least a millisecond");
   }
 
   private static void require(boolean holds, String message) {

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.client.SynodClient;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.model.KeyValue;
 
@@ -122,7 +123,7 @@ public final class Launchers {
           "the libraries of synod-embedded can't be unpacked into java.io.tmpdir ("
               + System.getProperty("java.io.tmpdir")
               + "): "
-              + e,
+              + Causes.message(e),
           e);
     }
   }

@@ -154,7 +154,7 @@ public final class BackupCommand extends StoreCommand {
         "no backup was made, because "
             + file
             + " can't be written ("
-            + cause
+            + Causes.message(cause)
             + "); free some space, or name another file",
         cause);
   }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ProgramName;
+import synod.concurrent.Causes;
 import synod.node.config.NodeConfig;
 import synod.storage.OfflineBackup;
 import synod.storage.Restore;
@@ -354,6 +355,6 @@ record EtcdData(Path directory) {
 
   private CommandFailedException failure(IOException cause) {
     return new CommandFailedException(
-        "--data-dir " + directory + " can't be used: " + cause, cause);
+        "--data-dir " + directory + " cannot be used: " + Causes.message(cause), cause);
   }
 }

@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 
 /**
  * Reports readiness to systemd, for units with {@code Type=notify}. By default systemd ignores
@@ -49,7 +50,9 @@ final class Systemd {
     } catch (LastErrorException | LinkageError e) {
       LoggerFactory.getLogger(Systemd.class)
           .warn(
-              "could not report to systemd at {} that the node is ready: {}", socket, e.toString());
+              "could not report to systemd at {} that the node is ready: {}",
+              socket,
+              Causes.message(e));
     }
   }
 

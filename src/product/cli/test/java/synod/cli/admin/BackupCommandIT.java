@@ -175,7 +175,9 @@ class BackupCommandIT {
 
     assertThat(runAt(node.address() + "," + node.address())).isEqualTo(1);
 
-    assertThat(err.toString()).contains("no backup was made", file + " can't be written");
+    assertThat(err.toString())
+        .contains("no backup was made", file + " can't be written")
+        .doesNotContain("Exception");
     assertThat(node.received).hasSize(1);
   }
 

@@ -12,6 +12,7 @@ import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Request;
 import synod.node.config.NodeConfig;
+import synod.text.Durations;
 
 /**
  * The options of key requests: the timeout, the consistency of a read, and the session and sequence
@@ -76,7 +77,11 @@ public final class RequestOptions {
     Duration longest = timing.requestTimeoutMax();
     if (timeout.toMillis() < 1 || timeout.compareTo(longest) > 0) {
       throw Problem.invalid(
-          what + " must lie between 1ms and " + longest.toMillis() + "ms, not " + timeout);
+          what
+              + " must lie between 1ms and "
+              + Durations.text(longest)
+              + ", not "
+              + Durations.text(timeout));
     }
     return timeout;
   }
