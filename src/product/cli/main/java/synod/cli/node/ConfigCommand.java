@@ -99,7 +99,7 @@ public final class ConfigCommand {
         if (problems.isEmpty()) {
           out.println();
           out.println(
-              "%s can be started with this configuration. Its fingerprint is %s, which must be the same on every node."
+              "%s can be started with this configuration. Its fingerprint is %s, which must be the same on every node. The node checks its heap when it starts."
                   .formatted(node.name(), fingerprint));
         }
         problems.forEach(problem -> err.println(ErrorText.of(problem)));

@@ -102,6 +102,8 @@ public final class EtcdCommand implements Runnable {
     settings.checkClientPorts();
     Config config = settings.prepareStart();
     NodeConfig node = ConfigReader.read(config, settings.cluster().node(), log::warn);
+    node.admission()
+        .requireHeap(); // The data directory is not assigned to a node that cannot start.
     EtcdOptions options = settings.options();
     settings.data().assignTo(node);
     NodeProcess.run(

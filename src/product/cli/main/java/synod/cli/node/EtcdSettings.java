@@ -303,7 +303,7 @@ final class EtcdSettings {
       data().setForced(false);
     } else if (!data().wasForced()) {
       // Report invalid flags and files before the old data is replaced.
-      ConfigReader.read(cluster.ofFlags(settings, name), name);
+      ConfigReader.read(cluster.ofFlags(settings, name), name).admission().requireHeap();
       options();
       data().detach(cluster.node());
       data().setForced(true);

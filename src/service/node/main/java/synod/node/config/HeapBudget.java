@@ -146,13 +146,19 @@ public enum HeapBudget {
     return Math.max(32 << 10, (heap - MINIMUM_USABLE) / 256);
   }
 
-  /** Returns advice for the operator: the smallest sufficient heap size and how to set it. */
-  public static String advice(long heap, LongPredicate isSufficient) {
+  /** Returns the smallest {@code -Xmx} in bytes whose usable heap is sufficient. */
+  static long smallestHeap(LongPredicate isSufficient) {
     long needed = MINIMUM_HEAP;
     // The serial collector makes a little less than the whole heap available.
     while (!isSufficient.test(needed - needed / 24)) {
       needed += 64L << 20;
     }
+    return needed;
+  }
+
+  /** Returns advice for the operator: the smallest sufficient heap size and how to set it. */
+  public static String advice(long heap, LongPredicate isSufficient) {
+    long needed = smallestHeap(isSufficient);
     return "the heap has "
         + (heap >> 20)
         + " MiB and needs "

@@ -1,6 +1,7 @@
 package synod.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.typesafe.config.Config;
@@ -52,6 +53,27 @@ class ConfigReaderTest {
             new NodeConfig.Limits(
                 512 << 10, 10_000, 128 << 10, 256L << 20, 0, 64 << 20, 128 << 20));
     assertThat(n3.chaos().roles()).isEmpty();
+  }
+
+  @Test
+  void onlyANodeThatStartsJudgesTheSettingsByTheHeapOfItsJvm() {
+    Config large = with("synod.limits { heap = 1 TiB, max-request-bytes = 32 MiB }");
+
+    NodeConfig.Admission admission = ConfigReader.read(large, "n1").admission();
+
+    assertThat(admission.requests().maxBytes()).isEqualTo(32 << 20);
+    assertThatThrownBy(admission::requireHeap).hasMessageContaining("more than the JVM's heap");
+    NodeConfig.Admission small =
+        new NodeConfig.Admission(64 << 20, admission.descriptors(), admission.requests());
+    assertThatThrownBy(small::requireHeap).hasMessageContainingAll("do not fit", "-Xmx");
+  }
+
+  @Test
+  void requestsMustFitAHeapThatTheSettingsState() {
+    Config small = with("synod.limits { heap = 64 MiB, max-request-bytes = 2 MiB }");
+
+    assertThatThrownBy(() -> ConfigReader.read(small, "n1"))
+        .hasMessageContaining("raise synod.limits.heap to 256 MiB");
   }
 
   @Test
