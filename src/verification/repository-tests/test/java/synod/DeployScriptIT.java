@@ -419,6 +419,16 @@ class DeployScriptIT {
   }
 
   @Test
+  void settingsThatIncludeAFileBesideThemAreRefused() throws IOException {
+    Files.writeString(directory.resolve("outer.conf"), "# include \"a\"\ninclude \"inner.conf\"");
+
+    Ended refused = deploy(hosts, "install", "--config", path("outer.conf"));
+
+    assertThat(refused.exitCode()).isEqualTo(2);
+    assertThat(refused.said()).contains("line 2 includes a file that would not be copied");
+  }
+
+  @Test
   void onlyTheProgramIsCopied() throws IOException {
     Path one = Files.writeString(directory.resolve("one.txt"), Files.readAllLines(hosts).get(1));
     Path app = Files.createDirectories(directory.resolve("m-n1/app"));

@@ -3,8 +3,6 @@ package synod.cli.local;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +12,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -34,7 +31,8 @@ public final class EditedFiles {
   }
 
   /**
-   * Returns the text of the cluster file, if it has been changed and no option replaces it.
+   * Returns the resolved content of the cluster file, if it has been changed and no option replaces
+   * it.
    *
    * @throws CommandFailedException if the file lists other machines
    */
@@ -53,11 +51,10 @@ public final class EditedFiles {
       }
     }
     say.accept("the new cluster gets the nodes and ports of " + file);
-    try {
-      return Optional.of(Files.readString(file));
-    } catch (IOException e) {
-      throw new CommandFailedException("can't read " + file + ": " + Causes.message(e), e);
-    }
+    // A copy of the text would not find the files that the original includes.
+    ConfigRenderOptions hocon =
+        ConfigRenderOptions.defaults().setOriginComments(false).setJson(false);
+    return Optional.of(files.loadCluster().root().render(hocon));
   }
 
   /** Returns the settings that differ from the defaults, one on each line. */

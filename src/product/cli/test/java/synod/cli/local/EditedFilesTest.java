@@ -28,6 +28,10 @@ class EditedFilesTest {
   private LocalCluster create(String host, String settings) throws IOException {
     Files.writeString(home.resolve("cluster.conf"), ONE_NODE.formatted(host));
     Files.writeString(home.resolve("application.conf"), settings);
+    return create();
+  }
+
+  private LocalCluster create() throws IOException {
     try (NewClusterOptions options = new NewClusterOptions()) {
       return LocalCluster.create(
           home.resolve("local"), options, new EditedFiles(home), NodeLauncher.REAL, said::add);
@@ -48,6 +52,20 @@ class EditedFilesTest {
 
     assertThat(own.load().getInt("synod.limits.max-txn-ops")).isEqualTo(7);
     assertThat(said).last().asString().contains("application.conf has changed", "start over");
+  }
+
+  @Test
+  void aNewClusterGetsWhatTheFilesInclude() throws IOException {
+    Files.writeString(home.resolve("nodes.conf"), ONE_NODE.formatted("127.0.0.1"));
+    Files.writeString(home.resolve("cluster.conf"), "include \"nodes.conf\"");
+    Files.writeString(home.resolve("limits.conf"), "synod.limits.max-txn-ops = 7");
+    Files.writeString(home.resolve("application.conf"), "include \"limits.conf\"");
+
+    LocalCluster cluster = create();
+
+    assertThat(LocalCluster.names(cluster.nodes())).isEqualTo("a");
+    assertThat(new LocalFiles(cluster.directory()).load().getInt("synod.limits.max-txn-ops"))
+        .isEqualTo(7);
   }
 
   @Test

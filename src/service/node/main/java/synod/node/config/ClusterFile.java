@@ -4,18 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
-import java.nio.file.Files;
+import com.typesafe.config.ConfigRenderOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.MembershipSettings;
-import synod.storage.file.ExternalFiles;
 
 /**
  * Reads the list of nodes again while a node runs, so that the members can list a new node without
@@ -31,7 +28,7 @@ public final class ClusterFile {
 
   private final NodeConfig config;
 
-  /** The file's content at the last check; null before the first check. */
+  /** The file's settings at the last check; null before the first check. */
   private @Nullable String content;
 
   public ClusterFile(NodeConfig config) {
@@ -46,7 +43,7 @@ public final class ClusterFile {
     }
     Path file = source.membersFile().orElseThrow();
     String before = content;
-    content = read(file);
+    content = read(source);
     if (content.equals(before)) {
       return Optional.empty();
     }
@@ -84,11 +81,12 @@ public final class ClusterFile {
     }
   }
 
-  private static String read(Path file) {
+  /** Returns the resolved settings as text, which also changes with the files that are included. */
+  private static String read(ConfigFiles source) {
     try {
-      return ExternalFiles.access(file, () -> Files.readString(file));
-    } catch (IOException e) {
-      return Causes.message(e); // The parser reports the problem, once.
+      return source.loadCluster().root().render(ConfigRenderOptions.concise());
+    } catch (ConfigurationException e) {
+      return e.problems().toString(); // The caller reports each problem once.
     }
   }
 }

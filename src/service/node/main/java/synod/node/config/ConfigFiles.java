@@ -202,7 +202,7 @@ public record ConfigFiles(
           if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new ConfigurationException(List.of(file + ": no such file, or it can't be read"));
           }
-          return ConfigFactory.parseFile(file.toFile());
+          return ConfigFactory.parseFile(file.toFile(), RequiredIncludes.OPTIONS);
         });
   }
 }

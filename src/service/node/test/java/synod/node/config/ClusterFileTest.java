@@ -38,6 +38,17 @@ class ClusterFileTest {
   }
 
   @Test
+  void aChangeOfAnIncludedFileIsNoticed() throws IOException {
+    Path included = Files.writeString(directory.resolve("allowed.conf"), "");
+    write("include \"allowed.conf\"", 1);
+    clusterFile.readIfChanged();
+
+    Files.writeString(included, "allowed = [\"n*@host:*\"]");
+
+    assertThat(clusterFile.readIfChanged().orElseThrow().allowed()).containsExactly("n*@host:*");
+  }
+
+  @Test
   void anInvalidOrMissingFileIsIgnoredUntilItIsCorrected() throws IOException {
     clusterFile.readIfChanged();
     for (String invalid :

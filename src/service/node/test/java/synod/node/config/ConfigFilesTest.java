@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,20 @@ class ConfigFilesTest {
     assertThat(config.getInt("synod.limits.max-txn-ops")).isEqualTo(7);
     assertThat(config.getInt("synod.limits.max-requests-in-flight")).isEqualTo(10_000);
     assertThat(config.getConfigList("synod.cluster.nodes")).hasSize(5);
+  }
+
+  @Test
+  void aMissingIncludedFileIsAnError() throws IOException {
+    write("nested.conf", "include \"gone.conf\"");
+    for (String included :
+        List.of("\"gone.conf\"", "\"gone\"", "file(\"gone.conf\")", "\"nested.conf\"")) {
+      ConfigFiles files =
+          new ConfigFiles(write("mine.conf", "include " + included), null, Map.of());
+
+      assertThatThrownBy(files::load)
+          .isInstanceOf(ConfigurationException.class)
+          .hasMessageContaining("gone");
+    }
   }
 
   @Test
