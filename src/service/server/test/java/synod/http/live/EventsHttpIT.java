@@ -83,6 +83,24 @@ class EventsHttpIT {
   }
 
   @Test
+  void aMalformedIdIsRefusedAndTakesNoReadersPlace() throws Exception {
+    String stream;
+    try (Reader reader = open("", null)) {
+      stream = reader.next("hello").data.path("stream").asText();
+    }
+    HttpRequest malformed =
+        HttpRequest.newBuilder(server.uri("/v1/events"))
+            .header("Last-Event-ID", stream + "-x")
+            .build();
+
+    for (int i = 0; i < 65; i++) {
+      var response = client.send(malformed, HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).isEqualTo(400);
+      assertThat(response.body()).contains("Last-Event-ID");
+    }
+  }
+
+  @Test
   void filtersOmitOtherEvents() throws Exception {
     try (Reader reader = open("?slot=8&kind=accepted,chosen", null)) {
       reader.next("hello");
