@@ -44,7 +44,7 @@ public sealed interface GatewayMessage extends RoleProtocol
   record ReadRefused(long incarnation, long id, String reason) implements GatewayMessage {}
 
   /** Reports that a read failed on the view at {@code appliedSlot}. */
-  record ReadFailed(Gateway.LocalRead read, long appliedSlot) implements GatewayMessage {}
+  record ReadFailed(Gateway.LocalRead read) implements GatewayMessage {}
 
   /** The learner has published a view while reads were waiting for one. */
   record ViewPublished() implements GatewayMessage {}

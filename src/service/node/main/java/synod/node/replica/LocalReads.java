@@ -1,5 +1,6 @@
 package synod.node.replica;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import synod.store.backend.NotInMemoryException;
  */
 public final class LocalReads {
   private static final Log LOG = Log.of(LocalReads.class);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
   private final NodeContext node;
   private final LocalRoles roles;
@@ -30,6 +32,9 @@ public final class LocalReads {
 
   /** Reads that wait for a slot or revision to be published, keyed by the gateway's read id. */
   private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
+
+  private final List<Gateway.LocalRead> failed = new ArrayList<>();
+  private long retryAt = Long.MAX_VALUE;
 
   public LocalReads(NodeContext node, LocalRoles roles, ReaderThreads threads) {
     this.node = node;
@@ -112,26 +117,30 @@ public final class LocalReads {
     try (view) {
       roles.gateway().send(answers(read, view));
     } catch (RuntimeException e) {
-      LOG.warn(
-          "{}: a read failed, and is repeated on the next view: {}", node.name(), e.toString());
-      roles.gateway().send(new GatewayMessage.ReadFailed(read, view.applied()));
+      LOG.warn("{}: a read failed, and will be repeated: {}", node.name(), e.toString());
+      roles.gateway().send(new GatewayMessage.ReadFailed(read));
     }
   }
 
   /**
-   * Queues a failed read to be retried on a later view. The read may have failed because the state
-   * was being replaced.
+   * Queues a failed read to be repeated after a pause. The read may have failed because the state
+   * was being replaced. It must not wait for a later slot, which an idle cluster never chooses.
    */
-  public void retry(GatewayMessage.ReadFailed failed) {
-    Gateway.LocalRead read = failed.read();
-    add(
-        new Gateway.LocalRead(
-            read.incarnation(),
-            read.id(),
-            failed.appliedSlot() + 1,
-            read.minRevision(),
-            read.deadline(),
-            read.queries()));
+  public void retryLater(Gateway.LocalRead read) {
+    failed.add(read);
+    retryAt = Math.min(retryAt, node.now() + RETRY_PAUSE.toNanos());
+  }
+
+  /** The time at which failed reads are due; {@link Long#MAX_VALUE} if there are none. */
+  public long retryAt() {
+    return retryAt;
+  }
+
+  /** Lets the failed reads wait for {@link #answerReached} again. */
+  public void retryFailed() {
+    failed.forEach(this::add);
+    failed.clear();
+    retryAt = Long.MAX_VALUE;
   }
 
   private static GatewayMessage answers(Gateway.LocalRead read, ReadView view) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.model.Reason;
@@ -29,6 +30,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.store.InMemoryReplica;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 
@@ -64,6 +66,52 @@ class GatewayActorTest {
     gateway.tell(new RoleMessage.Stop(Duration.ofSeconds(1)));
 
     assertThat(reads).allSatisfy(read -> assertThat(read).succeedsWithin(TIMEOUT));
+  }
+
+  @Test
+  void aReadThatFailsOnAReaderThreadIsRepeatedWithoutAnotherSlot() {
+    AtomicBoolean failsOnce = new AtomicBoolean();
+    MemoryStore store =
+        new MemoryStore() {
+          @Override
+          public Snapshot snapshot() {
+            Snapshot taken = super.snapshot();
+            return new Snapshot() {
+              @Override
+              public byte[] get(byte[] key) {
+                if (failsOnce.getAndSet(false)) {
+                  throw new IllegalStateException("a failed read");
+                }
+                return taken.get(key);
+              }
+
+              @Override
+              public Cursor scan(byte[] from, byte[] to) {
+                return taken.scan(from, to);
+              }
+
+              @Override
+              public void close() {
+                taken.close();
+              }
+            };
+          }
+        };
+    new InMemoryReplica(store).client().put("k", "v");
+    new KvStateMachine(store, FormatVersion.LATEST, node.context.views());
+    failsOnce.set(true);
+
+    CompletableFuture<Outcome> read =
+        offer(new Operation.StaleRead(new Query.Get(InMemoryReplica.bytes("k")), 0));
+
+    TestCluster.await(
+        () -> {
+          node.pass(Duration.ofMillis(20));
+          return read.isDone();
+        },
+        "the read has ended");
+    assertThat(read.join()).isInstanceOf(Outcome.Answered.class);
+    assertThat(failsOnce).isFalse();
   }
 
   @Test
