@@ -102,10 +102,21 @@ public final class DataDirectory implements AutoCloseable {
     try {
       Restore.requireNoneUnfinished(path);
       DataQuarantine.finish(path, step -> {});
+      syncNames(path);
       return new DataDirectory(path, lock, identity(path, cluster, node));
     } catch (RuntimeException e) {
       lock.close();
       throw e;
+    }
+  }
+
+  /** A process that was killed may have replaced a record without syncing the directory. */
+  private static void syncNames(Path path) {
+    try {
+      DurableFiles.syncDirectory(path);
+    } catch (IOException e) {
+      throw new StorageRefusedException(
+          "data directory " + path + " cannot be synced: " + Causes.message(e), e);
     }
   }
 

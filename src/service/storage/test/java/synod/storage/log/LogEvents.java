@@ -16,6 +16,20 @@ final class LogEvents {
 
   /** Runs the work, and returns its writes and syncs of log files in the order of their start. */
   static List<RecordedEvent> record(Path directory, Runnable work) throws IOException {
+    return recordAll(directory, work).stream()
+        .filter(event -> String.valueOf(event.getString("path")).contains(".log"))
+        .toList();
+  }
+
+  /** Runs the work, and returns the files and directories that it has synced. */
+  static List<Path> synced(Path directory, Runnable work) throws IOException {
+    return recordAll(directory, work).stream()
+        .filter(event -> event.getEventType().getName().equals("jdk.FileForce"))
+        .map(event -> Path.of(event.getString("path")))
+        .toList();
+  }
+
+  private static List<RecordedEvent> recordAll(Path directory, Runnable work) throws IOException {
     Path events = directory.resolve("events.jfr");
     try (Recording recording = new Recording()) {
       recording.enable("jdk.FileForce").withoutThreshold();
@@ -29,7 +43,6 @@ final class LogEvents {
     }
     return RecordingFile.readAllEvents(events).stream()
         .filter(event -> !event.getEventType().getName().equals(READ))
-        .filter(event -> String.valueOf(event.getString("path")).contains(".log"))
         .sorted(Comparator.comparing(RecordedEvent::getStartTime))
         .toList();
   }

@@ -180,6 +180,19 @@ class WriteAheadLogTest {
   }
 
   @Test
+  void aStartSyncsTheNamesThatAKilledProcessMayHaveLeftUnsynced() throws IOException {
+    Path log = temporary.resolve("log");
+    WriteAheadLog.open(log).close();
+
+    assertThat(LogEvents.synced(temporary, () -> WriteAheadLog.open(log).close())).contains(log);
+
+    Path data = temporary.resolve("n2");
+    Runnable start = () -> DataDirectory.open(data, "synod", "n2").close();
+    start.run();
+    assertThat(LogEvents.synced(temporary, start)).contains(data);
+  }
+
+  @Test
   void onceClosedItFailsWithoutHarm() {
     wal.close();
     assertThatThrownBy(() -> wal.entry(1)).isInstanceOf(StorageFailure.class);
