@@ -5,6 +5,8 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +111,20 @@ public final class ReadViews implements AutoCloseable {
     Reservation reservation = new Reservation(compactions);
     reservations.add(reservation);
     return reservation;
+  }
+
+  /**
+   * Holds a {@linkplain #reserve reservation} until the stage that {@code work} returns has
+   * completed, or until {@code work} throws.
+   */
+  public <T> CompletionStage<T> whileReserved(Function<Reservation, CompletionStage<T>> work) {
+    Reservation reservation = reserve();
+    try {
+      return work.apply(reservation).whenComplete((result, failure) -> reservation.close());
+    } catch (RuntimeException | Error e) {
+      reservation.close();
+      throw e;
+    }
   }
 
   private void releaseUnneeded() {

@@ -132,6 +132,23 @@ class ReadViewsTest {
   }
 
   @Test
+  void aReservationEndsIfItsWriteCannotBeSubmitted() {
+    client.put("k", "old");
+    assertThatThrownBy(
+            () ->
+                views.whileReserved(
+                    reservation -> {
+                      throw new IllegalStateException("not submitted");
+                    }))
+        .hasMessage("not submitted");
+
+    client.put("k", "new");
+    compactAndSweep();
+
+    assertThat(store.openSnapshots).isOne();
+  }
+
+  @Test
   void aSlowListIsCompleteAlthoughItsKeysAreDeletedAndCompacted() {
     putKeys(3_000);
     try (ReadView view = views.pin()) {

@@ -74,12 +74,16 @@ public final class LocalWorker implements Worker {
     if (operation instanceof Operation.Write write
         && write.command() instanceof Command.Transact transact
         && TransactionAnalysis.mayRead(transact.transaction())) {
-      ReadViews.Reservation reservation = nodeApi.views().reserve();
       outcome =
-          requests
-              .submitAsNode(operation, null, limit)
-              .thenCompose(done -> withReads(nodeApi, done, transact.transaction(), reservation))
-              .whenComplete((done, failure) -> reservation.close());
+          nodeApi
+              .views()
+              .whileReserved(
+                  reservation ->
+                      requests
+                          .submitAsNode(operation, null, limit)
+                          .thenCompose(
+                              done ->
+                                  withReads(nodeApi, done, transact.transaction(), reservation)));
     } else {
       outcome = requests.submitAsNode(operation, null, limit);
     }

@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -68,6 +67,7 @@ public final class ResponseStreamer {
   /** The memory of large sorts. It counts as heap that their pinned views retain. */
   private final MemoryBudget sorts;
 
+  private final Ticker ticker;
   private final PinnedViews pinned;
   private final ResponseTransfer.Shared shared;
 
@@ -78,7 +78,6 @@ public final class ResponseStreamer {
   private List<ResponseTransfer<?>> batch = new ArrayList<>();
 
   private long batchBytes;
-  private boolean isTicking;
 
   /**
    * @param whyNotServing returns the reason why reads must end now; empty if they may continue
@@ -95,7 +94,8 @@ public final class ResponseStreamer {
     this.threads = threads;
     longReads = new FairReadExecutor(threads.longReads());
     sorts = new MemoryBudget(loop, viewBytes / 2);
-    pinned = new PinnedViews(loop, permits(viewBytes), viewBytes, this::keepTicking);
+    ticker = new Ticker(loop, TICK, this::hasTransfers, this::tick);
+    pinned = new PinnedViews(loop, permits(viewBytes), viewBytes, ticker::start);
     shared =
         new ResponseTransfer.Shared(loop, pinned, budget, sorts, whyNotServing, this::schedule);
   }
@@ -205,23 +205,27 @@ public final class ResponseStreamer {
     return pinned
         .awaitPermit(sink)
         .thenCompose(
-            free -> {
-              ReadViews.Reservation reservation = views.reserve();
-              return CompletableFuture.completedFuture(submit)
-                  .thenCompose(Supplier::get)
-                  .thenApply(
-                      done -> {
-                        Result.Transacted applied = result.apply(done);
-                        List<Query.Range> reads = TransactionAnalysis.reads(transaction, applied);
-                        long slot = ((Outcome.Written) done).slot();
-                        ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
-                        return view == null
-                            ? sendFromLoop(open.apply(applied, null), sink)
-                            : send(view, reads, same -> open.apply(applied, same.keys()), sink);
-                      })
-                  .whenComplete((sending, failure) -> reservation.close())
-                  .thenCompose(sending -> sending);
-            });
+            free ->
+                views.whileReserved(
+                    reservation ->
+                        submit
+                            .get()
+                            .thenApply(
+                                done -> {
+                                  Result.Transacted applied = result.apply(done);
+                                  List<Query.Range> reads =
+                                      TransactionAnalysis.reads(transaction, applied);
+                                  long slot = ((Outcome.Written) done).slot();
+                                  ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
+                                  return view == null
+                                      ? sendFromLoop(open.apply(applied, null), sink)
+                                      : send(
+                                          view,
+                                          reads,
+                                          same -> open.apply(applied, same.keys()),
+                                          sink);
+                                })))
+        .thenCompose(sending -> sending);
   }
 
   /** Sends a response that reads nothing from the store, without leaving the event loop. */
@@ -242,7 +246,7 @@ public final class ResponseStreamer {
   private void schedule(ResponseTransfer<?> transfer) {
     if (!transfer.isShort()) {
       stepping.add(transfer);
-      keepTicking();
+      ticker.start();
       longReads.execute(transfer.client(), () -> step(List.of(transfer)));
       return;
     }
@@ -279,11 +283,8 @@ public final class ResponseStreamer {
 
   // Time
 
-  private void keepTicking() {
-    if (!isTicking) {
-      isTicking = true;
-      loop.after(TICK, this::tick);
-    }
+  private boolean hasTransfers() {
+    return !pinned.isEmpty() || !stepping.isEmpty();
   }
 
   private void tick() {
@@ -295,9 +296,5 @@ public final class ResponseStreamer {
     }
     pinned.holders().forEach(transfer -> transfer.checkProgress(arePermitsWanted, areSortsWaiting));
     pinned.admit();
-    isTicking = false;
-    if (!pinned.isEmpty() || !stepping.isEmpty()) {
-      keepTicking();
-    }
   }
 }

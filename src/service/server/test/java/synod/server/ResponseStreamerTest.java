@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -79,6 +80,45 @@ class ResponseStreamerTest {
 
     reads.forEach(read -> assertThat(read).succeedsWithin(SOON));
     assertThat(tasks).hasValue(1);
+  }
+
+  @Test
+  void viewsAreStillEvictedAfterATickHasFailed() {
+    CompletableFuture<Void> failed = new CompletableFuture<>();
+    AtomicBoolean isArmed = new AtomicBoolean();
+    LastSliceSink<String> faulty =
+        new LastSliceSink<>(
+            "b",
+            () -> {
+              if (isArmed.get() && failed.complete(null)) {
+                throw new IllegalStateException("a faulty sink");
+              }
+              return false;
+            });
+    // A read that stays queued is visited only by the tick.
+    ResponseStreamer busy =
+        new ResponseStreamer(
+            loop,
+            views,
+            Optional::empty,
+            new ReaderThreads(threads, task -> {}),
+            new MemoryBudget(loop, 1 << 20),
+            40_000);
+    onLoop(
+        () -> busy.send(0, Principal.NODE, new Query.ListLeases(0, 1), view -> endless(), faulty));
+    isArmed.set(true);
+    assertThat(failed).succeedsWithin(SOON);
+
+    InMemoryReplica.Client writer = replica.client();
+    writer.putMany(1_000);
+    CompletionStage<Void> slow =
+        onLoop(() -> busy.send(0, Principal.NODE, GET, view -> endless(), trickling("a")));
+    writer.putMany(1_000);
+
+    assertThat(slow)
+        .failsWithin(SOON)
+        .withThrowableThat()
+        .withCauseInstanceOf(ViewLostException.class);
   }
 
   @Test

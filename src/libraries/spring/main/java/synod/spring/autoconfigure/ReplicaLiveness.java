@@ -45,7 +45,14 @@ final class ReplicaLiveness implements AutoCloseable {
       Supplier<Optional<ApplicationAvailability>> availability,
       ApplicationEventPublisher events) {
     timer.scheduleWithFixedDelay(
-        () -> availability.get().ifPresent(state -> check(failure.get(), state, events)),
+        () -> {
+          try {
+            availability.get().ifPresent(state -> check(failure.get(), state, events));
+          } catch (RuntimeException e) {
+            // The application's listeners run here, and an exception would cancel the timer.
+            LOG.error("The liveness state could not be updated", e);
+          }
+        },
         INTERVAL_MILLIS,
         INTERVAL_MILLIS,
         TimeUnit.MILLISECONDS);

@@ -38,13 +38,15 @@ class ReplicaLivenessTest {
   }
 
   @Test
-  void theLivenessStateIsRestoredWhenTheReplicaRecovers() throws InterruptedException {
+  void theLivenessStateIsRestoredWhenTheReplicaRecoversEvenIfAListenerThrows()
+      throws InterruptedException {
     ApplicationAvailabilityBean availability = new ApplicationAvailabilityBean();
     BlockingQueue<Object> states = new LinkedBlockingQueue<>();
     ApplicationEventPublisher events =
         event -> {
           availability.onApplicationEvent((AvailabilityChangeEvent<?>) event);
           states.add(availability.getLivenessState());
+          throw new IllegalStateException("a faulty listener");
         };
     availability.onApplicationEvent(new AvailabilityChangeEvent<>(this, LivenessState.CORRECT));
     AtomicReference<Optional<String>> failure = new AtomicReference<>(Optional.of("fenced"));

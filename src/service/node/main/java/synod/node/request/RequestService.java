@@ -184,11 +184,13 @@ public final class RequestService {
     if (!write.command().wantPrevious()) {
       return enter(authorized, session, timeout);
     }
-    ReadViews.Reservation reservation = inputs.views().reserve();
-    return enter(authorized, session, timeout)
-        .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
-        .thenApplyAsync(outcome -> outcome, answers)
-        .whenComplete((outcome, failure) -> reservation.close());
+    return inputs
+        .views()
+        .whileReserved(
+            reservation ->
+                enter(authorized, session, timeout)
+                    .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
+                    .thenApplyAsync(outcome -> outcome, answers));
   }
 
   /**

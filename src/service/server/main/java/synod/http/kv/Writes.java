@@ -118,11 +118,12 @@ public final class Writes {
             request.client(), () -> request.isDisconnected() || System.nanoTime() - deadline > 0);
     Function<Outcome, HttpResponse> checked =
         outcome -> respond.apply(requests.checked(client, outcome));
-    ReadViews.Reservation reservation = views.reserve();
-    return requests
-        .submit(client, write, session, timeout)
-        .thenApply(outcome -> readPrevious(outcome, reservation, sink, checked))
-        .whenComplete((reading, failure) -> reservation.close())
+    return views
+        .whileReserved(
+            reservation ->
+                requests
+                    .submit(client, write, session, timeout)
+                    .thenApply(outcome -> readPrevious(outcome, reservation, sink, checked)))
         .thenCompose(reading -> reading);
   }
 

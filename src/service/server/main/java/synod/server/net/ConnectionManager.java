@@ -15,6 +15,7 @@ import synod.server.ConnectionMemoryPool.Purpose;
 import synod.server.EventLoop;
 import synod.server.MemoryPools;
 import synod.server.RequestMemory;
+import synod.server.Ticker;
 
 /**
  * Admits the connections and requests of all ports. Confined to the event loop.
@@ -48,12 +49,13 @@ final class ConnectionManager {
   /** The size of {@link #all}, for other threads. */
   private volatile int count;
 
-  private boolean isTicking;
+  private final Ticker ticker;
   private boolean isDraining;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
   ConnectionManager(EventLoop loop, MemoryPools pools, int maxConnections, Http2Options http2) {
     this.loop = loop;
+    ticker = new Ticker(loop, TICK, () -> !all.isEmpty(), this::tick);
     this.pools = pools;
     this.maxConnections = maxConnections;
     this.http2 = http2;
@@ -100,10 +102,7 @@ final class ConnectionManager {
     count = all.size();
     unauthenticated.touch(connection);
     measure(connection);
-    if (!isTicking) {
-      isTicking = true;
-      loop.after(TICK, this::tick);
-    }
+    ticker.start();
   }
 
   /** Counts a connection's current memory, and makes room if it has grown beyond the limits. */
@@ -247,19 +246,12 @@ final class ConnectionManager {
   // Time
 
   private void tick() {
-    try {
-      boolean lacksForClients = pools.requests().pollShortage();
-      boolean lacksForUnauthenticated = pools.unauthenticatedRequests().pollShortage();
-      for (Connection connection : List.copyOf(all)) {
-        connection.tick(TICK);
-        for (Exchange exchange : List.copyOf(connection.exchanges)) {
-          check(exchange, exchange.isKnown() ? lacksForClients : lacksForUnauthenticated);
-        }
-      }
-    } finally {
-      isTicking = !all.isEmpty();
-      if (isTicking) {
-        loop.after(TICK, this::tick);
+    boolean lacksForClients = pools.requests().pollShortage();
+    boolean lacksForUnauthenticated = pools.unauthenticatedRequests().pollShortage();
+    for (Connection connection : List.copyOf(all)) {
+      connection.tick(TICK);
+      for (Exchange exchange : List.copyOf(connection.exchanges)) {
+        check(exchange, exchange.isKnown() ? lacksForClients : lacksForUnauthenticated);
       }
     }
   }
@@ -279,8 +271,9 @@ final class ConnectionManager {
    */
   CompletableFuture<Void> drain(Duration timeout) {
     isDraining = true;
-    keepDraining();
     loop.after(timeout, () -> List.copyOf(all).forEach(Connection::abort));
+    new Ticker(loop, DRAIN_TICK, () -> !drained.isDone(), this::keepDraining).start();
+    keepDraining();
     return drained;
   }
 
@@ -290,8 +283,6 @@ final class ConnectionManager {
     List.copyOf(all).forEach(Connection::drain);
     if (all.isEmpty()) {
       drained.complete(null);
-    } else {
-      loop.after(DRAIN_TICK, this::keepDraining);
     }
   }
 
