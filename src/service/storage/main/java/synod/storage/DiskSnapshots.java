@@ -146,10 +146,18 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   /** See {@link Checkpoints#releaseReplacedFiles}. Any thread may call this. Blocks. */
   void releaseFiles(PinnedFiles current, Consumer<String> onFailed) {
     try (current) {
-      Runnable release = () -> attempt(() -> checkpoints.releaseReplacedFiles(current), onFailed);
-      CompletableFuture.runAsync(release, worker).join();
+      CompletableFuture.runAsync(() -> attempt(() -> release(current), onFailed), worker).join();
     } catch (RejectedExecutionException closed) {
       // The storage is being closed, which also ends the merge that asked for the files.
+    }
+  }
+
+  private void release(PinnedFiles current) {
+    try {
+      checkpoints.releaseReplacedFiles(current);
+    } catch (SnapshotException e) {
+      reportIfDamage(e);
+      throw e;
     }
   }
 

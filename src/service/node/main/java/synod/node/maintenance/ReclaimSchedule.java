@@ -1,6 +1,8 @@
 package synod.node.maintenance;
 
 import java.time.Duration;
+import synod.storage.file.DiskUse;
+import synod.storage.rocksdb.StateStorage;
 
 /**
  * Decides when a node reclaims the disk space of data that compaction has removed. The state's
@@ -39,14 +41,15 @@ final class ReclaimSchedule {
    * @param dataBytes the size of the keys, values, history and stored results
    * @param sweeping whether compacted changes remain to be deleted
    * @param snapshotBytes the disk space that only snapshots use
-   * @param nearlyFull whether the disk is nearly full
    * @param now the current time in nanoseconds
    */
-  Step next(long dataBytes, boolean sweeping, long snapshotBytes, boolean nearlyFull, long now) {
+  Step next(long dataBytes, boolean sweeping, long snapshotBytes, DiskUse disk, long now) {
     peakBytes = Math.max(peakBytes, dataBytes);
-    if (now < nextAt) {
+    // Each step flushes the state, and a failed flush would interrupt reads.
+    if (now < nextAt || disk.freeBytes() < StateStorage.WRITE_BYTES) {
       return Step.NONE;
     }
+    boolean nearlyFull = disk.nearlyFull();
     Step step = Step.NONE;
     long freed = peakBytes - dataBytes;
     boolean isDue = nearlyFull ? freed > 0 || !hasMerged : freed > Math.max(MIN_BYTES, dataBytes);

@@ -74,7 +74,7 @@ final class SpaceMaintenance {
     long snapshotBytes = use.usedBytes().getOrDefault(DataDirectory.CHECKPOINTS, 0L);
     long bytes = replica.dataBytes() + replica.resultBytes();
     ReclaimSchedule.Step step =
-        reclaiming.next(bytes, replica.sweeping(), snapshotBytes, use.nearlyFull(), node.now());
+        reclaiming.next(bytes, replica.sweeping(), snapshotBytes, use, node.now());
     if (step == ReclaimSchedule.Step.NONE) {
       return false;
     }

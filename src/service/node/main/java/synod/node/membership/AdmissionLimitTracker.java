@@ -137,8 +137,7 @@ final class AdmissionLimitTracker {
       reasons.add(
           "the disk of "
               + String.join(", ", full)
-              + " has less than four times synod.limits.low-space-bytes free: delete keys and compact"
-              + " the history, or free or add disk space");
+              + " has less than four times synod.limits.low-space-bytes free: free or add disk space or, while more than that setting is free, delete keys and compact the history");
     }
     return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
   }

@@ -5,10 +5,12 @@ import static synod.node.maintenance.ReclaimSchedule.Step.MERGE;
 import static synod.node.maintenance.ReclaimSchedule.Step.NONE;
 import static synod.node.maintenance.ReclaimSchedule.Step.SNAPSHOT;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.node.maintenance.ReclaimSchedule.Step;
+import synod.storage.file.DiskUse;
 
 class ReclaimScheduleTest {
   private static final long INTERVAL = ReclaimSchedule.INTERVAL.toNanos();
@@ -20,9 +22,25 @@ class ReclaimScheduleTest {
   /** Returns the steps that the schedule chooses in the next five intervals. Sizes are in MiB. */
   private List<Step> steps(long data, boolean sweeping, long snapshots, boolean nearlyFull) {
     return Stream.generate(
-            () -> schedule.next(data * MIB, sweeping, snapshots * MIB, nearlyFull, now += INTERVAL))
+            () ->
+                schedule.next(
+                    data * MIB,
+                    sweeping,
+                    snapshots * MIB,
+                    disk(nearlyFull ? 300 : 9_000),
+                    now += INTERVAL))
         .limit(5)
         .toList();
+  }
+
+  private static DiskUse disk(long free) {
+    return new DiskUse(free < 128, free < 512, free * MIB, Collections.emptySortedMap());
+  }
+
+  @Test
+  void nothingIsFlushedToADiskThatIsCompletelyFull() {
+    assertThat(schedule.next(200 * MIB, false, 70 * MIB, disk(1), now)).isEqualTo(NONE);
+    assertThat(steps(200, false, 0, true)).startsWith(MERGE);
   }
 
   @Test
@@ -45,6 +63,6 @@ class ReclaimScheduleTest {
   void snapshotsAreReplacedWithPausesWhileTheyHoldMuchSpace() {
     assertThat(steps(100, false, 60, false)).containsOnly(NONE);
     assertThat(steps(100, false, 70, false)).containsOnly(SNAPSHOT);
-    assertThat(schedule.next(0, false, 70 * MIB, false, now + INTERVAL - 1)).isEqualTo(NONE);
+    assertThat(schedule.next(0, false, 70 * MIB, disk(9_000), now + INTERVAL - 1)).isEqualTo(NONE);
   }
 }

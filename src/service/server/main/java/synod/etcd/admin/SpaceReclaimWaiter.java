@@ -94,7 +94,7 @@ final class SpaceReclaimWaiter {
       done.completeExceptionally(
           EtcdError.of(
               EtcdError.Code.FAILED_PRECONDITION,
-              "the disk of %s is still nearly full, with %d MiB free (%s): delete more keys and compact the history, or free or add disk space"
+              "the disk of %s is still nearly full, with %d MiB free (%s): free or add disk space or, while more than synod.limits.low-space-bytes is free, delete more keys and compact the history"
                   .formatted(monitor.summary().node(), disk.freeBytes() >> 20, reason)));
     } else {
       long seenAt = merged.isDone() ? mergingAt : now;

@@ -60,7 +60,7 @@ class SpaceReclaimWaiterIT {
     try {
       HttpResponse<String> answer = post("maintenance/defragment", "{}");
 
-      assertThat(answer.statusCode()).isEqualTo(400);
+      assertThat(answer.statusCode()).isEqualTo(412);
       assertThat(answer.body()).contains("n1 is still nearly full", "no compacted data is left");
     } finally {
       node.close();

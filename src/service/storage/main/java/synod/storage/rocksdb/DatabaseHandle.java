@@ -39,8 +39,8 @@ final class DatabaseHandle implements AutoCloseable {
 
   private volatile boolean closed;
 
-  /** Whether compactions are suspended for lack of disk space. Set by the {@link MergeThrottle}. */
-  volatile boolean lacksRoom;
+  /** Whether nobody admits compactions, because the {@link SpaceReclaimer} has failed. */
+  volatile boolean areCompactionsSuspended;
 
   /**
    * A failed merge stops RocksDB's flushes, but RocksDB does not count it as a background error.

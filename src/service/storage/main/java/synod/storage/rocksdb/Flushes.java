@@ -123,7 +123,7 @@ final class Flushes {
    */
   void awaitCompaction() {
     while (handle.options.compacts()
-        && !handle.lacksRoom
+        && !handle.areCompactionsSuspended
         && handle.families.stream().anyMatch(this::hasFullLevel0)
         && !handle.hasBackgroundError()) {
       LockSupport.parkNanos(POLL_NANOS);

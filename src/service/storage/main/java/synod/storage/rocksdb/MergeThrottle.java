@@ -57,7 +57,7 @@ final class MergeThrottle {
         limit(hasRoom(step) ? 1 : 0);
       }
     }
-    handle.lacksRoom = false;
+    handle.areCompactionsSuspended = false;
     return isCompacting() || isDue();
   }
 
@@ -91,7 +91,6 @@ final class MergeThrottle {
 
   private void requireRoom(long bytes) {
     if (!hasRoom(bytes)) {
-      handle.lacksRoom = true;
       throw new TransientStorageFailure(
           "cannot merge the tables of %s: the disk must have %d MiB free, but has %d MiB"
               .formatted(

@@ -37,7 +37,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   public static final String DIRECTORY = "state";
 
   /** The size of unflushed changes that triggers a flush. It bounds memory use and replay time. */
-  static final long WRITE_BYTES = 16 << 20;
+  public static final long WRITE_BYTES = 16 << 20;
 
   /**
    * The age of the oldest unflushed change that triggers a flush. The log makes changes durable,
