@@ -13,7 +13,7 @@ import java.time.Duration;
  *     this value
  * @param retransmitInterval the time until an unanswered message is first sent again; it then
  *     doubles, up to a factor of {@link #MAX_BACKOFF}
- * @param pipelineDepth how many slots with new values may be in flight at once
+ * @param pipelineDepth how many slots may be in flight at once; leaders may have different limits
  * @param maxBatchBytes the size at which the batch for a slot is closed
  * @param partBytes limit on the bytes of values in one part of a promise or one reply to a fetch; a
  *     single value may exceed it
@@ -40,15 +40,15 @@ public record PaxosSettings(
           Duration.ofMillis(600),
           Duration.ofMillis(800),
           Duration.ofMillis(100),
-          2,
+          64,
           512 << 10,
           128 << 10);
 
   /**
-   * Maximum number of chosen but unapplied slots for a replica to count as caught up. A new leader
-   * can recover this many slots as quickly as a single slot.
+   * Maximum number of chosen but unapplied slots for a replica to count as caught up. A healthy
+   * replica can be a whole pipeline behind the leader, and its report takes as long again.
    */
-  public static final int CAUGHT_UP_SLOTS = 32;
+  public static final int CAUGHT_UP_SLOTS = 2 * DEFAULT.pipelineDepth();
 
   /** Maximum number of a gateway's requests for a read index that are in flight. */
   public static final int MAX_READ_ROUNDS = 32;

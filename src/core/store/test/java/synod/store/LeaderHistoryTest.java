@@ -109,7 +109,9 @@ class LeaderHistoryTest {
   void theLeaderHistoryIsReplicatedState(
       @ForAll("logs") List<Integer> log, @ForAll @IntRange(min = 1, max = 5) int step) {
     List<byte[]> entries =
-        log.stream().map(a -> a == 0 ? new byte[0] : EntryCodec.encode(0, a, List.of())).toList();
+        log.stream()
+            .map(a -> a == 0 ? new byte[0] : EntryCodec.encode(0, a, 0, List.of()))
+            .toList();
     InMemoryReplica steady = new InMemoryReplica();
     entries.forEach(steady::apply);
     InMemoryReplica restarting = new InMemoryReplica();

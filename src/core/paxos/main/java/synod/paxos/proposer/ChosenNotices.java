@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import synod.paxos.Effect;
+import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 
 /**
@@ -16,6 +18,10 @@ import synod.paxos.PaxosSettings;
  * node or if its gateway is waiting for a result or a read. Other notices are piggybacked on the
  * first accept request sent after {@link #GATHER_NANOS}, or sent separately after {@link
  * PaxosSettings#NOTICE_DELAY}.
+ *
+ * <p>If two votes are a quorum, a waiting follower is notified of the leader's own vote, and counts
+ * it together with its own. Such a slot is <i>shared</i>: the follower may apply it before the
+ * leader knows that it is chosen, so the {@link #readIndex} must cover it.
  *
  * <p>Invariant: while the leader is alive, no notice of the chosen log prefix is delayed for longer
  * than {@code NOTICE_DELAY}. Every heartbeat repeats the notice, since messages may be lost. If a
@@ -41,10 +47,13 @@ final class ChosenNotices {
   private final Map<String, Long> pending = new TreeMap<>();
 
   /**
-   * For each chosen slot, the nodes that are waiting for it. An entry is kept until all earlier
-   * slots are also chosen.
+   * For each slot, the nodes that are waiting for it. An entry is kept until that slot and all
+   * earlier ones are chosen.
    */
   private final TreeMap<Long, Set<String>> awaited = new TreeMap<>();
+
+  /** The highest slot for which a follower has been notified of the leader's vote. */
+  private long sharedUpTo;
 
   /**
    * @param node the leader's node
@@ -73,7 +82,7 @@ final class ChosenNotices {
    */
   List<Effect> chosen(long slot, Set<String> gateways, long now) {
     List<Effect> notices = new ArrayList<>();
-    awaited.put(slot, gateways.isEmpty() ? learners : gateways);
+    waitersOf(slot).addAll(gateways.isEmpty() ? learners : gateways);
     Map<Long, Set<String>> reached = awaited.headMap(phase2.chosenUpTo(), true);
     if (!reached.isEmpty()) {
       learners.forEach(learner -> pending.putIfAbsent(learner, now));
@@ -82,6 +91,35 @@ final class ChosenNotices {
       reached.clear();
     }
     return notices;
+  }
+
+  private Set<String> waitersOf(long slot) {
+    return awaited.computeIfAbsent(slot, any -> new TreeSet<>());
+  }
+
+  /**
+   * The highest slot that any node may have applied. The local learner can fetch the shared slots
+   * from a follower, and then applies the chosen slots after them too.
+   */
+  long readIndex() {
+    return phase2.unchosenAfter(sharedUpTo) - 1;
+  }
+
+  /**
+   * Lets a node learn a slot as early as possible.
+   *
+   * @param slot it and all earlier slots are chosen, or have the vote of this node's acceptor
+   */
+  void hurry(String learner, long slot, List<Effect> effects) {
+    sendPending(learner, effects);
+    if (slot > phase2.chosenUpTo()) {
+      waitersOf(slot).add(learner);
+      if (!learner.equals(node) && phase2.quorums().isPhase2(Set.of(node, learner))) {
+        sharedUpTo = Math.max(sharedUpTo, slot);
+        Message.LeaderVoted votes = new Message.LeaderVoted(phase2.announcement().ballot(), slot);
+        effects.add(new Effect.ToLearner(learner, votes));
+      }
+    }
   }
 
   /**
@@ -99,7 +137,7 @@ final class ChosenNotices {
   }
 
   /** Sends a learner's pending notice, if any. */
-  void sendPending(String learner, List<Effect> effects) {
+  private void sendPending(String learner, List<Effect> effects) {
     if (pending.remove(learner) != null) {
       effects.add(notice(learner));
     }

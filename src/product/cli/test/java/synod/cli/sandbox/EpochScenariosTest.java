@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
@@ -29,34 +27,6 @@ import synod.paxos.ValueInspector;
  * cause a violation.
  */
 class EpochScenariosTest {
-  @Test
-  void aDeposedLeadersValuesAreNeverChosenAfterItsSuccessorsValue() {
-    Cluster right = new Cluster("a", "b", "c").inPrimaryOrder();
-    deposedTwice(right, 10);
-    assertThat(right.chosen(10)).containsExactly("renewal");
-
-    Cluster wrong = new Cluster("a", "b", "c");
-    deposedTwice(wrong, 1);
-    wrong.accept("c", 2, "a", "c");
-    assertThat(wrong.chosen(1)).containsExactly("renewal");
-    assertThat(wrong.chosen(2)).containsExactly("late");
-  }
-
-  /**
-   * The first leader leaves ten slots in flight. The second leader does not learn of these slots,
-   * but the third leader does.
-   */
-  private static void deposedTwice(Cluster cluster, long slotOfRenewal) {
-    List.of("a", "b", "c").forEach(name -> cluster.enters(name, 0));
-    cluster.campaigns("a", 0, 1, "a", "b");
-    cluster.proposes("a", Collections.nCopies(10, "late").toArray(String[]::new));
-    LongStream.rangeClosed(1, 10).forEach(slot -> cluster.accept("a", slot, "a"));
-    cluster.campaigns("b", 0, 1, "b", "c");
-    cluster.proposes("b", "renewal");
-    cluster.accept("b", slotOfRenewal, "b", "c");
-    cluster.campaigns("c", 0, 1, "a", "c");
-  }
-
   @Test
   void aChangeThatALaterLeaderWentPastNeverComesBack() {
     Cluster right = new Cluster("a", "b", "c");
@@ -227,11 +197,6 @@ class EpochScenariosTest {
 
     Cluster unawareOfEpochs() {
       values = (value, epoch) -> false;
-      return this;
-    }
-
-    Cluster inPrimaryOrder() {
-      values = ValueInspector.inPrimaryOrder(values);
       return this;
     }
 

@@ -3,12 +3,12 @@ package synod.sim.mutant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
-import synod.paxos.ValueInspector;
 import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 import synod.store.log.EntryCodec;
@@ -150,14 +150,15 @@ final class ElectionMutants {
     }
   }
 
-  /**
-   * A new leader violates primary order by proposing directly after the last slot reported in the
-   * promises that it received.
-   */
-  static final class IgnoresPrimaryOrder implements Mutant {
+  /** Every entry claims to be its leader's first, so the timestamp of a late entry counts. */
+  static final class CountsLateTimestamps implements Mutant {
     @Override
-    public ValueInspector values(SimNode node) {
-      return EntryCodec::endsEpoch;
+    public Function<List<byte[]>, byte[]> clock(
+        SimNode node, Function<List<byte[]>, byte[]> measured) {
+      return batches -> {
+        EntryCodec.Contents entry = EntryCodec.decode(measured.apply(batches));
+        return EntryCodec.encode(entry.timestampMillis(), entry.author(), 0, batches);
+      };
     }
   }
 }

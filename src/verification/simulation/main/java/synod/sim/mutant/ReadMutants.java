@@ -1,6 +1,8 @@
 package synod.sim.mutant;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import synod.paxos.Ballot;
@@ -41,6 +43,29 @@ final class ReadMutants {
       if (!(message instanceof Message.Accept && node.isSpaceLow())) {
         core.accept(from, message);
       }
+    }
+  }
+
+  /** The read index is the last slot that the leader knows to be chosen. */
+  static final class ForgetsSharedVotes implements Mutant {
+    private final Map<String, Long> announced = new HashMap<>();
+
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      List<Effect> changed = new ArrayList<>(effects);
+      changed.replaceAll(effect -> effect instanceof Effect.Send send ? lower(node, send) : effect);
+      return changed;
+    }
+
+    private Effect lower(SimNode node, Effect.Send send) {
+      if (send.message() instanceof Message.Chosen notice) {
+        announced.put(node.name(), notice.upTo());
+      } else if (send.message() instanceof Message.ReadIndex index) {
+        long slot = Math.min(index.slot(), announced.getOrDefault(node.name(), index.slot()));
+        return new Effect.ToGateway(
+            send.node(), new Message.ReadIndex(index.incarnation(), index.id(), slot));
+      }
+      return send;
     }
   }
 

@@ -16,7 +16,7 @@ public final class LogTimeIsMeasured implements Watcher {
    * The maximum rate of a simulated monotonic clock, in thousandths of real time (1000 means no
    * drift).
    */
-  private static final long FASTEST = 1_050;
+  static final long FASTEST = 1_050;
 
   private long first = Long.MAX_VALUE;
 

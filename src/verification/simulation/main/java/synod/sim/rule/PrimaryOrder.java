@@ -12,7 +12,7 @@ import synod.sim.node.Computer;
 import synod.sim.node.Watcher;
 
 /**
- * Checks that an earlier leader never proposes a new value in a slot above one in which a later
+ * Checks that an earlier leader never proposes its first value in a slot above one in which a later
  * leader proposed a new value. If both values were chosen, log time could jump and leases would
  * expire early.
  */
@@ -23,10 +23,8 @@ public final class PrimaryOrder implements Watcher {
 
   private final Set<Proposal> known = new HashSet<>();
 
-  /** The slots of each ballot's first and last new value. */
+  /** The slot of each ballot's first new value. */
   private final TreeMap<Ballot, Long> first = new TreeMap<>();
-
-  private final TreeMap<Ballot, Long> last = new TreeMap<>();
 
   @Override
   public void sent(Computer from, Effect.Send send) {
@@ -35,19 +33,18 @@ public final class PrimaryOrder implements Watcher {
         && known.add(new Proposal(accept.slot(), ByteBuffer.wrap(accept.value())))) {
       Ballot ballot = accept.ballot();
       first.merge(ballot, accept.slot(), Math::min);
-      last.merge(ballot, accept.slot(), Math::max);
       check(first.lowerKey(ballot), ballot);
       check(ballot, first.higherKey(ballot));
     }
   }
 
   private void check(Ballot earlier, Ballot later) {
-    if (earlier != null && later != null && last.get(earlier) > first.get(later)) {
+    if (earlier != null && later != null && first.get(earlier) > first.get(later)) {
       throw new SimulationFailure(
           RULE,
           "%s has a new value at slot %d, and %s at %d",
           earlier,
-          last.get(earlier),
+          first.get(earlier),
           later,
           first.get(later));
     }

@@ -1,0 +1,41 @@
+package synod.paxos.learner;
+
+import java.util.Optional;
+import synod.paxos.Ballot;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+
+/**
+ * Finds the slots that the leader and this node have chosen together. If two votes are a quorum, a
+ * follower need not wait for the leader to count them, which saves its writes a round trip.
+ */
+final class TwoVotes {
+  private Message.LeaderVoted leader = new Message.LeaderVoted(Ballot.NONE, 0);
+
+  /** This node's acceptor has stored a vote with this ballot in each slot of [from, upTo]. */
+  private Ballot ballot = Ballot.NONE;
+
+  private long from;
+  private long upTo;
+
+  void leaderVoted(Message.LeaderVoted votes) {
+    leader = votes;
+  }
+
+  void ownVote(Entry vote) {
+    boolean isSameBallot = vote.ballot().equals(ballot);
+    if (isSameBallot ? vote.slot() > upTo : vote.ballot().isAbove(ballot)) {
+      from = isSameBallot && vote.slot() == upTo + 1 ? from : vote.slot();
+      upTo = vote.slot();
+      ballot = vote.ballot();
+    }
+  }
+
+  /** Returns the slots that have both votes, if they directly follow the given slot. */
+  Optional<Message.Chosen> chosenAfter(long slot) {
+    long last = Math.min(upTo, leader.upTo());
+    return ballot.equals(leader.ballot()) && from <= slot + 1 && slot < last
+        ? Optional.of(new Message.Chosen(ballot, slot + 1, last))
+        : Optional.empty();
+  }
+}
