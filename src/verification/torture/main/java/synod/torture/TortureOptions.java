@@ -58,6 +58,14 @@ final class TortureOptions extends WorkloadOptions {
   String transport;
 
   @Option(
+      names = "--round-trip",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description =
+          "Round trip between the nodes during the whole run, such as 20ms (no delay). With three nodes, a follower then often applies a write before the leader. Needs root and perl.")
+  Duration roundTrip = Duration.ZERO;
+
+  @Option(
       names = "--tls",
       description =
           "Encrypt all connections, between nodes and to clients, with certificates from a CA created for the run. Needs openssl.")

@@ -65,6 +65,7 @@ final class TortureRun {
     lab.prepare(
         options.transport,
         options.tls,
+        options.roundTrip,
         options.duration,
         options.isEtcd() ? EtcdWorkload.DISK_BYTES : 0,
         options.seed());
@@ -106,6 +107,9 @@ final class TortureRun {
     lab.cluster()
         .stop(Lab.STOP_TIMEOUT)
         .forEach(name -> report.problem(name + " did not stop when asked to"));
+    if (!options.roundTrip.isZero()) {
+      attempt(this::reportDelay);
+    }
     progress.say("checking");
     load.check(report);
     return report;
@@ -162,6 +166,13 @@ final class TortureRun {
         "the clients and the faults used %.2f of this machine's %d cores",
         (double) processorTime().minus(usedBefore).toNanos() / (end - start),
         Runtime.getRuntime().availableProcessors());
+  }
+
+  private void reportDelay() {
+    long packets = lab.machines().network().orElseThrow().endDelay();
+    report.line(
+        "a round trip of %d ms between the nodes delayed %d packets",
+        options.roundTrip.toMillis(), packets);
   }
 
   private static Duration processorTime() {

@@ -11,7 +11,8 @@ import synod.concurrent.Causes;
  * Delays the packets that one node sends to selected addresses, including the packets of existing
  * connections. Many kernels lack netem, so the packets are routed to a TUN device, and a Perl
  * process forwards them after the delay. The Perl process exits when its standard input is closed,
- * which also removes the device and its routes.
+ * which also removes the device and its routes. If several lines of a node cover an address, only
+ * the line with the most specific target applies.
  */
 public final class DelayLine {
   /** The ioctl is TUNSETIFF with IFF_TUN and IFF_NO_PI. Socket option 25 is SO_BINDTODEVICE. */
@@ -20,10 +21,10 @@ public final class DelayLine {
       use Socket; use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
       my ($millis, $device, $source, @targets) = @ARGV;
       open(my $tun, "+<", "/dev/net/tun") or die "/dev/net/tun: $!";
-      ioctl($tun, 0x400454CA, my $request = pack("Z16 S x22", "delay", 0x1001)) or die "TUN: $!";
+      ioctl($tun, 0x400454CA, my $request = pack("Z16 S x22", "delay$$", 0x1001)) or die "TUN: $!";
       socket(my $out, AF_INET, SOCK_RAW, 255) or die "raw socket: $!";
       setsockopt($out, SOL_SOCKET, 25, $device) or die "$device: $!";
-      for ("link set delay txqueuelen 10000 up", map { "route add $_ dev delay src $source" } @targets) {
+      for ("link set delay$$ txqueuelen 10000 up", map { "route add $_ dev delay$$ src $source" } @targets) {
         system("ip $_") == 0 or die "ip $_";
       }
       $| = 1; print "ready\\n";
@@ -48,12 +49,12 @@ public final class DelayLine {
   /**
    * Starts delaying packets.
    *
-   * @param targets the destination addresses
+   * @param targets the destination addresses or subnets
    * @throws CommandFailedException if this machine does not support delaying packets
    */
-  public DelayLine(Network network, String node, List<String> targets, int millis) {
+  public DelayLine(Network network, String node, List<String> targets, double millis) {
     List<String> command = new ArrayList<>(network.enter(node));
-    command.addAll(List.of("perl", "-e", FORWARDER, Integer.toString(millis)));
+    command.addAll(List.of("perl", "-e", FORWARDER, Double.toString(millis)));
     command.addAll(List.of(Network.INSIDE, network.address(node)));
     command.addAll(targets);
     try {
@@ -66,6 +67,11 @@ public final class DelayLine {
     } catch (IOException e) {
       throw new CommandFailedException("packets can't be delayed: " + Causes.message(e), e);
     }
+  }
+
+  /** Stops delaying packets, and loses the queued packets. Never fails. */
+  void abort() {
+    process.destroyForcibly().onExit().join();
   }
 
   /**

@@ -92,14 +92,20 @@ public final class Lab implements AutoCloseable {
    *
    * @param transport the value of {@code synod.transport}
    * @param tls whether all client and peer connections are encrypted
+   * @param roundTrip the steady delay between the nodes, or zero
    * @param duration how long clients will write
    * @param extraDiskBytes space on each disk in addition to what small values need
    */
   public synchronized void prepare(
-      String transport, boolean tls, Duration duration, long extraDiskBytes, long seed) {
+      String transport,
+      boolean tls,
+      Duration roundTrip,
+      Duration duration,
+      long extraDiskBytes,
+      long seed) {
     requireOpen();
     List<String> names = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
-    machines.create(directory, names, tls);
+    machines.create(directory, names, tls, roundTrip);
     cluster =
         LocalCluster.create(
             directory.resolve("cluster"),

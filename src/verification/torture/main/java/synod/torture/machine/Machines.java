@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -66,8 +67,10 @@ public final class Machines {
   /**
    * Creates the network, clocks and certificates for the initial nodes. Disks are mounted
    * separately.
+   *
+   * @param roundTrip the steady delay between the nodes, or zero
    */
-  void create(Path directory, List<String> nodes, boolean tls) {
+  void create(Path directory, List<String> nodes, boolean tls, Duration roundTrip) {
     Set<FaultKind> onNetwork =
         EnumSet.of(
             FaultKind.VANISH,
@@ -85,7 +88,18 @@ public final class Machines {
             "host names",
             Set.of(FaultKind.VANISH),
             () -> new HostNames(directory.resolve("hosts")));
-    network = tryFor("network namespaces", onNetwork, () -> Network.create(runName, nodes));
+    if (roundTrip.isZero()) {
+      network = tryFor("network namespaces", onNetwork, () -> Network.create(runName, nodes));
+    } else {
+      try {
+        network = Network.create(runName, nodes);
+        network.startDelay(roundTrip);
+      } catch (CommandFailedException e) {
+        throw new CommandFailedException(
+            "--round-trip needs root, network namespaces, a TUN device and perl: " + e.getMessage(),
+            e);
+      }
+    }
     missing.keySet().removeAll(OUTAGES);
     cpuLimits = tryFor("control groups", Set.of(FaultKind.CPU), () -> new CpuLimits(runName));
     nodes.forEach(this::publishAddress);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,6 +60,11 @@ public final class Network implements AutoCloseable {
    */
   private final Deque<Integer> unused =
       new ArrayDeque<>(IntStream.range(1, CLIENTS).boxed().toList());
+
+  /** The lines that add the steady delay, by the sending node. */
+  private final Map<String, DelayLine> delays = new ConcurrentHashMap<>();
+
+  private Duration roundTrip = Duration.ZERO;
 
   /**
    * Packets to drop at a node.
@@ -107,7 +113,45 @@ public final class Network implements AutoCloseable {
    */
   void add(String node) {
     plug(node);
+    if (!roundTrip.isZero()) {
+      delay(node);
+    }
     awaitReached(node);
+  }
+
+  /**
+   * Delays all packets between nodes, including the nodes that are added later. The packets of
+   * clients are not delayed. Call this method at most once.
+   *
+   * @throws CommandFailedException if this machine does not support delaying packets
+   */
+  void startDelay(Duration roundTrip) {
+    this.roundTrip = roundTrip;
+    nodes().forEach(this::delay);
+  }
+
+  /**
+   * Each half of the subnet is more specific than the interface's own route, and less specific than
+   * the addresses that a fault delays.
+   */
+  private void delay(String node) {
+    ip("-n", namespace(node), "route", "add", clients(), "dev", INSIDE);
+    List<String> halves = List.of(subnet + ".0/25", subnet + ".128/25");
+    delays.put(node, new DelayLine(this, node, halves, roundTrip.toMillis() / 2.0));
+  }
+
+  /**
+   * Ends the steady delay, and returns the number of delayed packets that the remaining nodes sent.
+   *
+   * @throws CommandFailedException if the delay of a node has ended early
+   */
+  public long endDelay() {
+    return nodes().stream().mapToLong(this::endDelay).sum();
+  }
+
+  private long endDelay(String node) {
+    DelayLine line = delays.remove(node);
+    return line == null ? 0 : line.end();
   }
 
   /**
@@ -115,6 +159,7 @@ public final class Network implements AutoCloseable {
    * is switched off.
    */
   void remove(String node) {
+    endDelay(node);
     // Delete the interface explicitly, because sockets that are still closing keep the namespace
     // and its interface alive.
     ip("-n", bridgeNamespace(), "link", "del", node);
@@ -321,6 +366,7 @@ public final class Network implements AutoCloseable {
    */
   @Override
   public void close() {
+    delays.values().forEach(DelayLine::abort);
     String interfaces = ip("-br", "link");
     if (interfaces.lines().anyMatch(line -> line.startsWith(hostInterface() + "@"))) {
       ip("link", "del", hostInterface());

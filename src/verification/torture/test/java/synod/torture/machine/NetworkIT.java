@@ -12,6 +12,8 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +86,34 @@ class NetworkIT {
 
     assertThat(line.end()).isPositive();
     assertThatThrownBy(() -> knock("n1")).isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void aSteadyDelayCoversNewNodesAndOutlastsAFaultButSparesClients() {
+    assumeTrue(Files.exists(Path.of("/dev/net/tun")), "no TUN devices here");
+    Duration roundTrip = Duration.ofMillis(200);
+    network.startDelay(roundTrip);
+    network.add("n3");
+    assertThat(roundTrip("n1", "n3")).isGreaterThanOrEqualTo(roundTrip);
+
+    DelayLine fault = new DelayLine(network, "n1", List.of(network.address("n3")), 300);
+    assertThat(roundTrip("n1", "n3")).isGreaterThanOrEqualTo(Duration.ofMillis(400));
+    assertThat(fault.end()).isOne();
+    assertThat(roundTrip("n1", "n3")).isGreaterThanOrEqualTo(roundTrip);
+    assertThatThrownBy(() -> knock("n1")).isInstanceOf(ConnectException.class);
+
+    // Three refusals and two of the requests have passed the steady lines.
+    assertThat(network.endDelay()).isEqualTo(5);
+  }
+
+  /** Returns the time until one node has refused a connection from another node. */
+  private Duration roundTrip(String from, String to) {
+    List<String> command = new ArrayList<>(network.enter(from));
+    command.addAll(List.of("perl", "-MIO::Socket::INET", "-e", "IO::Socket::INET->new(shift)"));
+    command.add(network.address(to) + ":" + NOBODY_LISTENS);
+    long start = System.nanoTime();
+    Shell.run(command);
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   @Test
