@@ -16,7 +16,7 @@ import synod.actorkit.PaxosTestKit.Fault;
  */
 class BrokenRulesTest {
   private static final List<String> ONE_VALUE = List.of("color=red");
-  private static final List<String> TWO_VALUES = List.of("color=red", "no-op");
+  private static final List<String> TWO_VALUES = List.of("color=red", "shape=round");
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
@@ -90,7 +90,7 @@ class BrokenRulesTest {
           slowN1.end();
           slowN2.end();
 
-          assertEquals(isBroken ? TWO_VALUES : List.of("no-op"), paxos.chosenIn(slot));
+          assertEquals(isBroken ? TWO_VALUES : List.of("shape=round"), paxos.chosenIn(slot));
         });
   }
 
@@ -112,7 +112,8 @@ class BrokenRulesTest {
           paxos.put("n3", "color", "blue");
 
           long slot = proposals.receiveMessage().slot();
-          assertEquals(isBroken ? TWO_VALUES : List.of(), paxos.chosenIn(slot));
+          assertEquals(
+              isBroken ? List.of("color=red", "color=blue") : List.of(), paxos.chosenIn(slot));
           assertEquals(
               isBroken ? Optional.of("red") : Optional.empty(), paxos.valueAt("n1", "color"));
           assertEquals(

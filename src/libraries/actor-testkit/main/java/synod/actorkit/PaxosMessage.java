@@ -15,7 +15,8 @@ import java.util.Set;
  * @param ballot the ballot that the message proposes or answers. For a {@code REJECTED}, it is the
  *     higher ballot that the acceptor has promised. An {@code OTHER} message has round 0
  * @param slot the slot of an {@code ACCEPT} or {@code ACCEPTED}, the first slot of a {@code
- *     PREPARE} or {@code PROMISE}, or the last slot of a {@code CHOSEN}; otherwise 0
+ *     PREPARE} or {@code PROMISE}, or the last slot of a {@code CHOSEN} or {@code LEADER_VOTED};
+ *     otherwise 0
  * @param writes the keys and values that an {@code ACCEPT} proposes, or that the votes in a {@code
  *     PROMISE} contain. It is empty for other messages, and for entries that only open a session or
  *     fill a gap
@@ -46,6 +47,11 @@ public record PaxosMessage(
     REJECTED,
     /** The leader notifies a learner that slots are chosen. */
     CHOSEN,
+    /**
+     * The leader reports its own vote to a follower that waits for a slot. It is sent only if two
+     * votes are a quorum, so that the follower learns the slot as soon as it has voted too.
+     */
+    LEADER_VOTED,
     /** The leader shows that it is alive. */
     HEARTBEAT,
     /** Any other message, such as a client's write on its way to the leader, or catch-up. */
@@ -118,7 +124,7 @@ public record PaxosMessage(
           case ACCEPT -> " ballot " + ballot + ", slot " + slot + ": " + values;
           case ACCEPTED -> " ballot " + ballot + ", slot " + slot;
           case REJECTED -> " because " + ballot + " was promised";
-          case CHOSEN -> " ballot " + ballot + ", up to slot " + slot;
+          case CHOSEN, LEADER_VOTED -> " ballot " + ballot + ", up to slot " + slot;
           case HEARTBEAT -> " ballot " + ballot;
           case OTHER -> "";
         };

@@ -158,6 +158,24 @@ class PaxosTestKitTest {
   }
 
   @Test
+  void theTraceShowsHowAFollowerLearnsBeforeTheLeader() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          paxos.drop(m -> m.is(Kind.ACCEPTED) && !m.isFrom("n1"));
+          Fault report = paxos.hold(m -> m.is(Kind.LEADER_VOTED));
+          CompletableFuture<Long> write = paxos.put("n2", "k", "v");
+          assertThat(write).isNotDone();
+
+          report.end();
+          assertThat(write).isCompleted();
+          assertThat(paxos.valueAt("n1", "k")).isEmpty();
+          assertThat(paxos.trace().toString())
+              .contains("n1 -> n2  LEADER_VOTED ballot 1.n1, up to slot " + write.join());
+        });
+  }
+
+  @Test
   void aCrashedLeaderIsReplacedOnlyAfterATimeout() {
     PaxosTestKit.run(
         3,
