@@ -258,6 +258,23 @@ class LivePageIT {
   }
 
   @Test
+  void slowMotionDrawsNoNoticeForASlotThatOnlyAFollowerHasLearned() {
+    String step =
+        withModel(
+            """
+            model.configure(status);
+            take('accepted', 'n1', { slot: 7, ballot: '1.n1' });
+            take('accepted', 'n2', { slot: 7, ballot: '1.n1' });
+            take('applied', 'n2', { slot: 7 });
+            const { stepsOf } = await import('/page/sequence.js');
+            const { from, to, text } = stepsOf(model, model.slot(7)).find(({ kind }) => kind === 'chosen');
+            return `${from} to [${to}]: ${text}`;
+            """);
+
+    assertThat(step).startsWith("n2 to []: ").endsWith("from the leader's vote and its own.");
+  }
+
+  @Test
   void aLateReportEndsTheSilenceOnTheTimeline() {
     String news =
         withModel(

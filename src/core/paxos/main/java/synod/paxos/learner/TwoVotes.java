@@ -1,9 +1,12 @@
 package synod.paxos.learner;
 
+import java.util.List;
 import java.util.Optional;
 import synod.paxos.Ballot;
+import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
 
 /**
  * Finds the slots that the leader and this node have chosen together. If two votes are a quorum, a
@@ -28,6 +31,15 @@ final class TwoVotes {
       from = isSameBallot && vote.slot() == upTo + 1 ? from : vote.slot();
       upTo = vote.slot();
       ballot = vote.ballot();
+    }
+  }
+
+  /** Publishes an event for each of these chosen entries that has both votes. */
+  void publish(List<Entry> chosen, List<Effect> effects) {
+    for (Entry entry : chosen) {
+      if (entry.ballot().equals(ballot) && chosenAfter(entry.slot() - 1).isPresent()) {
+        effects.add(new Effect.Publish(new ProtocolEvent.ChosenByTwoVotes(entry)));
+      }
     }
   }
 

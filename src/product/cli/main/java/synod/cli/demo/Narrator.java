@@ -58,8 +58,15 @@ final class Narrator {
 
   private final Set<Ballot> abandoned = new HashSet<>();
   private final Set<Ballot> endedByStop = new HashSet<>();
-  private final Map<Long, ProtocolEvent.SlotChosen> chosen = new HashMap<>();
+  private final Map<Long, Choice> chosen = new HashMap<>();
+
+  /** The ballot of each slot that a follower has learned without the leader's notice. */
+  private final Map<Long, Ballot> learnedByFollower = new HashMap<>();
+
   private Followed followed = new Followed("");
+
+  /** A quorum that has voted in a slot at one ballot. */
+  record Choice(long slot, Ballot ballot, Set<String> acceptedBy) {}
 
   private record Part(String node, Role role) {}
 
@@ -121,13 +128,24 @@ final class Narrator {
     return stopped.contains(new Part(node, role));
   }
 
-  /** The event in which a leader first learned that the slot is chosen, if one has. */
-  Optional<ProtocolEvent.SlotChosen> choice(long slot) {
-    return Optional.ofNullable(chosen.get(slot));
+  /**
+   * The votes from which a leader first learned that the slot is chosen. If only a follower learned
+   * that before the ballot ended, no leader may ever count them, so they are counted here.
+   */
+  Optional<Choice> choice(long slot) {
+    Ballot ballot = learnedByFollower.get(slot);
+    if (chosen.containsKey(slot) || ballot == null || contenders().anyMatch(ballot::equals)) {
+      return Optional.ofNullable(chosen.get(slot));
+    }
+    Set<String> voters = new TreeSet<>(quorums.acceptors());
+    voters.removeIf(node -> !answeredAt.containsKey(new AcceptorResponse(node, ballot, slot)));
+    return quorums.isPhase2(voters)
+        ? Optional.of(new Choice(slot, ballot, voters))
+        : Optional.empty();
   }
 
   /** Names the acceptors whose votes were counted, and points out those that stopped later. */
-  String voters(ProtocolEvent.SlotChosen choice) {
+  String voters(Choice choice) {
     return names(choice.acceptedBy())
         + stoppedSince(choice.acceptedBy(), choice.ballot(), choice.slot(), "voted");
   }
@@ -168,7 +186,9 @@ final class Narrator {
     } else if (step instanceof ProtocolEvent.EntryAccepted vote) {
       vote(node, vote.entry());
     } else if (step instanceof ProtocolEvent.SlotChosen choice) {
-      learn(node, choice);
+      learn(node, new Choice(choice.slot(), choice.ballot(), choice.acceptedBy()));
+    } else if (step instanceof ProtocolEvent.ChosenByTwoVotes counted) {
+      learnedByFollower.put(counted.entry().slot(), counted.entry().ballot());
     } else if (step instanceof ProtocolEvent.AcceptorRecovered recovered) {
       recover(node, recovered);
     } else if (step instanceof NodeEvent.RoleResumed resumed) {
@@ -276,7 +296,7 @@ final class Narrator {
     reply(node, new Reply(Tone.PLAIN, "accepts" + text, "accept" + text));
   }
 
-  private void learn(String node, ProtocolEvent.SlotChosen choice) {
+  private void learn(String node, Choice choice) {
     chosen.putIfAbsent(choice.slot(), choice);
     if (!followed.isChosen
         && choice.acceptedBy().stream()

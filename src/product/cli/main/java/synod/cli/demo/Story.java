@@ -24,7 +24,6 @@ import synod.client.WriteResult;
 import synod.client.access.InternalClient;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
-import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
@@ -122,7 +121,7 @@ final class Story implements AutoCloseable {
       written("DELETE " + key, node(i + 2), client.delete(node(i + 2), key));
     }
     reason(
-        "the client gets its answer only after %d acceptors have the write on disk. A GET waits until its node has applied every write that was chosen before the GET began.",
+        "the client gets its answer only after %d acceptors have the write on disk. A GET waits until its node has applied every write that was acknowledged before the GET began.",
         quorums.phase2());
   }
 
@@ -289,7 +288,7 @@ final class Story implements AutoCloseable {
 
   private void written(String operation, String node, CompletableFuture<WriteResult> pending) {
     WriteResult result = stage.result(operation, pending);
-    ProtocolEvent.SlotChosen choice = awaitChoice(result);
+    Narrator.Choice choice = awaitChoice(result);
     narrator.say(
         Tone.PLAIN,
         "%-29s at %s: %s, slot %d chosen by %s"
@@ -314,10 +313,10 @@ final class Story implements AutoCloseable {
     say("The client receives ok for slot %d", slot);
   }
 
-  private ProtocolEvent.SlotChosen awaitChoice(WriteResult result) {
+  private Narrator.Choice awaitChoice(WriteResult result) {
     long slot = InternalClient.slot(result);
     stage.await("the votes of slot " + slot, () -> narrator.choice(slot).isPresent());
-    ProtocolEvent.SlotChosen choice = narrator.choice(slot).orElseThrow();
+    Narrator.Choice choice = narrator.choice(slot).orElseThrow();
     lastVoters = choice.acceptedBy();
     return choice;
   }

@@ -9,8 +9,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import synod.node.health.NodeEvent;
+import synod.paxos.Ballot;
+import synod.paxos.Entry;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
 
 /** Checks the narration of simulated runs against the rules of Paxos. */
 class NarrationTest {
@@ -72,6 +80,25 @@ class NarrationTest {
 
     assertThatThrownBy(() -> NarrationRules.check("the sample", lines))
         .hasMessageContaining("an acceptor answers only while it is up");
+  }
+
+  @Test
+  void aSlotThatOnlyAFollowerHasLearnedHasAQuorumOnceItsBallotHasEnded() {
+    Narrator narrator =
+        new Narrator(Quorums.majority(List.of("n1", "n2", "n3")), (tone, text) -> {});
+    BiConsumer<String, ProtocolEvent> at =
+        (node, event) ->
+            narrator.narrate(new Observed(0, new NodeEvent.Protocol(node, Role.PROPOSER, event)));
+    Ballot ballot = new Ballot(1, "n1", 0);
+    Entry entry = new Entry(7, ballot, Entry.NO_OP);
+    at.accept("n1", new ProtocolEvent.CampaignStarted(ballot, 7, "a test"));
+    at.accept("n1", new ProtocolEvent.EntryAccepted(entry));
+    at.accept("n2", new ProtocolEvent.EntryAccepted(entry));
+    at.accept("n2", new ProtocolEvent.ChosenByTwoVotes(entry));
+    assertThat(narrator.choice(7)).isEmpty();
+
+    at.accept("n1", new ProtocolEvent.SteppedDown(ballot, "a test"));
+    assertThat(narrator.choice(7)).contains(new Narrator.Choice(7, ballot, Set.of("n1", "n2")));
   }
 
   /** Runs a cluster, polls its journals at random times, and follows one write after another. */

@@ -180,7 +180,8 @@ final class EventCollector implements AutoCloseable {
       if (isWanted) {
         addSlots(2, step, applied.from(), applied.upTo());
       }
-    } else if (!(event instanceof ProtocolEvent.MessagesRetransmitted)) {
+    } else if (!(event instanceof ProtocolEvent.MessagesRetransmitted
+        || event instanceof ProtocolEvent.ChosenByTwoVotes)) {
       add(step);
     }
   }

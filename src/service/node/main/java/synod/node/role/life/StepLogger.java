@@ -101,6 +101,17 @@ final class StepLogger {
           choice.ballot(),
           String.join(", ", new TreeSet<>(choice.acceptedBy())));
       chosen = Optional.empty();
+    } else if (event instanceof ProtocolEvent.ChosenByTwoVotes counted) {
+      Entry entry = counted.entry();
+      Descriptions.writes(entry.value())
+          .ifPresent(
+              text ->
+                  LOG.debug(
+                      "{} learns that {} is chosen in slot {} at {}, from its own vote and the leader's report",
+                      node,
+                      text,
+                      entry.slot(),
+                      entry.ballot()));
     } else if (event instanceof ProtocolEvent.BallotRejected rejected) {
       LOG.debug(
           "{} rejects {}, because it has promised {}",
