@@ -51,7 +51,7 @@ class ConfigReaderTest {
     assertThat(n3.limits())
         .isEqualTo(
             new NodeConfig.Limits(
-                512 << 10, 10_000, 128 << 10, 256L << 20, 0, 64 << 20, 128 << 20));
+                512 << 10, 10_000, 128 << 10, 128L << 20, 0, 64 << 20, 128 << 20));
     assertThat(n3.chaos().roles()).isEmpty();
   }
 

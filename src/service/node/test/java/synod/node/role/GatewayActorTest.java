@@ -170,8 +170,8 @@ class GatewayActorTest {
   void theNodesOwnHeapLimitsWritesBeforeAnyHeapWasReported() {
     node.facts.indexBytes(node.context.config().admission().heap());
 
-    Operation open = new Operation.Write(new Command.OpenSession(60_000));
-    assertThat(node.facts.requests().submitAsNode(open, null, TIMEOUT))
+    Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
+    assertThat(node.facts.requests().submitAsNode(new Operation.Write(put), null, TIMEOUT))
         .succeedsWithin(TIMEOUT)
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
