@@ -68,7 +68,9 @@ public final class Explorer {
    */
   public static Exploration explore(
       World world, Mutant mutant, boolean alike, int limit, Consumer<String> progress) {
-    return new Explorer(world, mutant, alike, progress).run(limit);
+    return world.has(World.Option.LEARNERS)
+        ? new LearningExplorer(world, mutant).run(limit)
+        : new Explorer(world, mutant, alike, progress).run(limit);
   }
 
   private Exploration run(int limit) {

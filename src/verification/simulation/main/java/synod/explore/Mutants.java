@@ -1,6 +1,7 @@
 package synod.explore;
 
 import static synod.explore.world.Worlds.CONTESTED_CHANGE;
+import static synod.explore.world.Worlds.FOLLOWER_FIRST;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,24 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
           new Mutants("a promise of an earlier ballot", DUEL, new MixesBallots(), 5, LEADS, 12),
           new Mutants("a proposal after a change", MOVED, new NoEnd(), 8, ENDS, 13));
 
+  /** The bugs that need learners and reads. They are found within seconds. */
+  static final List<Mutants> LEARNING =
+      List.of(
+          new Mutants(
+              "the chosen or the shared slot as the read index",
+              FOLLOWER_FIRST,
+              new ChosenOrShared(),
+              7,
+              "a read index covers every applied slot",
+              0),
+          new Mutants(
+              "the leader's vote for the wrong ballot",
+              FOLLOWER_FIRST,
+              new SharesAcrossBallots(),
+              7,
+              "a learner applies only chosen values",
+              0));
+
   /** The bugs that are found only after millions of states. */
   static final List<Mutants> LARGE =
       List.of(
@@ -83,11 +102,38 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
               ONE,
               17));
 
-  static final List<Mutants> ALL = Stream.of(SMALL, LARGE).flatMap(List::stream).toList();
+  static final List<Mutants> ALL = Stream.of(SMALL, LEARNING, LARGE).flatMap(List::stream).toList();
 
   @Override
   public String toString() {
     return name;
+  }
+
+  /**
+   * The read index is the maximum of the chosen and the shared slot. It misses the later slots that
+   * the leader's learner applies after fetching a shared slot.
+   */
+  private static final class ChosenOrShared implements Mutant {
+    @Override
+    public long readIndex(long index, long chosen, long shared) {
+      return Math.max(chosen, shared);
+    }
+  }
+
+  /** A follower counts the second leader's vote together with its own for the first leader. */
+  private static final class SharesAcrossBallots implements Mutant {
+    @Override
+    public List<Effect> effects(List<Effect> effects) {
+      return effects.stream().map(SharesAcrossBallots::withFirstBallot).toList();
+    }
+
+    private static Effect withFirstBallot(Effect effect) {
+      return effect instanceof Effect.ToLearner send
+              && send.message() instanceof Message.LeaderVoted votes
+          ? new Effect.ToLearner(
+              send.node(), new Message.LeaderVoted(new Ballot(1, "a", 0), votes.upTo()))
+          : effect;
+    }
   }
 
   /** Leaders treat a membership change as an ordinary value and keep proposing in later slots. */

@@ -39,6 +39,8 @@ class EncoderTest {
             "proposer.PipelinedPhase2",
             "proposer.PipelinedPhase2$InFlight",
             "proposer.ReadRounds",
+            "proposer.ChosenNotices",
+            "learner.FetchingLearner",
             "Effect$Persist")) {
       for (Field field : Encoder.fields(Class.forName("synod.paxos." + type))) {
         fields.add(Encoder.name(field));

@@ -1,0 +1,316 @@
+package synod.explore.world;
+
+import static synod.explore.world.NodeRole.NODES;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import synod.explore.world.RoleTransitionCache.Step;
+import synod.paxos.Ballot;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/**
+ * The states of a world with {@link World.Option#LEARNERS}. Nodes a, b and c run all three roles.
+ * At the start, a leads and has proposed a write in each slot, and the first write is from b. At
+ * any time, any node may read, and either b or c may campaign once. Two rules are checked: a
+ * learner applies only chosen values, and a read index covers every slot that has been applied.
+ *
+ * <p>As in every {@link World}, messages stay in the network, and refusals are lost. Further
+ * simplifications keep the number of states small:
+ *
+ * <ul>
+ *   <li>Learners are not part of a state. After each step, every learner receives its messages in
+ *       every order, and whatever it can apply counts as applied. That is the worst case for both
+ *       rules, and it includes a restart of the learner.
+ *   <li>A read is one step. A slower read finds no more acceptors that confirm the leader, and no
+ *       lower index.
+ *   <li>A proposer's unobservable steps are deferred, as in {@link Successors}.
+ * </ul>
+ *
+ * <p>Crashes of acceptors and proposers, slow writes and repeated promises are left to the other
+ * worlds. Learners fetch values from other learners, but not from other acceptors.
+ */
+public final class LearningWorld {
+  /**
+   * @param roles the states of the acceptors, followed by those of the proposers
+   * @param network every message that has been sent; never modified
+   */
+  public record State(List<Integer> roles, BitSet network) {}
+
+  /** Receives the successors of a state, each with a description of its step. */
+  public interface Sink {
+    void next(State state, Supplier<String> step);
+  }
+
+  private static final int PROPOSERS = NODES.size();
+
+  private final World world;
+  private final Envelopes envelopes = new Envelopes();
+  private final List<RoleTransitionCache> acceptors;
+  private final List<RoleTransitionCache> proposers;
+  private final List<RoleTransitionCache> learners;
+
+  /** For each inbox of a learner, the values that the learner can offer to its peers. */
+  private final Map<BitSet, BitSet> offers = new HashMap<>();
+
+  /** For each proposer, the request for a read index from each node. */
+  private final int[][] reads = new int[NODES.size()][];
+
+  public LearningWorld(World world, Mutant mutant) {
+    this.world = world;
+    acceptors = onEachNode(node -> new NodeRole.OfAcceptor(node, world, mutant, envelopes));
+    proposers = onEachNode(node -> new NodeRole.OfProposer(node, world, mutant, envelopes));
+    learners = onEachNode(node -> new NodeRole.OfLearner(node, world, mutant, envelopes));
+    Arrays.setAll(
+        reads,
+        to ->
+            NODES.stream()
+                .mapToInt(
+                    from -> envelopes.number(from, NODES.get(to), Role.PROPOSER, NodeRole.READ))
+                .toArray());
+  }
+
+  private static List<RoleTransitionCache> onEachNode(Function<String, NodeRole> birth) {
+    return NODES.stream()
+        .map(node -> new RoleTransitionCache(Integer.MAX_VALUE, () -> birth.apply(node)))
+        .toList();
+  }
+
+  /** Returns the state in which every acceptor has promised the ballot of a, and a leads. */
+  public State first() {
+    List<Integer> roles = new ArrayList<>();
+    Step campaign = proposers.get(0).step(RoleTransitionCache.ROOT, campaignFrom(1));
+    int leader = campaign.to();
+    BitSet network = new BitSet();
+    for (int node = 0; node < NODES.size(); node++) {
+      int prepare = envelopes.inbox(sent(campaign), node, Role.ACCEPTOR).nextSetBit(0);
+      Step promised = acceptors.get(node).step(RoleTransitionCache.ROOT, prepare);
+      Step counted = proposers.get(0).step(leader, promised.sent()[0]);
+      roles.add(promised.to());
+      leader = counted.to();
+      network.or(sent(counted));
+    }
+    roles.addAll(List.of(leader, RoleTransitionCache.ROOT, RoleTransitionCache.ROOT));
+    return new State(List.copyOf(roles), network);
+  }
+
+  /**
+   * Generates the successors of a state.
+   *
+   * @throws RuleBroken if a step from this state breaks a rule
+   */
+  public void expand(State state, Sink sink) {
+    boolean mayCampaign =
+        state.roles().stream().skip(PROPOSERS + 1).allMatch(at -> at == RoleTransitionCache.ROOT);
+    for (int node = 0; node < NODES.size(); node++) {
+      acceptorMoves(state, node, sink);
+      int local = state.roles().get(PROPOSERS + node);
+      if (local != RoleTransitionCache.ROOT) {
+        proposerMoves(state, node, local, () -> "", new BitSet(), sink);
+      } else if (mayCampaign) {
+        campaigns(state, node, sink);
+      }
+    }
+  }
+
+  private void acceptorMoves(State state, int node, Sink sink) {
+    int local = state.roles().get(node);
+    for (int message : inbox(state, node, Role.ACCEPTOR)) {
+      Step step = checked(acceptors.get(node).step(local, message));
+      if (step.to() != local) {
+        sink.next(
+            after(state, node, step), () -> "acceptor " + NODES.get(node) + " takes " + text(message));
+      }
+    }
+  }
+
+  private void campaigns(State state, int node, Sink sink) {
+    long last = Math.min(applied(state.network()) + 1, world.slots());
+    for (int slot = 1; slot <= last; slot++) {
+      int from = slot;
+      Step step = checked(proposers.get(node).step(RoleTransitionCache.ROOT, campaignFrom(from)));
+      sink.next(
+          after(state, PROPOSERS + node, step),
+          () -> "proposer " + NODES.get(node) + " campaigns from slot " + from);
+    }
+  }
+
+  private static int campaignFrom(int slot) {
+    return Input.campaign(slot, 0, 0, false);
+  }
+
+  /**
+   * @param local the proposer's state after its deferred steps
+   * @param deferred describes the messages of these steps
+   */
+  private void proposerMoves(
+      State state, int node, int local, Supplier<String> deferred, BitSet seen, Sink sink) {
+    seen.set(local);
+    for (int request : reads[node]) {
+      read(state, node, local, request, sink);
+    }
+    for (int message : inbox(state, node, Role.PROPOSER)) {
+      Step step = checked(proposers.get(node).step(local, message));
+      Supplier<String> taken = () -> deferred.get() + text(message);
+      if (!step.isSilent()) {
+        sink.next(
+            after(state, PROPOSERS + node, step),
+            () -> "proposer " + NODES.get(node) + " takes " + taken.get());
+      } else if (!seen.get(step.to())) {
+        proposerMoves(state, node, step.to(), () -> taken.get() + " and ", seen, sink);
+      }
+    }
+  }
+
+  /** Runs a read to its end. A read without an answer leaves no trace, as if it had been lost. */
+  private void read(State state, int node, int local, int request, Sink sink) {
+    Step step = checked(proposers.get(node).step(local, request));
+    BitSet questions = sent(step);
+    for (int asked = 0; asked < NODES.size() && step.claims().length == 0; asked++) {
+      int question = envelopes.inbox(questions, asked, Role.ACCEPTOR).nextSetBit(0);
+      if (question >= 0) {
+        for (int answer : acceptors.get(asked).step(state.roles().get(asked), question).sent()) {
+          step = checked(proposers.get(node).step(step.to(), answer));
+        }
+      }
+    }
+    for (int index : step.claims()) {
+      Supplier<String> read =
+          () ->
+              "%s gets index %d from %s"
+                  .formatted(envelopes.get(request).from(), index, NODES.get(node));
+      long applied = applied(state.network());
+      if (index < applied) {
+        throw new RuleBroken(
+            "a read index covers every applied slot",
+            "%s, after slot %d was applied",
+            read.get(),
+            applied);
+      }
+      if (Arrays.stream(step.sent()).anyMatch(message -> !state.network().get(message))) {
+        sink.next(after(state, PROPOSERS + node, step), read);
+      }
+    }
+  }
+
+  private State after(State state, int role, Step step) {
+    List<Integer> roles = new ArrayList<>(state.roles());
+    roles.set(role, step.to());
+    BitSet network = sent(step);
+    network.or(state.network());
+    int known = state.network().cardinality();
+    while (network.cardinality() > known) {
+      known = network.cardinality();
+      for (int node = 0; node < NODES.size(); node++) {
+        learn(network, node);
+      }
+    }
+    return new State(List.copyOf(roles), network);
+  }
+
+  /** Adds the values that a learner can apply to the network. */
+  private void learn(BitSet network, int node) {
+    BitSet inbox = envelopes.inbox(network, node, Role.LEARNER);
+    BitSet offered = offers.computeIfAbsent(inbox, any -> inEveryOrder(node, inbox));
+    for (int offer = offered.nextSetBit(0); offer >= 0; offer = offered.nextSetBit(offer + 1)) {
+      if (!network.get(offer)) {
+        checkChosen(network, envelopes.get(offer));
+        network.set(offer);
+      }
+    }
+  }
+
+  private BitSet inEveryOrder(int node, BitSet inbox) {
+    int[] messages = inbox.stream().toArray();
+    BitSet offered = new BitSet();
+    BitSet seen = new BitSet();
+    List<Integer> reached = new ArrayList<>(List.of(RoleTransitionCache.ROOT));
+    for (int i = 0; i < reached.size(); i++) {
+      for (int message : messages) {
+        Step step = checked(learners.get(node).step(reached.get(i), message));
+        for (int offer : step.sent()) {
+          offered.set(offer);
+        }
+        if (!seen.get(step.to())) {
+          seen.set(step.to());
+          reached.add(step.to());
+        }
+      }
+    }
+    return offered;
+  }
+
+  private void checkChosen(BitSet network, Envelopes.Envelope offer) {
+    Message.ChosenValues applied = (Message.ChosenValues) offer.message();
+    Map<Ballot, Integer> votes = new HashMap<>();
+    for (int message : network.stream().toArray()) {
+      if (envelopes.get(message).message() instanceof Message.AcceptedEntries stored) {
+        Entry vote = stored.entries().get(0);
+        if (vote.slot() == applied.from() && Arrays.equals(vote.value(), applied.values().get(0))) {
+          votes.merge(vote.ballot(), 1, Integer::sum);
+        }
+      }
+    }
+    if (votes.values().stream().allMatch(count -> count < NodeRole.MEMBERS.quorums().phase2())) {
+      throw new RuleBroken(
+          "a learner applies only chosen values",
+          "after one more step, %s can apply slot %d with the votes %s",
+          offer.from(),
+          applied.from(),
+          votes);
+    }
+  }
+
+  /** Returns the highest slot that any learner can have applied. */
+  private long applied(BitSet network) {
+    long slot = 0;
+    for (int at = network.nextSetBit(0); at >= 0; at = network.nextSetBit(at + 1)) {
+      if (envelopes.get(at).message() instanceof Message.ChosenValues values) {
+        slot = Math.max(slot, values.upTo());
+      }
+    }
+    return slot;
+  }
+
+  /** Describes what the learners can apply in the second state, but not in the first. */
+  public List<String> learned(State before, State after) {
+    return after.network().stream()
+        .filter(message -> !before.network().get(message))
+        .mapToObj(envelopes::get)
+        .filter(sent -> sent.message() instanceof Message.ChosenValues)
+        .map(sent -> sent.from() + " applies slot " + ((Message.ChosenValues) sent.message()).from())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private int[] inbox(State state, int node, Role role) {
+    return envelopes.inbox(state.network(), node, role).stream().toArray();
+  }
+
+  private static BitSet sent(Step step) {
+    BitSet sent = new BitSet();
+    for (int message : step.sent()) {
+      sent.set(message);
+    }
+    return sent;
+  }
+
+  private static Step checked(Step step) {
+    if (step.broken() != null) {
+      throw new RuleBroken("a role keeps its invariants", "%s", step.broken());
+    }
+    return step;
+  }
+
+  private String text(int message) {
+    return envelopes.get(message).message() + " from " + envelopes.get(message).from();
+  }
+}

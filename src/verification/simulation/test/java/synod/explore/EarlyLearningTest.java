@@ -1,0 +1,46 @@
+package synod.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.explore.Explorer.Exploration;
+import synod.explore.world.Mutant;
+import synod.explore.world.World;
+import synod.explore.world.Worlds;
+
+/** Model-checks the worlds in which a follower can learn a slot before the leader does. */
+class EarlyLearningTest {
+  private static final int LIMIT = 5_000_000;
+
+  static List<World> worlds() {
+    return Worlds.LEARNING;
+  }
+
+  static List<Mutants> mutants() {
+    return Mutants.LEARNING;
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("worlds")
+  void everyStateKeepsEveryRule(World world) {
+    Exploration found = Explorer.explore(world, Mutant.NONE, false, LIMIT, System.out::println);
+
+    assertThat(found.counterexample()).isEmpty();
+    assertThat(found.closed()).isTrue();
+    assertThat(found.states()).isGreaterThan(10_000);
+  }
+
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void aMistakeIsFoundByAShortestWay(Mutants bug) {
+    Exploration found =
+        Explorer.explore(bug.world(), bug.mutant(), false, LIMIT, System.out::println);
+
+    assertThat(found.counterexample()).last().asString().startsWith("=> " + bug.rule());
+    assertThat(found.steps()).isEqualTo(bug.steps());
+  }
+}
