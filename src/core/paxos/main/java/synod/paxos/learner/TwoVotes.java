@@ -22,7 +22,10 @@ final class TwoVotes {
   private long upTo;
 
   void leaderVoted(Message.LeaderVoted votes) {
-    leader = votes;
+    boolean isSameBallot = votes.ballot().equals(leader.ballot());
+    if (isSameBallot ? votes.upTo() > leader.upTo() : votes.ballot().isAbove(leader.ballot())) {
+      leader = votes;
+    }
   }
 
   void ownVote(Entry vote) {

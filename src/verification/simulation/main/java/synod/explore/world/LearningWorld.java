@@ -126,7 +126,8 @@ public final class LearningWorld {
       Step step = checked(acceptors.get(node).step(local, message));
       if (step.to() != local) {
         sink.next(
-            after(state, node, step), () -> "acceptor " + NODES.get(node) + " takes " + text(message));
+            after(state, node, step),
+            () -> "acceptor " + NODES.get(node) + " takes " + text(message));
       }
     }
   }
@@ -285,7 +286,8 @@ public final class LearningWorld {
         .filter(message -> !before.network().get(message))
         .mapToObj(envelopes::get)
         .filter(sent -> sent.message() instanceof Message.ChosenValues)
-        .map(sent -> sent.from() + " applies slot " + ((Message.ChosenValues) sent.message()).from())
+        .map(
+            sent -> sent.from() + " applies slot " + ((Message.ChosenValues) sent.message()).from())
         .distinct()
         .sorted()
         .toList();
