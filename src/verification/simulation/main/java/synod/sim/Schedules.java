@@ -28,6 +28,7 @@ public final class Schedules {
   private long events;
   private long elections;
   private long installed;
+  private long learnedEarly;
   private long changed;
   private long changes;
   private long operations;
@@ -120,6 +121,7 @@ public final class Schedules {
     events += report.events();
     elections += report.elections();
     installed += report.installed();
+    learnedEarly += report.learnedEarly() > 0 ? 1 : 0;
     changed += report.changes() > 0 ? 1 : 0;
     changes += report.changes();
     operations += report.operations();
@@ -150,6 +152,7 @@ public final class Schedules {
       sums.events = number(kept, "events");
       sums.elections = number(kept, "elections");
       sums.installed = number(kept, "installed");
+      sums.learnedEarly = number(kept, "schedules-with-early-learning");
       sums.changed = number(kept, "schedules-with-changes");
       sums.changes = number(kept, "changes");
       sums.operations = number(kept, "operations");
@@ -182,6 +185,7 @@ public final class Schedules {
     kept.setProperty("events", "" + events);
     kept.setProperty("elections", "" + elections);
     kept.setProperty("installed", "" + installed);
+    kept.setProperty("schedules-with-early-learning", "" + learnedEarly);
     kept.setProperty("schedules-with-changes", "" + changed);
     kept.setProperty("changes", "" + changes);
     kept.setProperty("operations", "" + operations);
@@ -210,6 +214,11 @@ public final class Schedules {
   /** The total number of snapshots installed. */
   public long installed() {
     return installed;
+  }
+
+  /** The number of schedules in which a follower learned a slot before the leader. */
+  long learnedEarly() {
+    return learnedEarly;
   }
 
   /** The number of schedules in which a membership change was chosen. */

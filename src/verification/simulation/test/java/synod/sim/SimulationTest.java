@@ -38,6 +38,7 @@ class SimulationTest {
     Schedules schedules = run(Seeds.FIRST, 150, Reduction.SMALL);
     // Every third schedule requests membership changes, and the core refuses many of them.
     assertThat(schedules.changed()).isGreaterThan(10);
+    assertThat(schedules.learnedEarly()).isGreaterThan(30);
   }
 
   @ParameterizedTest
@@ -82,6 +83,7 @@ class SimulationTest {
     // Verify that the injected faults had an effect, and that the clients still made progress.
     assertThat(schedules.elections()).isGreaterThan(3);
     assertThat(schedules.installed()).isGreaterThan(schedules.run());
+    assertThat(schedules.learnedEarly()).isGreaterThan(count / 10);
     assertThat(schedules.operations()).isGreaterThan(100);
     assertThat(schedules.unknown()).isBetween(0.01, 0.4);
     assertThat(schedules.undecided()).isLessThanOrEqualTo(count / 50);

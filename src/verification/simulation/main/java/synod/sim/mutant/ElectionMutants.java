@@ -1,7 +1,9 @@
 package synod.sim.mutant;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import synod.paxos.Ballot;
@@ -11,6 +13,7 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
+import synod.sim.node.SimProposer;
 import synod.store.log.EntryCodec;
 
 /** Classic bugs in leader election, one class each. */
@@ -147,6 +150,45 @@ final class ElectionMutants {
         }
       }
       return effects;
+    }
+  }
+
+  /** A new leader proposes a submission while its recovered slots are still open. */
+  static final class ProposesDuringRecovery implements Mutant {
+    private final Map<Ballot, Long> recoverUpTo = new HashMap<>();
+
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.Publish publish) {
+          if (publish.event() instanceof ProtocolEvent.LeaderElected elected
+              && elected.recoverUpTo() >= elected.from()) {
+            recoverUpTo.put(elected.ballot(), elected.recoverUpTo());
+          } else if (publish.event() instanceof ProtocolEvent.SlotChosen chosen) {
+            recoverUpTo.remove(chosen.ballot());
+          }
+        }
+      }
+      return effects;
+    }
+
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (message instanceof Message.Submit submit && node.isLeading()) {
+        SimProposer leader = node.proposer().orElseThrow();
+        Long last = recoverUpTo.remove(leader.ballot());
+        if (last != null) {
+          byte[] entry = EntryCodec.encode(Math.max(0, node.logTime()), List.of(submit.commands()));
+          Message.Accept accept = new Message.Accept(leader.ballot(), last + 1, entry);
+          leader.execute(
+              leader.configuration().quorums().acceptors().stream()
+                  .<Effect>map(acceptor -> new Effect.ToAcceptor(acceptor, accept))
+                  .toList());
+          return;
+        }
+      }
+      core.accept(from, message);
     }
   }
 

@@ -46,9 +46,14 @@ final class ReadMutants {
     }
   }
 
-  /** The read index is the last slot that the leader knows to be chosen. */
-  static final class ForgetsSharedVotes implements Mutant {
-    private final Map<String, Long> announced = new HashMap<>();
+  /** The read index is the last slot that the leader has announced as chosen. */
+  static class ForgetsSharedVotes implements Mutant {
+    private final Map<String, Long> indexes = new HashMap<>();
+
+    /** Returns the slot to which a leader's message raises its read index, or 0. */
+    long covers(Message message) {
+      return message instanceof Message.Chosen notice ? notice.upTo() : 0;
+    }
 
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -58,14 +63,24 @@ final class ReadMutants {
     }
 
     private Effect lower(SimNode node, Effect.Send send) {
-      if (send.message() instanceof Message.Chosen notice) {
-        announced.put(node.name(), notice.upTo());
-      } else if (send.message() instanceof Message.ReadIndex index) {
-        long slot = Math.min(index.slot(), announced.getOrDefault(node.name(), index.slot()));
+      long highest = indexes.merge(node.name(), covers(send.message()), Math::max);
+      if (send.message() instanceof Message.ReadIndex index) {
+        long slot = Math.min(index.slot(), highest);
         return new Effect.ToGateway(
             send.node(), new Message.ReadIndex(index.incarnation(), index.id(), slot));
       }
       return send;
+    }
+  }
+
+  /**
+   * The read index is the maximum of the chosen and the shared slot. That is too low if the
+   * leader's learner has fetched the shared slot, and has then applied the chosen slots after it.
+   */
+  static final class StopsAtTheSharedSlot extends ForgetsSharedVotes {
+    @Override
+    long covers(Message message) {
+      return message instanceof Message.LeaderVoted votes ? votes.upTo() : super.covers(message);
     }
   }
 

@@ -2,6 +2,7 @@ package synod.sim.node;
 
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import synod.sim.base.Swarm;
 
 /**
@@ -19,6 +20,7 @@ public final class SimNetwork {
   private final long[][] lags;
 
   private Swarm.Net net;
+  private Predicate<Object> isLost = message -> false;
 
   public SimNetwork(World sim, int nodes) {
     this.sim = sim;
@@ -36,9 +38,15 @@ public final class SimNetwork {
     lags[from.index()][to.index()] += by;
   }
 
+  /** Loses all matching messages between nodes until the network heals. */
+  public void lose(Predicate<Object> messages) {
+    isLost = isLost.or(messages);
+  }
+
   /** Restores all links and stops losing, duplicating and delaying messages. */
   public void heal() {
     net = net.healthy();
+    isLost = message -> false;
     for (int[] row : cuts) {
       Arrays.fill(row, 0);
     }
@@ -53,7 +61,7 @@ public final class SimNetwork {
    * @param delivery runs once for each copy of the message that arrives
    */
   public void carry(Computer from, Computer to, Object message, Runnable delivery) {
-    if (isCut(from, to) || happens(net.lossPerMille())) {
+    if (isCut(from, to) || isLost.test(message) || happens(net.lossPerMille())) {
       return;
     }
     carryOnce(from, to, message, delivery);
