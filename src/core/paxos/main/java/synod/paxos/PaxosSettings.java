@@ -46,7 +46,9 @@ public record PaxosSettings(
 
   /**
    * Maximum number of chosen but unapplied slots for a replica to count as caught up. A healthy
-   * replica can be a whole pipeline behind the leader, and its report takes as long again.
+   * replica can be a whole pipeline behind the leader, and its report takes as long again. A
+   * successor that is this far behind needs at least two round trips for its recovery, and more for
+   * large values.
    */
   public static final int CAUGHT_UP_SLOTS = 2 * DEFAULT.pipelineDepth();
 
