@@ -39,6 +39,19 @@ public interface Worker {
    */
   default void onAnswer(Consumer<String> listener) {}
 
+  /** The name and the client address of a remote node. */
+  record Target(String name, String host, int port) {}
+
+  /**
+   * Sends all later requests to one node, without failover and within the same session.
+   *
+   * @param node null to use any node again
+   * @throws UnsupportedOperationException if this worker does not reach nodes over the network
+   */
+  default void useOnly(@Nullable Target node) {
+    throw new UnsupportedOperationException("this client cannot choose its node");
+  }
+
   /** Aborts all unfinished operations, closes the session and stops the worker. */
   void close();
 

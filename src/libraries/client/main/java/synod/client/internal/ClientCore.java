@@ -162,6 +162,11 @@ public final class ClientCore {
         new Call(read, now + timeout.toNanos(), whenDone), targets.current(), now, timeout);
   }
 
+  /** See {@link synod.concurrent.Worker#useOnly}. */
+  void useOnly(@Nullable Node node) {
+    targets.useOnly(node);
+  }
+
   /**
    * Ends all unfinished operations, refuses new operations, and closes the session.
    *

@@ -45,6 +45,9 @@ final class NodeSelector {
   private final Set<Node> foreign = new HashSet<>();
   private int current;
 
+  /** The node that replaces all others for the time being; null if there is none. */
+  private @Nullable Node only;
+
   /** The most recent node to serve a request; null until a node has done so. */
   private @Nullable Node served;
 
@@ -63,11 +66,17 @@ final class NodeSelector {
   }
 
   Node current() {
-    return nodes.get(current);
+    return only != null ? only : nodes.get(current);
   }
 
   int size() {
-    return nodes.size();
+    return only != null ? 1 : nodes.size();
+  }
+
+  /** Uses only the given node, or returns to the usual choice if it is null. */
+  void useOnly(@Nullable Node node) {
+    only = node;
+    troubles.clear();
   }
 
   /**
@@ -80,7 +89,7 @@ final class NodeSelector {
     if (members.isEmpty() || all.equals(nodes)) {
       return;
     }
-    Node before = current();
+    Node before = nodes.get(current);
     nodes = List.copyOf(all);
     log.debug("The cluster's nodes are {}", nodes);
     current = 0;
@@ -89,7 +98,8 @@ final class NodeSelector {
         current = i;
       }
     }
-    served = served == before && current().hasAddressOf(before) ? current() : served;
+    Node after = nodes.get(current);
+    served = served == before && after.hasAddressOf(before) ? after : served;
   }
 
   /**
@@ -134,7 +144,7 @@ final class NodeSelector {
 
   /** Whether the application gave a node's address, or the cluster has replied from it. */
   boolean isKnown(Node node) {
-    return heardAt.containsKey(node) || given.stream().anyMatch(node::hasAddressOf);
+    return node == only || heardAt.containsKey(node) || given.stream().anyMatch(node::hasAddressOf);
   }
 
   /** Whether a node has answered since this time. */
@@ -146,7 +156,7 @@ final class NodeSelector {
   /** Records that a node served a request, and reports a failover if the node has changed. */
   void answered(Node node) {
     troubles.clear();
-    if (node == served || node != current()) {
+    if (node == served || node != nodes.get(current)) {
       return;
     }
     if (served != null) {
@@ -187,7 +197,7 @@ final class NodeSelector {
   void failed(Node node, String why, long now) {
     failedAt.put(node, now);
     troubles.put(describe(node), why);
-    if (node != current()) {
+    if (node != nodes.get(current)) {
       return;
     }
     if (node == served) {

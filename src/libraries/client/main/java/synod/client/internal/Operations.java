@@ -65,6 +65,11 @@ public final class Operations {
     worker.onAnswer(listener);
   }
 
+  /** See {@link Worker#useOnly}. */
+  public void useOnly(Worker.@Nullable Target node) {
+    worker.useOnly(node);
+  }
+
   /** Returns the number of unfinished operations, including the long poll of the watches. */
   public int active() {
     return waiting.size();

@@ -15,6 +15,7 @@ import synod.akka.ClientActor;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
+import synod.client.internal.Operations;
 import synod.concurrent.Causes;
 import synod.concurrent.Worker;
 import synod.log.Log;
@@ -74,21 +75,27 @@ public final class ActorWorker implements Worker {
 
   @Override
   public void onStoreReplaced(Runnable listener) {
-    execute(
-            client -> {
-              InternalClient.operations(client).onStoreReplaced(listener);
-              return CompletableFuture.completedStage(true);
-            })
-        .whenComplete(ActorWorker::logFailure);
+    configure(operations -> operations.onStoreReplaced(listener));
   }
 
   /** Waits for the actor system, so that no later operation can overtake the listener. */
   @Override
   public void onAnswer(Consumer<String> listener) {
     started.join();
+    configure(operations -> operations.onAnswer(listener));
+  }
+
+  /** Waits for the actor system, so that no later operation can overtake the choice. */
+  @Override
+  public void useOnly(@Nullable Target node) {
+    started.join();
+    configure(operations -> operations.useOnly(node));
+  }
+
+  private void configure(Consumer<Operations> change) {
     execute(
             client -> {
-              InternalClient.operations(client).onAnswer(listener);
+              change.accept(InternalClient.operations(client));
               return CompletableFuture.completedStage(true);
             })
         .whenComplete(ActorWorker::logFailure);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -27,6 +28,8 @@ import synod.store.log.Descriptions;
 public final class MergedLogs {
   /** How long a new line waits for earlier lines that other nodes have not written yet. */
   private static final Duration FOLLOW_DELAY = Duration.ofMillis(500);
+
+  private static final Pattern CHOSEN = Pattern.compile(" is chosen in slot (\\d{1,18})\\b");
 
   @Option(names = "--all", description = "Show every line.")
   private boolean showsAll;
@@ -51,6 +54,9 @@ public final class MergedLogs {
   private boolean hasSteps;
   private boolean hasShown;
   private boolean hasExplainedSlots;
+
+  /** The highest slot that has been shown as chosen; 0 if there is none. */
+  private long lastSlot;
 
   /**
    * Prints the selected lines. Blocks, and with {@code --follow} ends only when it is cancelled.
@@ -116,11 +122,17 @@ public final class MergedLogs {
   }
 
   private void explainSlots(LogFile.Line line, Consumer<String> say) {
-    if (!hasExplainedSlots && line.message().contains(" is chosen in slot ")) {
+    Matcher chosen = CHOSEN.matcher(line.message());
+    if (key != null || !chosen.find()) {
+      return;
+    }
+    long slot = Long.parseLong(chosen.group(1));
+    if (!hasExplainedSlots && lastSlot > 0 && slot > lastSlot + 1) {
       hasExplainedSlots = true;
       say.accept(
           "the slot numbers have gaps, because the slots in between hold internal commands, such as those that open a client's session");
     }
+    lastSlot = Math.max(lastSlot, slot);
   }
 
   /** A line from a clock that is far ahead does not wait. */

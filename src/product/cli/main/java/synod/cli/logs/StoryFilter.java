@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 final class StoryFilter implements Predicate<LogFile.Line> {
   private static final Pattern EVENT =
       Pattern.compile(
-          "\\S+ (\\w+ is stopped by chaos|has stopped|is repaired|has joined the cluster"
+          "\\S+ (\\w+ is stopped by chaos|has stopped|is repaired|has joined the (Akka )?cluster"
+              + "|acceptor has missed"
               + "|prepares ballot|leads at ballot|steps down|learns that|has installed a snapshot)");
 
   /** A client repeats a refused read at other nodes, so only the final answer is of interest. */

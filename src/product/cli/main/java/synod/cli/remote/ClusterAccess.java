@@ -29,6 +29,7 @@ import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
+import synod.concurrent.Worker;
 import synod.io.SecretFile;
 import synod.membership.Member;
 import synod.model.Reason;
@@ -135,6 +136,10 @@ public final class ClusterAccess implements AutoCloseable {
   private @Nullable Selection selection;
   private @Nullable HttpNodes nodes;
   private @Nullable SynodClient client;
+
+  /** The console's client, if this object serves one of its lines; otherwise null. */
+  private @Nullable SynodClient ofConsole;
+
   private Optional<Consumer<String>> answerListener = Optional.empty();
 
   /** Supplies the bearer token. Set by {@link #nodes()}. */
@@ -150,9 +155,10 @@ public final class ClusterAccess implements AutoCloseable {
     knownKeys = new KnownKeys();
   }
 
-  /** Selects one node of a console's cluster, with the same credentials but new connections. */
+  /** Selects one node of a console's cluster, with the same credentials and session. */
   ClusterAccess(ClusterAccess console, String node) {
     only = node;
+    ofConsole = console.client;
     given = console.given;
     clusterFile = console.clusterFile;
     selection = console.selection;
@@ -248,9 +254,17 @@ public final class ClusterAccess implements AutoCloseable {
         List<String> urls = addresses().stream().map(HttpAddress::describe).toList();
         throw HttpNodes.unreachable(String.join(", ", urls));
       }
-      client = connect(timeout);
+      client = ofConsole == null ? connect(timeout) : borrow(ofConsole);
     }
     return client;
+  }
+
+  /** A new client would open and close a session, which takes two slots of the log. */
+  private SynodClient borrow(SynodClient shared) {
+    ClientSettings.Node node = settings().build().nodes().get(0);
+    InternalClient.operations(shared)
+        .useOnly(new Worker.Target(node.name(), node.host(), node.port()));
+    return shared;
   }
 
   /** A machine that is off refuses nothing, and the client has no other node to fail over to. */
@@ -316,10 +330,12 @@ public final class ClusterAccess implements AutoCloseable {
 
   @Override
   public void close() {
-    if (client != null) {
+    if (client != null && ofConsole != null) {
+      InternalClient.operations(ofConsole).useOnly(null);
+    } else if (client != null) {
       client.close();
-      client = null;
     }
+    client = null;
   }
 
   /** The nodes, in the order in which they were given. */

@@ -186,6 +186,7 @@ class ConsoleIT {
 
     assertThat(usual.values()).as(err.toString()).containsExactly("1", "4");
     assertThat(chosen.values()).containsExactly("2");
+    assertThat(chosen.sessionRequests()).as("the line uses the console's session").isZero();
     assertThat(err.toString()).contains("no node is named n9");
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import synod.cli.io.Samples;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -148,11 +149,18 @@ public final class FakeNode implements AutoCloseable {
 
   /** The operations that a {@link #gateway} has received, except for session management. */
   public List<Operation> operations() {
+    return requests().filter(operation -> !isOfSession(operation)).toList();
+  }
+
+  /** The number of requests to open or close a session that a {@link #gateway} has received. */
+  public long sessionRequests() {
+    return requests().filter(FakeNode::isOfSession).count();
+  }
+
+  private Stream<Operation> requests() {
     return received.stream()
         .flatMap(batch -> ClientCodec.decodeRequests(batch.body(), RequestLimits.DEFAULT).stream())
-        .map(Request::operation)
-        .filter(operation -> !isOfSession(operation))
-        .toList();
+        .map(Request::operation);
   }
 
   /** The commands of {@link #operations}, which must all be writes. */

@@ -74,6 +74,21 @@ class MergedLogsIT {
             "n3 is starting again",
             "n3 acceptor is up",
             "n2 can reach all members");
+    assertThat(remarks).isEmpty();
+  }
+
+  @Test
+  void theStoryShowsJoinsAndMissedSlotsAndExplainsAGapOnce() throws IOException {
+    List<String> story =
+        List.of(
+            "n2 has joined the Akka cluster through n1",
+            "n1 learns that PUT a is chosen in slot 4",
+            "n1 learns that PUT b is chosen in slot 6",
+            "n1 learns that PUT c is chosen in slot 9",
+            "n3 acceptor has missed slots 6 to 9");
+    log(story.stream().map(line -> step(line)).toArray(String[]::new));
+
+    assertThat(print()).isEqualTo(story);
     assertThat(remarks).singleElement().asString().contains("gaps");
   }
 

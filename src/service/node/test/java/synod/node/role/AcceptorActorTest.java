@@ -5,12 +5,16 @@ import static synod.node.role.SingleNode.next;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import ch.qos.logback.classic.Level;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.model.internal.FormatVersion;
+import synod.node.CapturedLog;
 import synod.node.TestCluster;
 import synod.node.health.NodeEvent;
 import synod.node.message.AcceptorMessage;
@@ -18,9 +22,12 @@ import synod.node.message.AcceptorMessage.Paxos;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.paxos.Ballot;
+import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
 
 /**
  * Tests the acceptor from a proposer's point of view. {@link RoleActorTest} covers failures in
@@ -43,6 +50,25 @@ class AcceptorActorTest {
 
     node.disk.release();
     assertThat(next(proposer, Message.class)).isEqualTo(new Message.Accepted(LOW, 1));
+  }
+
+  @Test
+  void logsTheSlotsThatWereChosenWhileItWasStopped() {
+    acceptor.tell(new Paxos("n1", new Message.Accept(LOW, 1, Entry.NO_OP)));
+    next(proposer, Message.Accepted.class);
+    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views())
+        .apply(1, Collections.nCopies(3, Entry.NO_OP));
+
+    List<String> lines =
+        CapturedLog.during(
+            "synod.node.role",
+            Level.INFO,
+            () -> {
+              acceptor.tell(new RoleMessage.Stop(Duration.ofMillis(100)));
+              node.awaitRestart(Role.ACCEPTOR);
+            });
+
+    assertThat(lines).anyMatch(line -> line.startsWith("n1 acceptor has missed slots 2 to 3,"));
   }
 
   @Test
