@@ -64,7 +64,7 @@ final class SlowFaults {
     for (LocalNode node : running) {
       List<String> peers =
           fault.nodesExcept(node).stream().map(peer -> network.address(peer.name())).toList();
-      lines.add(new DelayLine(network, node.name(), peers, roundTrip / 2));
+      lines.add(new DelayLine(network, node.name(), peers, roundTrip / 2.0));
     }
     fault.hold(roundTrip + " ms round trip between all nodes", duration(fault));
     String killed = "";
