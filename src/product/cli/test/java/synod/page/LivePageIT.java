@@ -185,10 +185,118 @@ class LivePageIT {
     String old = browser.text("order-answer").replaceAll(".*proposer of (n.).*", "$1");
     browser.await(
         "summary",
-        "degraded.*" + old + " reports that the proposer.* (?!" + old + ")n. leads",
+        "degraded. (?!" + old + ")n. leads, [^.]*. The proposer of " + old + " is down\\.",
         TIMEOUT);
+    assertThat(browser.text("summary")).doesNotContain("chaos");
     browser.await("document.querySelector('#timeline rect.proposer')", TIMEOUT);
     send("POST", old, "/v1/chaos/restart", "{\"role\":\"proposer\"}");
+  }
+
+  @Test
+  void aLongStatusIsNotCutOff() {
+    open("n1");
+
+    Object hiddenPixels =
+        browser
+            .driver()
+            .executeScript(
+                """
+                const reason = document.getElementById('reason');
+                reason.textContent = 'There is no current report from n3. '.repeat(20);
+                return reason.scrollHeight - reason.clientHeight;
+                """);
+
+    assertThat(hiddenPixels).isEqualTo(0L);
+  }
+
+  @Test
+  void keepWritingRotatesThroughFiveKeysWithOneWriteInFlight() {
+    String written =
+        withModel(
+            """
+            const { Writer } = await import('/page/writer.js');
+            const { Refusal } = await import('/page/api.js');
+            const log = [];
+            const write = async (method, key) => {
+              log.push(new TextDecoder().decode(key));
+              const code = [503, 503, 0, 0, 0, 403][writer.count - 1];
+              if (code) {
+                throw new Refusal(code, {});
+              }
+            };
+            const writer = new Writer({ write }, (text) => log.push(text));
+            await writer.refresh();
+            log.push('on');
+            writer.turn(true);
+            for (let turn = 0; turn < 8; turn++) {
+              writer.writeAt = 0;
+              await Promise.all([writer.refresh(), writer.refresh()]);
+            }
+            return log.join('\\n');
+            """);
+
+    assertThat(written.lines())
+        .containsExactly(
+            "on",
+            "slow/1",
+            "The write was refused: status 503",
+            "slow/2",
+            "slow/3",
+            "slow/4",
+            "slow/5",
+            "slow/1",
+            "Keep writing is off. The write was refused: status 403");
+  }
+
+  @Test
+  void theEmptyTableOffersToKeepWritingUntilThePageIsClosed() {
+    open("n1");
+    browser.leave();
+    // Other tests have written, so the script empties the table for a moment.
+    Object isOffered =
+        browser
+            .driver()
+            .executeScript(
+                """
+                const strip = document.getElementById('strip');
+                const columns = [...strip.children];
+                strip.replaceChildren();
+                const offer = document.getElementById('start-writing');
+                const isOffered = offer.checkVisibility();
+                offer.click();
+                strip.append(...columns);
+                return isOffered;
+                """);
+    assertThat(isOffered).isEqualTo(true);
+
+    browser.await("strip", "PUT\\sslow.1.*PUT\\sslow.2", TIMEOUT);
+    assertThat(browser.id("start-writing").isDisplayed()).isFalse();
+    By switches = By.cssSelector(".keep-writing :checked");
+    assertThat(browser.driver().findElements(switches)).hasSize(2);
+
+    browser.driver().navigate().refresh();
+    browser.await("connection", "live", TIMEOUT);
+    assertThat(browser.driver().findElements(switches)).isEmpty();
+  }
+
+  @Test
+  void aBriefSilenceDoesNotTakeTheLabelOfAStoppedRole() {
+    String labels =
+        withModel(
+            """
+            const { Timeline } = await import('/page/timeline.js');
+            model.configure(status);
+            const now = Date.now();
+            model.news = [['role-stopped', 5000], ['silent', 4900], ['heard', 4800]]
+              .map(([kind, ago]) => ({ kind, node: 'n2', role: 'proposer', at: now - ago }));
+            new Timeline(model).drawPicture(now);
+            const parts = [...document.querySelectorAll('#timeline :is(rect, text)')];
+            const collide = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+            const isFree = (part) => parts.every((other) => other === part || !collide(part.getBoundingClientRect(), other.getBoundingClientRect()));
+            return parts.filter((part) => part.matches('rect + text') && isFree(part)).map((part) => part.textContent).join();
+            """);
+
+    assertThat(labels).isEqualTo("proposer down,no report");
   }
 
   @Test
@@ -463,7 +571,7 @@ class LivePageIT {
   }
 
   @Test
-  void theDiagramNeedsNoScrollingAndAPhoneShowsTheVerdictFirst() {
+  void theDiagramNeedsNoScrollingAndAPhoneShowsThePictureFirst() {
     open("n1");
     show("Paxos");
     browser.id("follow").click();
@@ -474,7 +582,7 @@ class LivePageIT {
     browser.size(390, 900);
     try {
       browser.await("innerWidth < 760 && !document.getElementById('picture').hidden", TIMEOUT);
-      assertThat(List.of(top("verdict"), top("picture"), top("player"))).isSorted();
+      assertThat(List.of(top("picture"), top("verdict"), top("write"), top("log"), top("player"))).isSorted();
     } finally {
       browser.size(1280, 900);
     }

@@ -111,6 +111,9 @@ class LivePageTokensIT {
     assertThat(browser.id("prefix").isDisplayed()).isTrue();
     assertThat(browser.id("put-open").isDisplayed()).isFalse();
     assertNothingIsOfferedToBeStopped();
+    assertThat(browser.driver().findElements(By.cssSelector(".keep-writing, #start-writing")))
+        .hasSize(3)
+        .noneMatch(control -> control.isDisplayed());
     // The page must not ask for another token just because a permission is missing.
     assertThat(browser.id("token-form").isDisplayed()).isFalse();
   }

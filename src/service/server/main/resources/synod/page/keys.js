@@ -82,7 +82,8 @@ export class Keys {
 
   /** Shows the controls that the user has permission to use. */
   offer() {
-    ['put-open', 'entry-edit', 'entry-delete', 'follow', 'write'].forEach((id) => setHidden(byId(id), !this.model.may('write')));
+    document.querySelectorAll('#put-open, #entry-edit, #entry-delete, #follow, #write, #start-writing, .keep-writing')
+      .forEach((control) => setHidden(control, !this.model.may('write')));
   }
 
   open(folder) {

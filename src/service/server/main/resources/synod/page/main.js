@@ -10,6 +10,7 @@ import { Model } from './model.js';
 import { Recorder } from './recorder.js';
 import { Stream } from './stream.js';
 import { Usage } from './usage.js';
+import { Writer } from './writer.js';
 
 /** Time after which all events of a followed slot have arrived, or are lost. */
 const SETTLED_MILLIS = 1500;
@@ -22,6 +23,7 @@ const controls = new Controls(api, model);
 const keys = new Keys(api, model);
 const leases = new Leases(api);
 const usage = new Usage(api);
+const writer = new Writer(keys, (text) => controls.announce(text));
 const board = new Board(controls);
 const recorder = new Recorder();
 const stream = new Stream(api, take, showConnection);
@@ -137,6 +139,7 @@ board.start(() => {
   drawConnection();
   if (connection.state === 'live') {
     controls.refresh();
+    writer.refresh();
   }
   keys.refresh();
   leases.refresh();

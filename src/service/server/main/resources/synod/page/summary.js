@@ -1,6 +1,7 @@
 // Says whether the cluster is available, why, and how many failures it can tolerate.
 
 import { list } from './dom.js';
+import { ROLES } from './model.js';
 
 const AVAILABLE = 'The cluster is available.';
 const DEGRADED = 'The cluster is available, but degraded.';
@@ -15,6 +16,18 @@ function describeElection(model) {
     return `${list(candidates)} ${candidates.length === 1 ? 'asks' : 'ask'} for promises.`;
   }
   return asking.length > 0 ? `${list(asking)} ${asking.length === 1 ? 'hears' : 'hear'} from no leader.` : null;
+}
+
+/**
+ * Returns a sentence about why a cluster with all its acceptors is degraded. It rests on the nodes' reports, because the health check lags
+ * behind them, and its findings are too long for the status.
+ */
+function describeDegradation(model) {
+  const stopped = model.config.nodes.flatMap(({ name }) => ROLES.filter((role) => model.role(name, role).state === 'down').map((role) => `${role} of ${name}`));
+  if (stopped.length === 0) {
+    return 'See the alerts for the cause.';
+  }
+  return stopped.length === 1 ? `The ${stopped[0]} is down.` : `${stopped.length} other roles are down.`;
 }
 
 /** Returns [tone, verdict, reason] with tone: good, degraded, electing, stalled, waiting, unknown. */
@@ -64,10 +77,9 @@ export function summarize(model) {
   // The alerts call the cluster degraded, so the headline uses the same word.
   const isDegraded = down.length > 0 || (model.health()?.verdict ?? 'healthy') !== 'healthy';
   const verdict = isDegraded ? DEGRADED : AVAILABLE;
-  const problem = model.health()?.findings[0]?.problem;
-  const cause = isDegraded && down.length === 0 && problem ? `Last health check: ${problem} ` : '';
   if (model.proposersIn('preparing').length > 0) {
-    return ['electing', verdict, `${cause}${leader.node} leads, but ${down.length > 0 ? `${state}, and ` : ''}${election}`];
+    return ['electing', verdict, `${leader.node} leads, but ${down.length > 0 ? `${state}, and ` : ''}${election}`];
   }
-  return [isDegraded || unknown.length > 0 ? 'degraded' : 'good', verdict, `${cause}${leader.node} leads, and ${state}. ${tolerance}`];
+  const cause = isDegraded && down.length === 0 ? ` ${describeDegradation(model)}` : '';
+  return [isDegraded || unknown.length > 0 ? 'degraded' : 'good', verdict, `${leader.node} leads, and ${state}.${cause} ${tolerance}`];
 }

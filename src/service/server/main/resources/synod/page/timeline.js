@@ -1,14 +1,21 @@
 // The leaders and stopped roles of the last two minutes, as bars and as text.
 
 import { byId, clock, duration, el, list, svg } from './dom.js';
-import { ROLES, ballotOf, isAbove } from './model.js';
+import { ballotOf, isAbove } from './model.js';
 import { isSeen } from './seen.js';
 
 const SPAN = 120000;
 const LABEL = 56;
-const LANE = 34;
-const TRACK = 4;
+const TRACK = 19;
+const BAR = 16;
 const LINES = 40;
+
+/** Every lane has room for two simultaneous bars, so that the timeline seldom changes its height. */
+const MIN_TRACKS = 2;
+
+/** An upper estimate of a label's width per character, and the space on each side of a label. */
+const CHARACTER_PIXELS = 7.5;
+const PADDING_PIXELS = 4;
 
 /** Interval at which the timeline moves while nothing happens; a step is hardly visible. */
 const STEP_MILLIS = 2000;
@@ -82,6 +89,48 @@ export function bars(news, now) {
   return all;
 }
 
+/**
+ * Distributes bars, ordered by their start, over tracks. Each takes the track that has been free for longest, so that bars do not cover
+ * each other, and a label is not mistaken for that of the next bar.
+ */
+function tracksOf(laneBars) {
+  const tracks = Array.from({ length: MIN_TRACKS }, () => []);
+  const endOf = (track) => track.at(-1)?.to ?? -Infinity;
+  for (const bar of laneBars) {
+    const earliest = tracks.reduce((best, track) => (endOf(track) < endOf(best) ? track : best));
+    if (endOf(earliest) <= bar.from) {
+      earliest.push(bar);
+    } else {
+      tracks.push([bar]);
+    }
+  }
+  return tracks;
+}
+
+/** Draws the bars of a track. A label is inside its bar or else beside it. Without room, it is omitted; the list of events contains it. */
+function drawTrack(track, y, x, width) {
+  const boxes = track.map((bar) => {
+    const left = Math.min(x(bar.from), width - 3);
+    return { bar, left, right: Math.max(left + 3, x(bar.to) - 2) };
+  });
+  const taken = [...boxes];
+  return boxes.reverse().flatMap(({ bar, left, right }) => {
+    const rect = svg('rect', { class: bar.kind, x: left, y, width: right - left, height: BAR, rx: 2 }, svg('title', {}, bar.label));
+    const label = (at, anchor) => svg('text', { x: at, y: y + 12, 'text-anchor': anchor }, bar.label);
+    const size = CHARACTER_PIXELS * bar.label.length + 2 * PADDING_PIXELS;
+    if (size <= right - left) {
+      return [rect, label(left + PADDING_PIXELS, 'start')];
+    }
+    const room = [{ left: right, right: right + size }, { left: left - size, right: left }]
+      .find((each) => each.left >= LABEL && each.right <= width && taken.every((other) => other.right <= each.left || other.left >= each.right));
+    if (!room) {
+      return [rect];
+    }
+    taken.push(room);
+    return [rect, room.left === right ? label(right + PADDING_PIXELS, 'start') : label(left - PADDING_PIXELS, 'end')];
+  });
+}
+
 export class Timeline {
   constructor(model) {
     this.model = model;
@@ -113,25 +162,21 @@ export class Timeline {
   drawPicture(now) {
     const lanes = ['leader', ...this.model.config.nodes.map((node) => node.name)];
     const width = byId('timeline').clientWidth;
-    const height = lanes.length * LANE + 20;
     const x = (at) => LABEL + ((Math.max(at, now - SPAN) - now + SPAN) / SPAN) * (width - LABEL);
-    const picture = svg('svg', { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': 'Leaders and stopped roles, also listed below' });
-    lanes.forEach((lane, row) => picture.append(
-      svg('text', { x: 0, y: row * LANE + 14 }, lane),
-      svg('line', { class: 'lane', x1: LABEL, x2: width, y1: (row + 1) * LANE, y2: (row + 1) * LANE })));
-    const labelled = new Map();
-    for (const bar of bars(this.model.news, now).filter((each) => each.to > now - SPAN && lanes.includes(each.lane)).reverse()) {
-      const y = lanes.indexOf(bar.lane) * LANE;
-      // Each role has its own track, so that simultaneous failures do not cover each other.
-      const top = y + 17 + TRACK * Math.max(0, ROLES.indexOf(bar.kind));
-      picture.append(svg('rect', { class: bar.kind, x: x(bar.from), y: top, width: Math.max(3, x(bar.to) - x(bar.from) - 2), height: TRACK }, svg('title', {}, bar.label)));
-      const left = Math.min(x(bar.from) + 2, width - 8 * bar.label.length);
-      // A label that would cover a later one is omitted; the list below contains it.
-      if (left + 8 * bar.label.length <= (labelled.get(bar.lane) ?? Infinity)) {
-        labelled.set(bar.lane, left);
-        picture.append(svg('text', { x: left, y: y + 14 }, bar.label));
-      }
+    const picture = svg('svg', { role: 'img', 'aria-label': 'Leaders and stopped roles, also listed below' });
+    const all = bars(this.model.news, now);
+    let y = 0;
+    for (const lane of lanes) {
+      // Old bars are dropped last, so that the others keep their tracks.
+      const tracks = tracksOf(all.filter((bar) => bar.lane === lane)).map((track) => track.filter((bar) => bar.to > now - SPAN))
+        .filter((track, at) => at < MIN_TRACKS || track.length > 0);
+      const top = y + 3;
+      y = top + TRACK * tracks.length;
+      picture.append(svg('text', { x: 0, y: top + 12 }, lane), svg('line', { class: 'lane', x1: 0, x2: width, y1: y, y2: y }),
+        ...tracks.flatMap((track, at) => drawTrack(track, top + at * TRACK, x, width)));
     }
+    const height = y + 20;
+    picture.setAttribute('viewBox', `0 0 ${width} ${height}`);
     picture.append(svg('text', { class: 'soft', x: LABEL, y: height - 4 }, '2 min ago'),
       svg('text', { class: 'soft', x: width, y: height - 4, 'text-anchor': 'end' }, 'now'));
     byId('timeline').replaceChildren(picture);

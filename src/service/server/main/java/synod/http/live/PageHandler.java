@@ -49,9 +49,10 @@ public final class PageHandler {
           Map.entry("timeline.js", JAVASCRIPT),
           Map.entry("usage.js", JAVASCRIPT),
           Map.entry("views.js", JAVASCRIPT),
+          Map.entry("writer.js", JAVASCRIPT),
           Map.entry("members.js", JAVASCRIPT));
 
-  private final String policy;
+  private final CorsPolicy cors;
 
   /** A cache of the files' contents, filled on first use. */
   private final Map<String, byte[]> read = new ConcurrentHashMap<>();
@@ -63,10 +64,14 @@ public final class PageHandler {
    */
   public PageHandler(CorsPolicy cors, Executor blocking) {
     this.blocking = blocking;
-    policy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self' "
-            + String.join(" ", cors.all())
-            + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    this.cors = cors;
+  }
+
+  /** The policy names the current members, so it is built for each response. */
+  private String policy() {
+    return "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self' "
+        + String.join(" ", cors.all())
+        + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
   }
 
   public CompletionStage<HttpResponse> file(String name) {
@@ -83,7 +88,7 @@ public final class PageHandler {
 
   private HttpResponse response(String type, byte[] bytes) {
     return HttpResponse.create()
-        .addHeader("Content-Security-Policy", policy)
+        .addHeader("Content-Security-Policy", policy())
         .addHeader("X-Content-Type-Options", "nosniff")
         .addHeader("Referrer-Policy", "no-referrer")
         .addHeader("Cache-Control", "no-cache")

@@ -2,11 +2,18 @@ package synod.http.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.http.ServerFixture;
+import synod.membership.Member;
+import synod.membership.Members;
+import synod.server.CorsPolicy;
 
 /** The live page's files, their security policy, and the origins that may use a node. */
 class PageHttpIT {
@@ -34,6 +41,22 @@ class PageHttpIT {
         .results()
         .map(found -> found.group(1))
         .forEach(name -> assertThat(server.get("/page/" + name).status()).as(name).isEqualTo(200));
+  }
+
+  @Test
+  void thePageMayConnectToAMemberThatWasAddedAfterTheNodeStarted() {
+    Members first = server.monitor.members();
+    AtomicReference<Members> members = new AtomicReference<>(first);
+    PageHandler page =
+        new PageHandler(new CorsPolicy(server.facts.config, members::get), Runnable::run);
+    List<Member> nodes = new ArrayList<>(first.nodes());
+    Member last = nodes.get(nodes.size() - 1);
+    nodes.add(new Member("n3", "10.0.0.3", 25523, 8083, last.etcdPort(), last.roles()));
+
+    members.set(Members.initialMembers("", "", nodes, first.quorums(), Map.of("n1", "")));
+
+    assertThat(page.file("index.html").toCompletableFuture().join().headers().values())
+        .anyMatch(header -> header.matches(".*connect-src [^;]*http://10.0.0.3:8083.*"));
   }
 
   @Test
