@@ -582,7 +582,8 @@ class LivePageIT {
     browser.size(390, 900);
     try {
       browser.await("innerWidth < 760 && !document.getElementById('picture').hidden", TIMEOUT);
-      assertThat(List.of(top("picture"), top("verdict"), top("write"), top("log"), top("player"))).isSorted();
+      assertThat(List.of(top("picture"), top("verdict"), top("write"), top("log"), top("player")))
+          .isSorted();
     } finally {
       browser.size(1280, 900);
     }

@@ -107,27 +107,31 @@ function tracksOf(laneBars) {
   return tracks;
 }
 
-/** Draws the bars of a track. A label is inside its bar or else beside it. Without room, it is omitted; the list of events contains it. */
+/** Draws the bars of a track. A label is inside its bar or else beside it. Without room, it is shortened or omitted; the list of events contains it. */
 function drawTrack(track, y, x, width) {
   const boxes = track.map((bar) => {
     const left = Math.min(x(bar.from), width - 3);
     return { bar, left, right: Math.max(left + 3, x(bar.to) - 2) };
   });
   const taken = [...boxes];
-  return boxes.reverse().flatMap(({ bar, left, right }) => {
-    const rect = svg('rect', { class: bar.kind, x: left, y, width: right - left, height: BAR, rx: 2 }, svg('title', {}, bar.label));
-    const label = (at, anchor) => svg('text', { x: at, y: y + 12, 'text-anchor': anchor }, bar.label);
-    const size = CHARACTER_PIXELS * bar.label.length + 2 * PADDING_PIXELS;
+  const isFree = (room) => room.left >= LABEL && room.right <= width && taken.every((other) => other.right <= room.left || other.left >= room.right);
+  const place = (text, { left, right }) => {
+    const label = (at, anchor) => svg('text', { x: at, y: y + 12, 'text-anchor': anchor }, text);
+    const size = CHARACTER_PIXELS * text.length + 2 * PADDING_PIXELS;
     if (size <= right - left) {
-      return [rect, label(left + PADDING_PIXELS, 'start')];
+      return label(left + PADDING_PIXELS, 'start');
     }
-    const room = [{ left: right, right: right + size }, { left: left - size, right: left }]
-      .find((each) => each.left >= LABEL && each.right <= width && taken.every((other) => other.right <= each.left || other.left >= each.right));
+    const room = [{ left: right, right: right + size }, { left: left - size, right: left }].find(isFree);
     if (!room) {
-      return [rect];
+      return null;
     }
     taken.push(room);
-    return [rect, room.left === right ? label(right + PADDING_PIXELS, 'start') : label(left - PADDING_PIXELS, 'end')];
+    return room.left === right ? label(right + PADDING_PIXELS, 'start') : label(left - PADDING_PIXELS, 'end');
+  };
+  return boxes.reverse().flatMap((box) => {
+    const { bar, left, right } = box;
+    const rect = svg('rect', { class: bar.kind, x: left, y, width: right - left, height: BAR, rx: 2 }, svg('title', {}, bar.label));
+    return [rect, place(bar.label, box) ?? place(bar.node ?? bar.kind, box)].filter(Boolean);
   });
 }
 
