@@ -540,13 +540,138 @@ class LivePageIT {
   }
 
   @Test
+  void anElectionIsSeenInTheOrderOfItsCausesAndEffects() throws Exception {
+    open("n1");
+    String old = cluster.leader().orElseThrow().name();
+    browser.await("summary", old + " leads", TIMEOUT);
+    sampleFrames(
+        """
+        `${all('.node[data-tone=candidate]').length ? 'candidate' : 'nobody'} `
+          + `${all('.node[data-leader=true]').length ? 'leader' : 'leaderless'} `
+          + `${/n. leads/.test(reason.textContent) ? 'leads' : 'electing'} `
+          + `${all('.node small').some((each) => !promises.includes(each.textContent)) ? 'promised' : 'unpromised'} ${messages}`
+        """);
+    try {
+      browser.id("stop-leader").click();
+      browser.await("samples.includes('nobody leader leads promised ')", TIMEOUT);
+
+      assertThat(samples())
+          .containsSubsequence(
+              "nobody leader leads unpromised ",
+              "candidate leaderless electing unpromised prepare",
+              "candidate leaderless electing promised promise",
+              "nobody leader leads promised ");
+    } finally {
+      send("POST", old, "/v1/chaos/restart", "{\"role\":\"proposer\"}");
+    }
+  }
+
+  @Test
+  void aWriteIsSeenInOrderAndTheGreenLinesAgreeWithTheTable() {
+    open("n1");
+    browser.leave();
+    sampleFrames(
+        """
+        `${messages}: ${all('.slot:last-child .on').length ? 'votes' : 'no votes'}, `
+          + `${all('.slot:last-child .quorum').length} in the quorum, ${all('line.counted').length} lines`
+        """);
+
+    browser.id("write").click();
+
+    browser.await(
+        "/accepted: [^]*2 in the quorum/.test(samples.join()) && !document.querySelector('.message')",
+        TIMEOUT);
+    assertThat(samples())
+        .containsSubsequence(
+            "accept: no votes, 0 in the quorum, 0 lines",
+            "accepted: votes, 0 in the quorum, 0 lines",
+            ": votes, 2 in the quorum, 2 lines");
+  }
+
+  @Test
+  void aWriteWithoutAQuorumWaitsVisiblyAndCompletesWhenAnAcceptorReturns() throws Exception {
+    open("n1");
+    browser.leave();
+    try {
+      for (String node : List.of("n2", "n3")) {
+        send("POST", node, "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"10m\"}");
+      }
+      browser.await("summary", "Writes are blocked", TIMEOUT);
+      browser.id("write").click();
+      browser.await("latest", "waits for a", Duration.ofSeconds(2));
+
+      send("POST", "n2", "/v1/chaos/restart", "{\"role\":\"acceptor\"}");
+      browser.await("latest", "n1 and n2 chose slot", TIMEOUT);
+      browser.await("strip", "slow.motionvotedvoteddown[^a-z]* at [^ ]*$", TIMEOUT);
+
+      send("POST", "n3", "/v1/chaos/restart", "{\"role\":\"acceptor\"}");
+      browser.await("strip", "slow.motionvotedvotedmissed", TIMEOUT);
+      assertThat(browser.text("latest")).contains("n3 missed is safe");
+    } finally {
+      for (String node : List.of("n2", "n3")) {
+        send("POST", node, "/v1/chaos/restart", "{\"role\":\"acceptor\"}");
+      }
+    }
+  }
+
+  @Test
+  void anOpenSlotCountsItsVotesAndALateVoteIsAVote() {
+    String shown =
+        withModel(
+            """
+            model.configure(status);
+            const { Strip } = await import('/page/strip.js');
+            const strip = new Strip(model, () => false);
+            take('accepted', 'n1', { slot: 7, ballot: '1.n1', writes: 'PUT a' });
+            strip.draw();
+            const open = document.getElementById('latest').textContent;
+            take('chosen', 'n1', { slot: 7, ballot: '1.n1', acceptedBy: ['n1', 'n3'], micros: 2 });
+            take('accepted', 'n2', { slot: 7, ballot: '1.n1', writes: 'PUT a' });
+            strip.draw();
+            return `${open} ${strip.cells[0].marks.map((mark) => mark.textContent)}`;
+            """);
+
+    assertThat(shown)
+        .startsWith("Slot 7 is open, with 1 of 2 votes.")
+        .endsWith(" voted,also voted,voted");
+  }
+
+  /**
+   * Evaluates an expression now and after every drawing, and keeps the results in {@code samples}.
+   * It can use {@code all(selector)}, the labels of the {@code messages} in flight, and the nodes'
+   * initial {@code promises}.
+   */
+  private static void sampleFrames(String expression) {
+    String script =
+        """
+        const all = (selector) => [...document.querySelectorAll(selector)];
+        const promises = all('.node small').map((each) => each.textContent);
+        window.samples = [];
+        const sample = () => {
+          const messages = [...new Set(all('.message').map((each) => each.textContent))].join();
+          const frame = (%s);
+          if (frame !== samples.at(-1)) {
+            samples.push(frame);
+          }
+        };
+        sample();
+        new MutationObserver(sample).observe(document.body, { subtree: true, childList: true, attributes: true });
+        """;
+    browser.driver().executeScript(script.formatted(expression));
+  }
+
+  private static List<String> samples() {
+    return ((String) browser.driver().executeScript("return samples.join('\\n')")).lines().toList();
+  }
+
+  @Test
   void aLaptopShowsThePromisesAndTheLastSlotsBesideThePicture() {
     open("n1");
     browser.leave();
     browser.size(1366, 650);
     try {
       browser.id("write").click();
-      browser.await("strip", "PUT\\sslow.motion[a-z]*quorum[a-z]*quorum", TIMEOUT);
+      browser.await("strip", "PUT\\sslow.motion[a-z ]*voted[a-z ]*voted", TIMEOUT);
       browser.await("picture", "(promised [\\d:]+\\.n\\d.*){3}", TIMEOUT);
       browser.await(
           "['#picture', '.summary #strip', '#player'].map((each) => document.querySelector(each).getBoundingClientRect()).every((box) => box.height > 0 && box.bottom + scrollY <= innerHeight)",
@@ -676,9 +801,9 @@ class LivePageIT {
         take('elected', 'n3', { ballot: '2.n3', promisedBy: ['n2', 'n3'], fromSlot: 7, recoverUpTo: 6 });
         take('accepted', 'n2', { slot: 7, ballot: '2.n3' });
         const { stepsOf } = await import('/page/sequence.js');
-        return `${stepsOf(model, model.slot(7))[0].to} ${[...model.answers.keys()]}`;
+        return `${stepsOf(model, model.slot(7))[0].to}`;
         """);
-    assertThat(receivers).isEqualTo("n1,n2,n3 n1,n2,n3");
+    assertThat(receivers).isEqualTo("n1,n2,n3");
   }
 
   /** Step 7 is the only step of the tutorial that asks for key presses. */

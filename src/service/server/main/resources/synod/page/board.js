@@ -26,7 +26,7 @@ export class Board {
     this.plots = new Plots(model);
     this.sequence = new Sequence(model);
     const stopAcceptor = (node) => controls.stop(node, 'acceptor', '10s');
-    this.strip = new Strip(model, (node, slot) => this.picture.isArriving(node, slot), (slot) => {
+    this.strip = new Strip(model, (node, slot) => this.player.flights.isArriving(node, slot), (slot) => {
       showView('#/paxos');
       this.strip.place();
       this.follow(slot);
@@ -86,11 +86,11 @@ export class Board {
     if (known[0] === 'unknown') {
       return;
     }
-    this.picture.draw();
+    this.strip.draw(isLive);
+    this.picture.draw(this.strip.lastChosen);
     this.members.draw(isLive);
     if (!isLive || this.model.sampleInterval === 1 || this.drawings % BUSY_EVERY === 0) {
       setText(byId('progress'), `The store is at revision ${number(this.model.revision())}.`);
-      this.strip.draw(isLive);
       this.timeline.draw();
       this.plots.draw();
     }

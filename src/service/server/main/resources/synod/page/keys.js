@@ -249,7 +249,7 @@ export class Keys {
     const value = withEndingsOf(this.edited ? textOf(fromBase64(this.edited.value64)) : '', byId('put-value').value);
     const headers = this.edited ? { 'If-Match': `"${this.edited.modRevision}"` } : {};
     try {
-      const answer = await this.write('PUT', key, headers, value, this.edited?.lease);
+      const answer = await this.write('PUT', key, headers, value, this.edited?.lease ? `?lease=${this.edited.lease}` : '');
       byId('put-dialog').close();
       this.show(this.after, `Put at revision ${number(answer.revision)}, slot ${number(answer.slot)}.`);
     } catch (error) {
@@ -272,9 +272,9 @@ export class Keys {
     }
   }
 
-  /** Returns { revision, slot } of the write. The key is attached to the lease, unless that is undefined. */
-  async write(method, key, headers = {}, body = undefined, lease = undefined) {
-    const response = await this.api.request(method, keyPath(key) + (lease ? `?lease=${lease}` : ''), { headers, body });
+  /** Returns { revision, slot } of the write. The query is empty, or begins with a question mark. */
+  async write(method, key, headers = {}, body = undefined, query = '') {
+    const response = await this.api.request(method, keyPath(key) + query, { headers, body });
     const revision = Number(response.headers.get('Synod-Revision'));
     const slot = Number(response.headers.get('Synod-Slot'));
     this.slots.set(revision, slot);

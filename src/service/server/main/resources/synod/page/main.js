@@ -16,6 +16,9 @@ import { Writer } from './writer.js';
 const SETTLED_MILLIS = 1500;
 const SETTLED_CHECK_MILLIS = 50;
 
+/** Long enough for a stopped acceptor to return, so that a write without a quorum is seen to complete. */
+const WRITE_TIMEOUT = '60s';
+
 const api = new Api();
 /** The present state of the cluster. The board has its own model, which the user can rewind. */
 const model = new Model();
@@ -96,9 +99,14 @@ byId('token-form').addEventListener('submit', (event) => {
   stream.retry();
 });
 
-function write() {
+async function write() {
   board.player.goLive();
-  return keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString());
+  board.player.addOwnEvent({ kind: 'write-sent', writes: 'PUT slow/motion' });
+  try {
+    return await keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString(), `?timeout=${WRITE_TIMEOUT}`);
+  } finally {
+    board.player.addOwnEvent({ kind: 'write-answered' });
+  }
 }
 
 byId('write').addEventListener('click', () => write().then(() => '', (error) => describeFailure('write', error)).then((text) => controls.announce(text)));

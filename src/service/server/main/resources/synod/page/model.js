@@ -39,12 +39,10 @@ export class Model {
     this.elections = new Map();
     /** The load by second since 1970: Map(node, event). */
     this.load = new Map();
-    /** By node, its acceptor's latest answer that the picture has not shown yet. */
-    this.answers = new Map();
     /** By node, the sender of its latest heartbeats that the picture has not shown yet. */
     this.heartbeats = new Map();
-    this.lastChosen = null;
-    this.newestMicros = 0;
+    /** The page's own writes that have not been answered, described as in a slot. */
+    this.unanswered = [];
     this.keySlots = new Map();
     this.sampleInterval = 1;
     this.lastSeen = new Map();
@@ -87,7 +85,6 @@ export class Model {
   }
 
   take(event) {
-    this.newestMicros = Math.max(this.newestMicros, event.atMicros);
     if (event.n && this.isDuplicate(event)) {
       return;
     }
@@ -140,6 +137,13 @@ export class Model {
       }
     }
     return slot;
+  }
+
+  /** Opens the slot of a vote before the vote itself is taken. */
+  propose({ slot, ballot, writes }) {
+    if (!this.slots.has(slot)) {
+      Object.assign(this.slot(slot), { ballot, writes });
+    }
   }
 
   /** The last reported slots, in order. */
@@ -336,7 +340,7 @@ export function isAbove(ballot, other) {
   return part !== undefined && ballot[part] > other[part];
 }
 
-const capitalized = (text) => text[0].toUpperCase() + text.slice(1);
+export const capitalized = (text) => text[0].toUpperCase() + text.slice(1);
 
 const isHeard = (node) => node.status !== null && !node.isSilent;
 
@@ -471,10 +475,6 @@ const HANDLERS = {
     const slot = model.slot(event.slot);
     slot.votes.push(event);
     countVotes(slot);
-    // Elections are rare, so a promise is not displaced before it is shown.
-    if (model.answers.get(event.node)?.kind !== 'elected') {
-      model.answers.set(event.node, event);
-    }
     slot.bytes = event.bytes;
   },
   chosen(model, event) {
@@ -482,7 +482,6 @@ const HANDLERS = {
     slot.chosen = event;
     countVotes(slot);
     slot.firstChosen ??= event;
-    model.lastChosen = model.lastChosen?.slot > event.slot ? model.lastChosen : event;
     slot.bytes = event.bytes;
   },
   applied(model, event) {
@@ -514,8 +513,12 @@ const HANDLERS = {
     election(model, event.ballot).elected = event;
     Object.assign(model.node(event.node), { timer: null, phase: 'following', reportMicros: event.atMicros });
     anticipate(model, event, () => ({ leading: true, leader: ballotOf(event.ballot) }));
-    // An acceptor also reports a promise when it recovers, so only this event proves that messages were exchanged.
-    model.askedAt(event.ballot, event.promisedBy ?? []).forEach((name) => model.answers.set(name, event));
+  },
+  'write-sent'(model, event) {
+    model.unanswered.push(event.writes);
+  },
+  'write-answered'(model) {
+    model.unanswered.shift();
   },
 };
 

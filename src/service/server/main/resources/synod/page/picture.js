@@ -1,21 +1,14 @@
 // The picture of the cluster: its nodes, their promises, the leader, the election timers, the latest quorum, and messages. Every message is one that a node
-// has reported. Messages are slowed down, and a link shows one request and its reply at a time.
+// has reported. flights.js decides which messages are in flight.
 
 import { byId, el, setAttribute, setHidden, setText, svg } from './dom.js';
+import { FLIGHT_MILLIS, REPLIES } from './flights.js';
 import { ballotOf, ballotText } from './model.js';
-
-const FLIGHT_MILLIS = 800;
 
 /** Distance from a node's centre at which a message appears and disappears. */
 const CLEARANCE_PIXELS = 54;
 
-/** Older messages are not shown, such as those that a node replays to a new page. */
-const FRESH_MICROS = 2.5e6;
-
 const PHASES = { following: 'until it suspects the leader', asking: 'for the pre-vote', preparing: 'to collect promises' };
-
-/** The names of the messages that an acceptor's events stand for. */
-const REPLIES = { promised: 'promise', accepted: 'accepted', rejected: 'rejected' };
 
 const isCalm = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
@@ -41,24 +34,26 @@ export class Picture {
       const ring = el('div', { class: 'timer', role: 'img', 'data-node': name });
       const item = el('div', { class: 'node', 'data-above': y < 45 }, ring, button, el('p', {}, note, promise));
       Object.assign(item.style, { left: `${x}%`, top: `${y}%` });
-      const lane = el('div', { 'aria-hidden': 'true' });
-      return [name, { x, y, item, button, note, promise, ring, lane, link: svg('line', { x1: `${x}%`, y1: `${y}%` }), isBusy: false, arrivingSlot: null }];
+      return [name, { x, y, item, button, note, promise, ring, link: svg('line', { x1: `${x}%`, y1: `${y}%` }) }];
     }));
     const all = [...this.nodes.values()];
-    this.still = el('div', { 'aria-hidden': 'true' });
+    [this.still, this.flying, this.heartbeats] = [0, 1, 2].map(() => el('div', { 'aria-hidden': 'true' }));
+    this.shownFlight = null;
     this.shownStep = null;
-    byId('picture').replaceChildren(svg('svg', { 'aria-hidden': 'true' }, ...all.map(({ link }) => link)), ...all.flatMap(({ item, lane }) => [item, lane]), this.still);
+    byId('picture').replaceChildren(svg('svg', { 'aria-hidden': 'true' }, ...all.map(({ link }) => link)), ...all.map(({ item }) => item),
+      this.still, this.flying, this.heartbeats);
   }
 
-  draw() {
-    const { model, mode, step } = this.player;
+  /** @param chosen the event that chose the table's last slot, if there is one */
+  draw(chosen) {
+    const { model, mode, step, flights } = this.player;
     if (this.config !== model.config) {
       this.build();
     }
     const leader = this.nodes.get(model.leader()?.node);
     const { all, up, unknown } = model.acceptors();
     // A new leader's lines must not show the quorum of its predecessor.
-    const quorum = model.lastChosen && this.nodes.get(ballotOf(model.lastChosen.ballot).proposer) === leader ? model.lastChosen.acceptedBy : [];
+    const quorum = chosen && this.nodes.get(ballotOf(chosen.ballot).proposer) === leader ? chosen.acceptedBy : [];
     for (const [name, node] of this.nodes) {
       const { text, tone } = model.standing(name);
       const canStop = mode === 'live' && up.includes(name) && model.may('chaos');
@@ -71,8 +66,6 @@ export class Picture {
       setAttribute(node.item, 'data-acts', String(step?.node === name));
       drawTimer(node.ring, name, model.timer(name));
       node.button.disabled = !canStop;
-      // Slowed-down messages must not outlive the acceptor that sent them.
-      setHidden(node.lane, mode === 'paused' || (all.includes(name) && !up.includes(name)));
       setAttribute(node.link, 'class', !up.includes(name) ? 'broken' : quorum.includes(name) ? 'counted' : '');
       setAttribute(node.link, 'x2', `${(leader ?? node).x}%`);
       setAttribute(node.link, 'y2', `${(leader ?? node).y}%`);
@@ -83,12 +76,8 @@ export class Picture {
       byId('votes').replaceChildren(...all.map((name, at) => el('i', { 'data-on': at < up.length, 'data-quorum': at === phase2 - 1 })), tally);
     }
     this.drawStep(step);
-    if (mode === 'paused') {
-      model.answers.clear();
-      model.heartbeats.clear();
-    } else {
-      this.startMessages();
-    }
+    this.drawFlight(flights.current);
+    this.drawHeartbeats(mode === 'paused' || flights.current ? undefined : leader);
   }
 
   /** Shows the messages of the event that the user has stepped to, each a short way along its link. */
@@ -114,46 +103,31 @@ export class Picture {
     return kind in REPLIES ? [[REPLIES[kind], ballotOf(ballot).proposer]] : [];
   }
 
-  startMessages() {
-    const { model } = this;
-    for (const [name, event] of model.answers) {
-      const node = this.nodes.get(name);
-      if (!node?.isBusy) {
-        model.answers.delete(name);
-        const proposer = this.nodes.get(ballotOf(event.ballot).proposer);
-        if (node && proposer && proposer !== node && model.newestMicros - event.atMicros < FRESH_MICROS) {
-          this.exchange(proposer, node, event.kind === 'elected' ? this.phase1With(name, event) : ['accept', 'accepted'], event.slot);
+  /** The messages disappear in the same drawing that shows their effect. */
+  drawFlight(flight) {
+    if (flight !== this.shownFlight) {
+      this.shownFlight = flight;
+      this.flying.replaceChildren();
+      for (const { label, from, to } of flight?.messages ?? []) {
+        if (this.nodes.has(from) && this.nodes.has(to)) {
+          fly(this.flying.appendChild(el('span', { class: `message ${label}` }, label)), this.nodes.get(from), this.nodes.get(to));
         }
       }
     }
-    for (const [name, sender] of model.heartbeats) {
-      const [from, to] = [this.nodes.get(sender), this.nodes.get(name)];
-      if (from && to && !to.isBusy && !isCalm()) {
-        fly(to.lane.appendChild(el('span', { class: 'heartbeat' })), from, to);
+  }
+
+  /** @param leader the node whose heartbeats are shown; undefined if there is none, or if the clock stands still */
+  drawHeartbeats(leader) {
+    if (!leader) {
+      this.heartbeats.replaceChildren();
+    }
+    for (const [name, sender] of this.model.heartbeats) {
+      if (leader && this.nodes.get(sender) === leader && this.nodes.has(name) && !isCalm()) {
+        const dot = this.heartbeats.appendChild(el('span', { class: 'heartbeat' }));
+        fly(dot, leader, this.nodes.get(name)).onfinish = () => dot.remove();
       }
     }
-    model.heartbeats.clear();
-  }
-
-  /** Every acceptor is sent a prepare, but one that is down or has promised a higher ballot returns no promise. */
-  phase1With(name, { ballot, promisedBy }) {
-    return promisedBy?.includes(name) || this.model.elections.get(ballot)?.promised.has(name) ? ['prepare', 'promise'] : ['prepare'];
-  }
-
-  /** Whether the user sees the accept for a slot on its way to a node. */
-  isArriving(name, slot) {
-    const node = this.nodes.get(name);
-    return node.arrivingSlot === slot && !node.lane.closest('[hidden]');
-  }
-
-  async exchange(proposer, acceptor, [request, reply], slot) {
-    acceptor.isBusy = true;
-    acceptor.arrivingSlot = slot;
-    for (const [label, from, to] of [[request, proposer, acceptor], [reply, acceptor, proposer]].filter(([each]) => each)) {
-      await fly(acceptor.lane.appendChild(el('span', { class: `message ${label}` }, label)), from, to);
-      acceptor.arrivingSlot = null;
-    }
-    acceptor.isBusy = false;
+    this.model.heartbeats.clear();
   }
 }
 
@@ -171,13 +145,12 @@ function drawTimer(ring, name, timer) {
   }
 }
 
-/** Moves an element from the edge of one node to the edge of another, and then removes it. */
-async function fly(element, from, to) {
+/** Moves an element from the edge of one node to the edge of another, and returns the animation. */
+function fly(element, from, to) {
   const { clientWidth, clientHeight } = byId('picture');
   const [x, y] = [(clientWidth * from.x) / 100, (clientHeight * from.y) / 100];
   const [dx, dy] = [(clientWidth * to.x) / 100 - x, (clientHeight * to.y) / 100 - y];
   const margin = isCalm() ? 0.5 : Math.min(0.4, CLEARANCE_PIXELS / Math.hypot(dx, dy));
   const translate = [margin, 1 - margin].map((share) => `${x + share * dx}px ${y + share * dy}px`);
-  await element.animate({ translate, opacity: isCalm() ? [1, 1] : [0, 1, 1, 1, 1, 0] }, FLIGHT_MILLIS).finished;
-  element.remove();
+  return element.animate({ translate }, { duration: FLIGHT_MILLIS, fill: 'forwards' });
 }

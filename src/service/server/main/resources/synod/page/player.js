@@ -2,8 +2,11 @@
 //
 // Events are replayed in the order of their nodes' clocks, not in the order of their arrival. Each node reports in batches of its own, so
 // the news that a slot was chosen can arrive before the votes for it.
+//
+// The player is the page's only clock. It stands still while messages are in flight, and catches up afterwards.
 
 import { byId, clock, setAttribute, setHidden, setText } from './dom.js';
+import { FLIGHT_MILLIS, Flights } from './flights.js';
 import { Model } from './model.js';
 import { words } from './timeline.js';
 
@@ -12,6 +15,9 @@ const KEPT_MILLIS = 120000;
 
 /** A paused live page keeps older events too, so that its position stays valid, but no more than this number. */
 const KEPT_ENTRIES = 50000;
+
+/** How long a live event waits for earlier events of other nodes, which report every 200 ms. */
+const REORDER_MILLIS = 300;
 
 /** The events at which stepping stops. */
 const STEPS = new Set(['leader-missed', 'prepare', 'promised', 'rejected', 'elected', 'stepped-down', 'accepted', 'chosen', 'applied',
@@ -23,7 +29,7 @@ const apply = (model, { status, event }) => (status ? model.configure(status) : 
 export class Player {
   /**
    * @param isRecording whether all entries are kept, and nothing follows the last one
-   * @param onJump called after the user has moved the position or changed the mode
+   * @param onJump called after the user has moved the position or changed the mode, and when messages have arrived
    */
   constructor(isRecording, onJump) {
     this.isRecording = isRecording;
@@ -33,18 +39,25 @@ export class Player {
     /** Invariant: `model` has taken the discarded entries and those before this index, and `base` has taken only the discarded entries. */
     this.next = 0;
     this.model = new Model(() => this.now());
+    this.flights = new Flights(this.model);
+    /** Live entries that the clock has not reached, in order of time. Each has `dueAt`, in terms of performance.now(). */
+    this.pending = [];
     this.baseAt = 0;
     this.base = new Model(() => this.baseAt);
     /** One of live, playing, paused. */
     this.mode = isRecording ? 'paused' : 'live';
     /** The moment that is shown, unless the mode is live. */
     this.position = 0;
+    /** While playing, the position that would be shown if no messages had stopped the clock. */
+    this.goal = 0;
     /** The event that the user has stepped to; null after any other move. */
     this.step = null;
     /** The time of the earliest status. There is nothing to show before it. */
     this.firstStatus = Infinity;
     /** How far the serving node's clock is ahead of the browser's. */
     this.skew = 0;
+    /** The serving node's time when the stream began. */
+    this.connectedAt = Infinity;
     this.tickedAt = performance.now();
     this.listen();
   }
@@ -72,7 +85,10 @@ export class Player {
 
   /** The moment that is shown. */
   now() {
-    return this.mode === 'live' ? Date.now() + this.skew : this.position;
+    if (this.mode !== 'live') {
+      return this.position;
+    }
+    return this.flights.current ? this.end : Date.now() + this.skew - REORDER_MILLIS;
   }
 
   get start() {
@@ -97,9 +113,25 @@ export class Player {
     const at = event.atMicros / 1000;
     if (event.kind === 'hello') {
       this.skew = at - Date.now();
+      this.connectedAt = at;
+      this.skipFlights();
     } else if (event.kind === 'status') {
       this.firstStatus = Math.min(this.firstStatus, at);
     }
+    // The past that a node sends to a new page is not shown in slow motion.
+    if (this.mode === 'live' && at > this.connectedAt) {
+      this.pending.splice(this.pending.findLastIndex((entry) => entry.at <= at) + 1, 0, { at, event, dueAt: performance.now() + REORDER_MILLIS });
+    } else {
+      this.keep({ at, event });
+    }
+  }
+
+  /** Adds an event of the page itself, after everything that it has received. */
+  addOwnEvent(event) {
+    this.addEvent({ ...event, atMicros: 1000 * Math.max(Date.now() + this.skew, this.end, this.pending.at(-1)?.at ?? 0) });
+  }
+
+  keep({ at, event }) {
     const before = this.entries.findLastIndex((entry) => entry.at <= at);
     // Events are sent again after a reconnect or a switch to another node.
     for (let index = before; this.entries[index]?.at === at; index--) {
@@ -147,7 +179,48 @@ export class Player {
     }
   }
 
+  /** Drops the messages in flight, and keeps the entries that waited for them. */
+  skipFlights() {
+    clearTimeout(this.landing);
+    this.flights.clear();
+    this.pending.splice(0).forEach((entry) => this.keep(entry));
+  }
+
+  /** Whether the clock stops before an entry, because messages must arrive first. */
+  stopsBefore({ event }, lag) {
+    if (!this.flights.current && event && this.flights.precede(event, lag)) {
+      this.landing = setTimeout(() => { this.flights.land(); this.onJump(); }, FLIGHT_MILLIS);
+    }
+    return this.flights.current !== null;
+  }
+
+  advanceLive() {
+    const now = performance.now();
+    const due = this.pending.findLastIndex(({ dueAt }) => dueAt <= now) + 1;
+    let taken = 0;
+    while (taken < due && !this.stopsBefore(this.pending[taken], now - this.pending[taken].dueAt)) {
+      this.keep(this.pending[taken++]);
+    }
+    this.pending.splice(0, taken);
+  }
+
+  advancePlaying(passed) {
+    const speed = Number(byId('speed').value);
+    this.goal = Math.min(this.end, this.goal + passed * speed);
+    const { entries, goal } = this;
+    while (entries[this.next]?.at <= goal && !this.stopsBefore(entries[this.next], (goal - entries[this.next].at) / speed)) {
+      this.moveTo(this.next + 1);
+    }
+    if (!this.flights.current) {
+      this.position = goal;
+      if (goal === this.end) {
+        this.reachEnd();
+      }
+    }
+  }
+
   seek(position) {
+    this.skipFlights();
     this.moveTo(this.entries.findLastIndex(({ at }) => at <= position) + 1);
     this.position = position;
     this.step = null;
@@ -158,6 +231,7 @@ export class Player {
       this.position = this.end;
     }
     this.mode = 'paused';
+    this.skipFlights();
   }
 
   /** Plays from the current position, or from the start if a recording is at its end. */
@@ -165,6 +239,7 @@ export class Player {
     const isOutside = this.position < this.start || (this.isRecording && this.position >= this.end);
     this.seek(isOutside ? this.start : this.position);
     this.mode = 'playing';
+    this.goal = this.position;
     this.tickedAt = performance.now();
   }
 
@@ -177,8 +252,10 @@ export class Player {
   }
 
   goLive() {
-    this.seek(this.end);
-    this.mode = 'live';
+    if (this.mode !== 'live') {
+      this.seek(this.end);
+      this.mode = 'live';
+    }
   }
 
   slideTo(offset, length) {
@@ -228,15 +305,14 @@ export class Player {
     }
   }
 
-  /** Advances the position while playing, and draws the controls. */
+  /** Advances the clock, and draws the controls. */
   tick() {
     const passed = performance.now() - this.tickedAt;
     this.tickedAt += passed;
     if (this.mode === 'playing') {
-      this.seek(Math.min(this.end, this.position + passed * Number(byId('speed').value)));
-      if (this.position === this.end) {
-        this.reachEnd();
-      }
+      this.advancePlaying(passed);
+    } else if (this.mode === 'live') {
+      this.advanceLive();
     }
     const isLive = this.mode === 'live';
     const length = Math.ceil(this.end - this.start);

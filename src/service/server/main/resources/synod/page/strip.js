@@ -1,10 +1,13 @@
 // The log's last slots as columns, with a row for each node. The Cluster view and the Paxos view share the strip.
 
 import { byId, duration, el, list, number, setAttribute, setHidden, setText } from './dom.js';
-import { votersOf } from './model.js';
+import { capitalized, votersOf } from './model.js';
 
 /** The number of slots through which the user can scroll. */
 const COLUMNS = 40;
+
+/** The number of last columns that every screen shows. */
+const COLUMNS_SEEN = 3;
 
 const hasQuorum = (slot, model) => slot.chosen !== null || slot.accepted.size >= model.config.quorums.phase2;
 
@@ -49,7 +52,33 @@ function caption(slot, model) {
   if (slot.chosen) {
     return `${list(slot.chosen.acceptedBy)} chose ${name} in ${duration(slot.chosen.micros / 1000)}.`;
   }
-  return stateOf(slot, model) === 'accepted' ? `So far, ${list(votersOf(slot).sort()) || 'no acceptor'} voted in ${name}.` : `A quorum chose ${name}.`;
+  if (stateOf(slot, model) !== 'accepted') {
+    return `A quorum chose ${name}.`;
+  }
+  const isStuck = model.acceptors().up.length < model.config.quorums.phase2;
+  return `${capitalized(name)} is open, with ${tally(slot, model)}.${isStuck ? ' It waits for an acceptor to return.' : ''}`;
+}
+
+const tally = (slot, model) => `${votersOf(slot).length} of ${model.config.quorums.phase2} votes`;
+
+/** The acceptors that run again, and were down when a slot was chosen. Nobody asks them to vote in it later. */
+const missedBy = (slot, model) => (slot.chosen ? model.absentFrom(slot).filter((name) => model.role(name, 'acceptor').state === 'up') : []);
+
+/** Explains the marks of missed slots; empty if there are none. */
+function describeMissed(slots, model) {
+  const names = [...new Set(slots.flatMap((slot) => missedBy(slot, model)))].sort();
+  return names.length === 0 ? '' : ` What ${list(names)} missed is safe, because any two quorums overlap.`;
+}
+
+/** Returns a write of this page that has no slot, because no leader can propose it; undefined if there is none. */
+function unproposed(last, model) {
+  const [writes] = model.unanswered;
+  return model.leader() || (last && last.writes === writes && !last.chosen) ? undefined : writes;
+}
+
+function describeUnproposed(model) {
+  const [up, needed] = [model.acceptors().up.length, model.config.quorums.phase1];
+  return `The write waits for a leader${up < needed ? `: an election needs ${needed} acceptors, and ${up} can vote` : ''}.`;
 }
 
 /** Returns the latest columns: { slot, folded }, where `folded` counts the internal slots before the slot. */
@@ -70,7 +99,10 @@ function columnsOf(model, count, showsAll) {
 /** Returns the class and the text of a node's mark in a slot. */
 function markOf(name, slot, model) {
   if (votersOf(slot).includes(name)) {
-    return slot.chosen?.acceptedBy.includes(name) ? ['on quorum', 'quorum'] : ['on', 'voted'];
+    return !slot.chosen ? ['on', 'voted'] : slot.chosen.acceptedBy.includes(name) ? ['on quorum', 'voted'] : ['on late', 'also voted'];
+  }
+  if (missedBy(slot, model).includes(name)) {
+    return ['missed', 'missed'];
   }
   if (model.absentFrom(slot).includes(name)) {
     return ['down', 'down'];
@@ -89,6 +121,10 @@ export class Strip {
     this.onChoose = onChoose;
     this.onStop = onStop;
     this.chosen = null;
+    /** The event that chose the last slot shown, if that slot is chosen. */
+    this.lastChosen = null;
+    /** The column of a write that has no slot yet. */
+    this.waiting = el('div', { class: 'slot waiting' });
     this.cells = [];
     this.rows = [];
     this.config = null;
@@ -135,22 +171,34 @@ export class Strip {
       setAttribute(cell.button, 'data-folded', String(folded > 0));
       setAttribute(cell.button, 'aria-pressed', String(slot.slot === this.chosen));
       this.rows.forEach(({ name }, row) => {
-        // Only the newest slot waits for the slowed-down message. In an older slot, the missing vote would look like a gap in the log.
-        const waits = at === columns.length - 1 && this.isArriving(name, slot.slot);
-        const [kind, text] = waits ? ['arriving', 'accept…'] : markOf(name, slot, model);
+        const [kind, text] = this.isArriving(name, slot.slot) ? ['arriving', 'accept…'] : markOf(name, slot, model);
         setAttribute(cell.marks[row], 'class', kind);
         setText(cell.marks[row], text);
       });
       setText(cell.operation, contentOf(slot).replace(' ', '\n'));
       setText(cell.number, String(slot.slot));
-      setText(cell.ballot, slot.ballot ? ` at ${slot.ballot}` : '');
+      setText(cell.ballot, stateOf(slot, model) === 'accepted' ? `: ${tally(slot, model)}` : slot.ballot ? ` at ${slot.ballot}` : '');
     });
-    setText(byId('latest'), caption(columns.at(-1)?.slot, model));
+    const last = columns.at(-1)?.slot;
+    const writes = unproposed(last, model);
+    this.lastChosen = last?.chosen;
+    this.drawWaiting(writes);
+    const missed = describeMissed(columns.slice(-COLUMNS_SEEN).map(({ slot }) => slot), model);
+    setText(byId('latest'), writes ? describeUnproposed(model) : caption(last, model) + missed);
     if (this.isAtEnd) {
       strip.scrollLeft = strip.scrollWidth;
     }
     const every = model.sampleInterval;
     setText(byId('sampling'), every > 1 ? `Under this load, one slot in ${every} is shown.` : '');
+  }
+
+  drawWaiting(writes) {
+    if (!writes) {
+      this.waiting.remove();
+    } else if (byId('strip').lastChild !== this.waiting) {
+      this.waiting.replaceChildren(el('b', {}, writes.replace(' ', '\n')), ...this.rows.map(() => el('i')), el('small', {}, 'no slot yet'));
+      byId('strip').append(this.waiting);
+    }
   }
 
   drawNodes(isLive) {

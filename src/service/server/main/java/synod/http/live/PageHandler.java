@@ -33,6 +33,7 @@ public final class PageHandler {
           Map.entry("board.js", JAVASCRIPT),
           Map.entry("controls.js", JAVASCRIPT),
           Map.entry("dom.js", JAVASCRIPT),
+          Map.entry("flights.js", JAVASCRIPT),
           Map.entry("keys.js", JAVASCRIPT),
           Map.entry("leases.js", JAVASCRIPT),
           Map.entry("main.js", JAVASCRIPT),
