@@ -42,7 +42,7 @@ final class LearningExplorer {
       }
     } catch (RuleBroken e) {
       story.addAll(stepsTo(states.get(expanded)));
-      story.add("=> " + e.getMessage());
+      story.add(Counterexample.BROKEN + e.getMessage());
     }
     return new Explorer.Exploration(
         world,

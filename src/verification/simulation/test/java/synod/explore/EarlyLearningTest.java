@@ -40,7 +40,10 @@ class EarlyLearningTest {
     Exploration found =
         Explorer.explore(bug.world(), bug.mutant(), false, LIMIT, System.out::println);
 
-    assertThat(found.counterexample()).last().asString().startsWith("=> " + bug.rule());
+    assertThat(found.counterexample())
+        .last()
+        .asString()
+        .startsWith(Counterexample.BROKEN + bug.rule());
     assertThat(found.steps()).isEqualTo(bug.steps());
   }
 }

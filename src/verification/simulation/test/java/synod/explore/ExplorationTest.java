@@ -63,7 +63,10 @@ class ExplorationTest {
   void aMistakeIsFoundByAShortestWay(Mutants bug) {
     Exploration found = explore(bug.world(), bug.mutant(), false);
 
-    assertThat(found.counterexample()).last().asString().startsWith("=> " + bug.rule());
+    assertThat(found.counterexample())
+        .last()
+        .asString()
+        .startsWith(Counterexample.BROKEN + bug.rule());
     assertThat(found.steps()).isEqualTo(bug.steps());
   }
 
@@ -82,7 +85,10 @@ class ExplorationTest {
 
     Exploration found = explore(world, bug.mutant(), false);
 
-    assertThat(found.counterexample()).last().asString().startsWith("=> one value per slot");
+    assertThat(found.counterexample())
+        .last()
+        .asString()
+        .startsWith("=> This breaks the rule: one value per slot");
     assertThat(found.steps()).isEqualTo(bug.stepsToHarm());
   }
 

@@ -95,7 +95,8 @@ public final class RoleTransitionCache {
           null);
     } catch (RuleBroken | InvariantViolation e) {
       int[] none = {};
-      return new Step(state, none, none, none, none, e.getMessage());
+      String rule = e instanceof RuleBroken ? "" : "Invariant.check never stops a role: ";
+      return new Step(state, none, none, none, none, rule + e.getMessage());
     }
   }
 
