@@ -164,12 +164,56 @@ class LabIT {
         .doesNotContain("\tat ");
   }
 
+  /** Mistakes that pass every example, each listed under the rule that random calls must name. */
+  static Stream<Arguments> hiddenMistakes() {
+    return Stream.of(
+        variant(
+            "The promise is the highest ballot",
+            "Acceptor",
+            "ballot.isAbove(promised)",
+            "!ballot.toString().equals(promised.toString())"),
+        variant(
+            "The result has the highest counted vote of each slot",
+            "Phase1",
+            "vote.ballot().isAbove(known.ballot())",
+            "highest.values().stream().noneMatch(v -> v.ballot().isAbove(vote.ballot()))"),
+        variant(
+            "The announcement begins at from, and ends before",
+            "Phase2",
+            "while (chosenAfterGap.remove(chosenUpTo + 1))",
+            "for (int i = 0; i < 100 && chosenAfterGap.remove(chosenUpTo + 1); i++)"),
+        variant(
+            "The next slot is returned exactly if",
+            "Learner",
+            "for (Message.Chosen slots : announcements.headMap(vote.ballot(), true).values())",
+            "if (announcements.floorKey(vote.ballot()) == null) return false;"
+                + " for (Message.Chosen slots : announcements.values())"));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("hiddenMistakes")
+  void randomCallsShowAMistakeInAFewLines(String rule, String type, String[] edits)
+      throws Exception {
+    edit(type, edits);
+
+    String output = check(1, type.toLowerCase(Locale.ROOT));
+
+    assertThat(output).contains("FAIL  random calls", "This breaks the rule: " + rule);
+    assertThat(output.substring(output.indexOf("These calls")).lines()).hasSizeLessThan(20);
+  }
+
   @Test
   void correctCodeOfAnotherShapePasses() throws Exception {
     edit(
         "Acceptor",
         "ballot.isAbove(promised)",
         "!ballot.equals(promised)",
+        "return new Response(records, new Message.Promise(ballot, votes.from(request.from())));",
+        // The paper's acceptor reports only the votes below the requested ballot.
+        "var all = votes.from(request.from());"
+            + " var lower = all.entries().stream().filter(v -> v.ballot().isBelow(ballot)).toList();"
+            + " return new Response(records,"
+            + " new Message.Promise(ballot, all.from(), lower, all.next(), all.trimmedBelow()));",
         "return new Response(records, new Message.Accepted(",
         "return new Response(List.copyOf(records), new Message.Accepted(");
     edit(
@@ -204,7 +248,7 @@ class LabIT {
 
     assertThat(check(1, "network"))
         .containsPattern("disagree about slot \\d+:\\R  \\w has applied .* at ballot \\d+\\.\\w")
-        .contains("scripts/lab check model");
+        .contains("Broken rule: a reported value is proposed again");
   }
 
   @Test
@@ -212,7 +256,8 @@ class LabIT {
     edit("Acceptor", "return reject(ballot);\n    }\n    //", "}\n    //");
 
     assertThat(check(1, "model"))
-        .contains("takes Accept", "=> an acceptor never votes below its promise");
+        .contains(
+            "takes Accept", "=> This breaks the rule: an acceptor never votes below its promise");
   }
 
   @Test

@@ -5,6 +5,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,7 @@ import synod.explore.world.Worlds;
  */
 final class Stages {
   private static final Duration RULE_LIMIT = Duration.ofSeconds(4);
+  private static final Duration RANDOM_LIMIT = Duration.ofSeconds(10);
   private static final Duration SEARCH_LIMIT = Duration.ofSeconds(40);
   private static final int MAX_STATES = 2_000_000;
 
@@ -26,8 +28,7 @@ final class Stages {
   private static final Set<String> WORLDS =
       Set.of("duel", "two-slots", "refusals", "votes", "slow-disks");
 
-  private static final String SEE_MODEL =
-      "\n\nA run has thousands of steps. For a short trace, try: scripts/lab check model";
+  private static final List<String> CLASSES = List.of("Acceptor", "Phase1", "Phase2", "Learner");
 
   private Stages() {}
 
@@ -38,12 +39,11 @@ final class Stages {
       System.out.println(stage);
       Optional<String> explanation =
           switch (stage) {
-            case "acceptor" -> checkRules("AcceptorTest", RULE_LIMIT);
-            case "phase1" -> checkRules("Phase1Test", RULE_LIMIT);
-            case "phase2" -> checkRules("Phase2Test", RULE_LIMIT);
-            case "learner" -> checkRules("LearnerTest", RULE_LIMIT);
-            case "network" ->
-                checkRules("LossyNetworkTest", SEARCH_LIMIT).map(found -> found + SEE_MODEL);
+            case "acceptor" -> checkClass("Acceptor");
+            case "phase1" -> checkClass("Phase1");
+            case "phase2" -> checkClass("Phase2");
+            case "learner" -> checkClass("Learner");
+            case "network" -> checkNetwork();
             case "model" -> checkWorlds();
             default -> throw new IllegalArgumentException("there is no stage " + stage);
           };
@@ -52,6 +52,38 @@ final class Stages {
         System.exit(1);
       }
     }
+  }
+
+  /** Checks the examples first, because each of them explains one rule. */
+  private static Optional<String> checkClass(String type) throws IOException, InterruptedException {
+    Optional<String> example = checkRules(type + "Test", RULE_LIMIT);
+    if (example.isPresent()) {
+      return example;
+    }
+    return report(
+            "random calls keep every rule",
+            Failure.of(RANDOM_LIMIT, () -> run(type + "PropertyTest", "randomCallsKeepEveryRule")))
+        .map(Failure::describe);
+  }
+
+  /** A run has thousands of steps, so a failure is explained by the class that causes it. */
+  private static Optional<String> checkNetwork() throws IOException, InterruptedException {
+    Optional<String> failure = checkRules("LossyNetworkTest", SEARCH_LIMIT);
+    if (failure.isEmpty()) {
+      return failure;
+    }
+    System.out.printf(
+        "%n%s%n%nThe stages of the classes may have a shorter example.%n", failure.get());
+    for (String type : CLASSES) {
+      System.out.println(type.toLowerCase(Locale.ROOT));
+      Optional<String> example = checkClass(type);
+      if (example.isPresent()) {
+        return example;
+      }
+    }
+    return Optional.of(
+        "Each class keeps its rules alone. Remove any fields that you have added, and undo any"
+            + " change of the given methods.");
   }
 
   /** Explains the first broken rule, or else the first method that is still empty. */
