@@ -117,7 +117,7 @@ public final class Screenshots {
       browser.await("document.querySelectorAll('.slot .down').length >= 5", TIMEOUT);
       take("cluster", "summary", "summary", 1000, "light");
       take("page", "summary", "rate-plot", 1280, "light");
-      take("page-narrow", "summary", "player", 390, "dark");
+      take("page-narrow", "picture", "player", 390, "dark");
       view("Members");
       take("members", "members", "members", 1280, "light");
     } finally {

@@ -149,6 +149,7 @@ class FlushesIT {
   }
 
   private static void compactUntilItFails(DatabaseHandle handle) throws Exception {
+    handle.options.compactions.resetMaxOutstandingTask();
     handle.rocks.setOptions(
         handle.records(),
         MutableColumnFamilyOptions.builder()

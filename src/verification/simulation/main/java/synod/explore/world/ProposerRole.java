@@ -97,7 +97,21 @@ final class ProposerRole extends LocalRole {
       execute(core.flush(0));
     }
     if (hasRecovered && !world.has(World.Option.VOTES)) {
+      proposeWithoutWaiting();
       begin(); // the proposer has nothing more to send, so it is equivalent to a restarted proposer
+    }
+  }
+
+  /**
+   * A leader proposes new values only after its recovered slots are chosen, but this world delivers
+   * no votes. Imaginary votes let it continue, which only adds behaviors.
+   */
+  private void proposeWithoutWaiting() {
+    for (long slot = 1; slot <= world.slots(); slot++) {
+      for (String acceptor : World.ACCEPTORS) {
+        receive(acceptor, new Message.Accepted(core.ballot(), slot));
+      }
+      execute(core.flush(0));
     }
   }
 
@@ -137,7 +151,7 @@ final class ProposerRole extends LocalRole {
     if (message instanceof Message.Prepare || message instanceof Message.Accept) {
       to.receivers.add(World.ACCEPTORS.indexOf(send.node()));
       to.sent.add(messages.number(message));
-    } else if (message instanceof Message.ChosenHere here) {
+    } else if (message instanceof Message.ChosenHere here && world.has(World.Option.VOTES)) {
       to.claims.add(Outcome.claim(here.slot(), messages.value(here.value())));
     }
   }
