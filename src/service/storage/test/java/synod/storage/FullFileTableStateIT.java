@@ -36,7 +36,8 @@ class FullFileTableStateIT {
     Process process = Programs.startWithOpenFiles(MOST, Writer.class, temporary.toString());
     try {
       List<String> lines = process.inputReader().lines().toList();
-      assertThat(lines).last().isEqualTo("sound");
+      // Warnings about failed merges are logged by another thread, so they can follow the verdict.
+      assertThat(lines).filteredOn(line -> !line.contains(" WARN ")).last().isEqualTo("sound");
       assertThat(lines).as("it was reopened").contains("failed");
     } finally {
       process.destroyForcibly().waitFor();
