@@ -35,7 +35,7 @@ class DefaultSettingsTest {
                 timing.getDuration("election-timeout-min"),
                 timing.getDuration("election-timeout-max"),
                 timing.getDuration("retransmit-interval"),
-                2,
+                64,
                 limits.getBytes("max-batch-bytes").intValue(),
                 limits.getBytes("part-bytes").intValue()));
   }

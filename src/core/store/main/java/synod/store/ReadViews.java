@@ -5,7 +5,6 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -114,13 +113,13 @@ public final class ReadViews implements AutoCloseable {
   }
 
   /**
-   * Holds a {@linkplain #reserve reservation} until the stage that {@code work} returns has
-   * completed, or until {@code work} throws.
+   * Passes a new {@linkplain #reserve reservation} to {@code work}, which must arrange to close it.
+   * If {@code work} throws, this method closes it.
    */
-  public <T> CompletionStage<T> whileReserved(Function<Reservation, CompletionStage<T>> work) {
+  public <T> T reserveFor(Function<Reservation, T> work) {
     Reservation reservation = reserve();
     try {
-      return work.apply(reservation).whenComplete((result, failure) -> reservation.close());
+      return work.apply(reservation);
     } catch (RuntimeException | Error e) {
       reservation.close();
       throw e;

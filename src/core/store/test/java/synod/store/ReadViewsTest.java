@@ -136,7 +136,7 @@ class ReadViewsTest {
     client.put("k", "old");
     assertThatThrownBy(
             () ->
-                views.whileReserved(
+                views.reserveFor(
                     reservation -> {
                       throw new IllegalStateException("not submitted");
                     }))

@@ -77,13 +77,13 @@ public final class LocalWorker implements Worker {
       outcome =
           nodeApi
               .views()
-              .whileReserved(
+              .reserveFor(
                   reservation ->
                       requests
                           .submitAsNode(operation, null, limit)
                           .thenCompose(
-                              done ->
-                                  withReads(nodeApi, done, transact.transaction(), reservation)));
+                              done -> withReads(nodeApi, done, transact.transaction(), reservation))
+                          .whenComplete((ended, failure) -> reservation.close()));
     } else {
       outcome = requests.submitAsNode(operation, null, limit);
     }

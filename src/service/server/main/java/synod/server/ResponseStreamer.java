@@ -206,7 +206,7 @@ public final class ResponseStreamer {
         .awaitPermit(sink)
         .thenCompose(
             free ->
-                views.whileReserved(
+                views.reserveFor(
                     reservation ->
                         submit
                             .get()
@@ -224,7 +224,8 @@ public final class ResponseStreamer {
                                           reads,
                                           same -> open.apply(applied, same.keys()),
                                           sink);
-                                })))
+                                })
+                            .whenComplete((ended, failure) -> reservation.close())))
         .thenCompose(sending -> sending);
   }
 

@@ -719,7 +719,7 @@ class RecipesHttpIT {
     assertThatThrownBy(() -> client.lock("endless", Duration.ofSeconds(Long.MAX_VALUE)))
         .hasMessageContaining("at most 285 years");
     assertThatThrownBy(() -> client.lock("brief", Duration.ofMillis(500)))
-        .hasMessageStartingWith("the TTL 500ms is too short");
+        .hasMessageStartingWith("the TTL of 500 ms is too short");
   }
 
   @Test

@@ -2,7 +2,6 @@ package synod.model.internal;
 
 import java.time.Duration;
 import java.util.Optional;
-import synod.text.Durations;
 
 /**
  * Divides the TTL of a Java client's lease. Counted from the last renewal, one eighth passes until
@@ -41,9 +40,9 @@ public final class LeaseBudget {
   public static Duration requireValid(Duration ttl) {
     if (ttl.compareTo(Duration.ofMillis(KvLimits.MIN_TTL_MILLIS)) < 0) {
       throw new IllegalArgumentException(
-          "the TTL "
-              + Durations.text(ttl)
-              + " is too short for a failover: use at least four times the cluster's election-timeout-max, and at least one second");
+          "the TTL of "
+              + ttl.toMillis()
+              + " ms is too short for a failover: use at least four times the cluster's election-timeout-max, and at least one second");
     }
     if (ttl.compareTo(Duration.ofMillis(KvLimits.MAX_LEASE_TTL_MILLIS)) > 0) {
       throw new IllegalArgumentException("the TTL must be at most 285 years");

@@ -186,11 +186,12 @@ public final class RequestService {
     }
     return inputs
         .views()
-        .whileReserved(
+        .reserveFor(
             reservation ->
                 enter(authorized, session, timeout)
                     .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
-                    .thenApplyAsync(outcome -> outcome, answers));
+                    .thenApplyAsync(outcome -> outcome, answers)
+                    .whenComplete((ended, failure) -> reservation.close()));
   }
 
   /**

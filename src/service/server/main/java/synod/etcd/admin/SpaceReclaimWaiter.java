@@ -1,6 +1,7 @@
 package synod.etcd.admin;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.concurrent.Causes;
@@ -94,8 +95,12 @@ final class SpaceReclaimWaiter {
       done.completeExceptionally(
           EtcdError.of(
               EtcdError.Code.FAILED_PRECONDITION,
-              "the disk of %s is still nearly full, with %d MiB free (%s): free or add disk space or, while more than synod.limits.low-space-bytes is free, delete more keys and compact the history"
-                  .formatted(monitor.summary().node(), disk.freeBytes() >> 20, reason)));
+              String.format(
+                  Locale.ROOT,
+                  "the disk of %s is still nearly full, with %d MiB free (%s): free or add disk space or, while more than synod.limits.low-space-bytes is free, delete more keys and compact the history",
+                  monitor.summary().node(),
+                  disk.freeBytes() >> 20,
+                  reason)));
     } else {
       long seenAt = merged.isDone() ? mergingAt : now;
       resources.loop().after(POLL_INTERVAL, () -> awaitRoom(merged, seenAt));

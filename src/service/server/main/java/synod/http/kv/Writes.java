@@ -119,11 +119,12 @@ public final class Writes {
     Function<Outcome, HttpResponse> checked =
         outcome -> respond.apply(requests.checked(client, outcome));
     return views
-        .whileReserved(
+        .reserveFor(
             reservation ->
                 requests
                     .submit(client, write, session, timeout)
-                    .thenApply(outcome -> readPrevious(outcome, reservation, sink, checked)))
+                    .thenApply(outcome -> readPrevious(outcome, reservation, sink, checked))
+                    .whenComplete((ended, failure) -> reservation.close()))
         .thenCompose(reading -> reading);
   }
 

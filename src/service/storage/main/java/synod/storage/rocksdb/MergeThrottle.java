@@ -2,6 +2,7 @@ package synod.storage.rocksdb;
 
 import static synod.storage.rocksdb.DatabaseOptions.MERGE_BYTES;
 
+import java.util.Locale;
 import synod.storage.file.DiskSpace;
 import synod.storage.file.TransientStorageFailure;
 
@@ -92,11 +93,12 @@ final class MergeThrottle {
   private void requireRoom(long bytes) {
     if (!hasRoom(bytes)) {
       throw new TransientStorageFailure(
-          "cannot merge the tables of %s: the disk must have %d MiB free, but has %d MiB"
-              .formatted(
-                  handle.directory,
-                  (reserve.lowBytes() >> 20) + ((bytes + StateStorage.WRITE_BYTES) >> 20) + 1,
-                  freeBytes() >> 20),
+          String.format(
+              Locale.ROOT,
+              "cannot merge the tables of %s: the disk must have %d MiB free, but has %d MiB",
+              handle.directory,
+              (reserve.lowBytes() >> 20) + ((bytes + StateStorage.WRITE_BYTES) >> 20) + 1,
+              freeBytes() >> 20),
           null);
     }
   }
