@@ -251,6 +251,6 @@ public final class Tour {
   }
 
   static ClientSettings secured(Path ca, String token) {
-    return ClientSettings.builder().address("10.0.0.1:8080").tls(ca).token(token).build();
+    return ClientSettings.builder().address("10.0.0.1:2379").tls(ca).token(token).build();
   }
 }

@@ -208,7 +208,7 @@ class DeployScriptIT {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StringWriter err = new StringWriter();
     List<String> line = new ArrayList<>(List.of(command));
-    line.addAll(List.of("--http", network.address(node) + ":8080", "--timeout", "20s"));
+    line.addAll(List.of("--http", network.address(node) + ":2379", "--timeout", "20s"));
     line.addAll(List.of("--ca", path("certs/ca.crt"), "--token-file", path("token")));
     int code =
         Main.commandLine(
@@ -256,7 +256,7 @@ class DeployScriptIT {
     NODES.forEach(
         node ->
             assertThat(line(running, node))
-                .contains("serves at https://" + network.address(node) + ":8080, pid "));
+                .contains("serves at https://" + network.address(node) + ":2379, pid "));
     assertThat(started.said()).contains("the cluster accepts puts");
     assertThat(client("n1", "put", "deployed", "yes")).startsWith("OK, revision 2");
     assertThat(line(deploy(hosts, "start"), "n2")).contains("already running");
@@ -344,16 +344,7 @@ class DeployScriptIT {
     assertThat(deploy(hosts, install).exitCode()).isZero();
     assertThat(line(deploy(hosts, "start"), "n4")).contains("it was removed from the cluster");
     client("n1", "member", "add", "n4", "--host", at);
-    client(
-        "n1",
-        "member",
-        "add",
-        "n5",
-        "--host",
-        at,
-        "--peer-port=25521",
-        "--client-port=8081",
-        "--etcd-port=2380");
+    client("n1", "member", "add", "n5", "--host", at, "--peer-port=25521", "--client-port=8081");
     assertThat(deploy(hosts, "start").exitCode()).isZero();
     assertThat(client("n1", "member", "list")).contains("5 of 5 acceptors vote");
     assertThat(client(SPARE, "get", "deployed")).isEqualTo("yes");
@@ -487,7 +478,7 @@ class DeployScriptIT {
     assertThat(deploy(hosts("twice.txt", "n1 10.0.0.4\n"), "status").said())
         .contains("another node is named n1");
     assertThat(deploy(hosts("port.txt", "n4 " + network.address("n1") + "\n"), "status").said())
-        .contains("n1 has port 25520 at ");
+        .contains("n1 has port 2380 at ");
     assertThat(deploy(directory.resolve("nowhere"), "status").said()).contains("no such file");
     assertThat(deploy(hosts, "explode").said()).contains("no such command: explode");
     assertThat(deploy(hosts, "uninstall", "n9").said()).contains("names no n9");

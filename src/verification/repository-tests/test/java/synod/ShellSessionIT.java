@@ -108,9 +108,9 @@ class ShellSessionIT {
     Files.writeString(
         directory.resolve("cluster.conf"),
         """
-    common { peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }
+    common { peer-port = 1, client-port = 2 }
     synod.cluster {
-      name = synod, acceptors = [a, b, c], seed-nodes = [a], quorum { phase1 = majority, phase2 = majority }
+      name = synod, seed-nodes = [a]
       nodes = [
         ${common} { name = a, host = 10.0.0.1 } # { name = x, host = y }
         ${common} { "host" : "b.lab", "name" : "b" }

@@ -14,12 +14,10 @@ import synod.paxos.Role;
  * A node's name, addresses and roles, as a configuration or an epoch lists them.
  *
  * @param clientPort the port for all clients; 0 if it is not known
- * @param etcdPort a second port for etcd's tools
  * @param roles the roles that the node is meant to have. An acceptor votes only once an epoch gives
  *     it a {@linkplain Members#voterDisks vote}
  */
-public record Member(
-    String name, String host, int peerPort, int clientPort, EtcdPort etcdPort, Set<Role> roles) {
+public record Member(String name, String host, int peerPort, int clientPort, Set<Role> roles) {
 
   /** The two kinds of members. {@link MemberRules} refuses other combinations of roles. */
   public enum Kind {
@@ -33,14 +31,6 @@ public record Member(
       return name().toLowerCase(Locale.ROOT);
     }
   }
-
-  /**
-   * The port on which a node serves etcd clients.
-   *
-   * @param isNamed whether the port is configured explicitly. If the default port is in use, the
-   *     node runs without it
-   */
-  public record EtcdPort(int number, boolean isNamed) {}
 
   public Member {
     // The order of Set.copyOf differs between processes, which would change a seed's trace.
@@ -61,24 +51,19 @@ public record Member(
     return has(Role.ACCEPTOR) ? Kind.VOTER : Kind.REPLICA;
   }
 
-  /** Whether etcd's API and the HTTP API share a port. */
-  public boolean hasOnePort() {
-    return etcdPort.number() == clientPort;
-  }
-
   /** Returns this node with other roles. */
   public Member withRoles(Set<Role> other) {
-    return new Member(name, host, peerPort, clientPort, etcdPort, other);
+    return new Member(name, host, peerPort, clientPort, other);
+  }
+
+  /** Returns this node with another host. */
+  public Member withHost(String other) {
+    return new Member(name, other, peerPort, clientPort, roles);
   }
 
   /** The base URL for clients, without a trailing slash. */
   public String url(boolean tls) {
     return url(tls, clientPort);
-  }
-
-  /** The base URL for etcd clients, without a trailing slash. */
-  public String etcdUrl(boolean tls) {
-    return url(tls, etcdPort.number());
   }
 
   /** The peer address, formatted as a URL. */
@@ -92,18 +77,12 @@ public record Member(
 
   void write(ByteWriter to) {
     to.string(name).string(host).varint(peerPort).varint(clientPort);
-    to.varint(etcdPort.number()).bool(etcdPort.isNamed());
     to.varint(roles.stream().mapToInt(role -> 1 << role.ordinal()).sum());
   }
 
   static Member read(ByteReader from) {
     return new Member(
-        from.string(),
-        from.string(),
-        from.intVarint(),
-        from.intVarint(),
-        new EtcdPort(from.intVarint(), from.bool()),
-        roles(from.intVarint()));
+        from.string(), from.string(), from.intVarint(), from.intVarint(), roles(from.intVarint()));
   }
 
   private static Set<Role> roles(int bits) {

@@ -43,7 +43,7 @@ public final class MemberRules {
   public static List<Problem> problemsOfEntries(List<Member> nodes) {
     List<Problem> problems = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    Map<String, String> uses = new HashMap<>();
+    Map<String, String> owners = new HashMap<>();
     for (int i = 0; i < nodes.size(); i++) {
       int index = i;
       Member node = nodes.get(index);
@@ -62,30 +62,42 @@ public final class MemberRules {
         report.accept(
             "host", Hosts.explained("\"" + node.host() + "\" is not a valid host", node.host()));
       }
-      checkPorts(node, uses, report);
+      checkPorts(node, owners, report);
       checkRoles(node, report);
     }
     return problems;
   }
 
+  /**
+   * @param owners the node that uses each address, among the entries that precede this one
+   */
   private static void checkPorts(
-      Member node, Map<String, String> uses, BiConsumer<String, String> report) {
-    Map<String, Integer> ports = new LinkedHashMap<>(Map.of("peer", node.peerPort()));
-    if (node.clientPort() != 0) {
-      ports.put("client", node.clientPort());
-      if (node.etcdPort().isNamed() && !node.hasOnePort()) {
-        ports.put("etcd", node.etcdPort().number());
-      }
+      Member node, Map<String, String> owners, BiConsumer<String, String> report) {
+    Map<String, Integer> ports = new LinkedHashMap<>(Map.of("peer-port", node.peerPort()));
+    if (node.clientPort() == node.peerPort() && node.clientPort() != 0) {
+      report.accept(
+          "client-port",
+          node.name() + " uses port " + node.peerPort() + " for both its peers and its clients");
+    } else if (node.clientPort() != 0) {
+      ports.put("client-port", node.clientPort());
     }
+    // Two nodes that have the default ports conflict twice, but that is one mistake.
+    Set<String> reported = new HashSet<>();
     ports.forEach(
-        (kind, port) -> {
+        (field, port) -> {
           String address = Hosts.withPort(node.host(), port);
-          String use = node.name() + "'s " + kind + " port";
-          String other = uses.putIfAbsent(address, use);
+          String owner = owners.putIfAbsent(address, node.name());
           if (port < 1 || port > 65535) {
-            report.accept(kind + "-port", node.name() + " has the invalid port " + port);
-          } else if (other != null) {
-            report.accept(kind + "-port", other + " and " + use + " are both " + address);
+            report.accept(field, node.name() + " has the invalid port " + port);
+          } else if (owner != null && reported.add(owner)) {
+            report.accept(
+                field,
+                owner
+                    + " and "
+                    + node.name()
+                    + " both use "
+                    + address
+                    + ": each node on one host needs its own peer-port and client-port");
           }
         });
   }

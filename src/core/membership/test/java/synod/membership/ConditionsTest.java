@@ -67,7 +67,7 @@ class ConditionsTest {
   /** Without this check, a mistyped address would leave no quorum to undo the change. */
   @Test
   void movingAnAcceptorRequiresAHealthyQuorumWithoutIt() {
-    Member moved = new Member("n1", "new.lab", 25520, 8080, N1.etcdPort(), N1.roles());
+    Member moved = new Member("n1", "new.lab", 25520, 8080, N1.roles());
     List<Member> next = List.of(moved, N2, N3);
 
     assertThat(whyRefused(next, healthy(N2), healthy(N3))).isEmpty();

@@ -29,8 +29,7 @@ import synod.store.LeaderHistory;
 class EncodingTest {
   private static final Member N1 = MemberRulesTest.voter("n1");
   private static final Member N2 = MemberRulesTest.voter("n2");
-  private static final Member JOINING =
-      new Member("w", "::1", 65535, 0, new Member.EtcdPort(0, false), Set.of(Role.ACCEPTOR));
+  private static final Member JOINING = new Member("w", "::1", 65535, 0, Set.of(Role.ACCEPTOR));
   private static final Members FIRST =
       Members.initialMembers(
           "first", "", List.of(N1), Quorums.majority(List.of("n1")), Map.of("n1", "d"));

@@ -17,7 +17,7 @@ class MemberRulesTest {
   private static final Set<Role> ALL = Set.of(Role.values());
 
   static Member voter(String name) {
-    return new Member(name, name + ".lab", 25520, 8080, new Member.EtcdPort(2379, true), ALL);
+    return new Member(name, name + ".lab", 25520, 8080, ALL);
   }
 
   @Test
@@ -25,34 +25,27 @@ class MemberRulesTest {
     assertThat(MemberRules.problems(List.of(voter("n1"), voter("n1"), voter("n 2"))))
         .containsExactly(
             "two nodes are named n1",
-            "n1's peer port and n1's peer port are both n1.lab:25520",
-            "n1's client port and n1's client port are both n1.lab:8080",
-            "n1's etcd port and n1's etcd port are both n1.lab:2379",
+            "n1 and n1 both use n1.lab:25520: each node on one host needs its own peer-port and client-port",
             "\"n 2\" is not a valid node name: use 1 to 64 letters, digits, \"-\", \"_\" or \".\"",
             "\"n 2.lab\" is not a valid host");
     // Invalid addresses must be rejected, because all nodes would read them from the log.
-    Member odd = new Member("n1", "a_b:1", 0, 65536, new Member.EtcdPort(-1, true), ALL);
+    Member odd = new Member("n1", "a_b:1", 0, 65536, ALL);
     assertThat(MemberRules.problems(List.of(odd)))
         .containsExactly(
             "\"a_b:1\" is not a valid host. Java's URLs allow no underscore in a host name, so use an alias without one, or the IP address",
             "n1 has the invalid port 0",
-            "n1 has the invalid port 65536",
-            "n1 has the invalid port -1");
+            "n1 has the invalid port 65536");
   }
 
-  /**
-   * Each node knows only its own client ports. The default etcd port may be another node's peer
-   * port.
-   */
+  /** Each node knows only its own client port. */
   @Test
   void nodesStartedByEtcdsFlagsNeedNoKnownPortsForClients() {
-    Member.EtcdPort byDefault = new Member.EtcdPort(2380, true);
     assertThat(
             MemberRules.problems(
                 List.of(
-                    new Member("a", "host", 2380, 2379, new Member.EtcdPort(2379, true), ALL),
-                    new Member("b", "host", 2381, 0, byDefault, ALL),
-                    new Member("c", "host", 2382, 0, byDefault, ALL))))
+                    new Member("a", "host", 2380, 2379, ALL),
+                    new Member("b", "host", 2381, 0, ALL),
+                    new Member("c", "host", 2382, 0, ALL))))
         .isEmpty();
   }
 
@@ -112,7 +105,6 @@ class MemberRulesTest {
         new MembershipSettings(
             voter("n1"), List.of(), null, true, List.of(pattern), true, false, paxos);
 
-    assertThat(settings.allows(new Member(name, host, port, 0, new Member.EtcdPort(0, false), ALL)))
-        .isEqualTo(isAllowed);
+    assertThat(settings.allows(new Member(name, host, port, 0, ALL))).isEqualTo(isAllowed);
   }
 }

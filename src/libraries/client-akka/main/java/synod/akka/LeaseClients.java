@@ -57,7 +57,7 @@ final class LeaseClients implements Extension {
     if (store.nodes().isEmpty()) {
       throw new IllegalArgumentException(
           "akka.coordination.lease.synod.nodes is empty: it needs the HTTP address of a node, as in"
-              + " [\"10.0.0.1:8080\"]");
+              + " [\"10.0.0.1:2379\"]");
     }
     ClientSettings.Builder settings = ClientSettings.builder();
     store.nodes().forEach(settings::address);

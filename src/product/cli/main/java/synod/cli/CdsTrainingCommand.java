@@ -93,10 +93,7 @@ final class CdsTrainingCommand implements Runnable {
       Path directory = Files.createTempDirectory("synod-rehearse-");
       try {
         EtcdCommand.rehearse(List.of("--data-dir", directory.resolve("etcd").toString()));
-        List<Ports> ports = Ports.free(NODES);
-        rehearse(
-            LocalCluster.create(directory, ports, SETTINGS, NodeLauncher.REAL),
-            ports.get(0).etcd());
+        rehearse(LocalCluster.create(directory, Ports.free(NODES), SETTINGS, NodeLauncher.REAL));
       } finally {
         DurableFiles.deleteTree(directory);
       }
@@ -106,7 +103,7 @@ final class CdsTrainingCommand implements Runnable {
     }
   }
 
-  private static void rehearse(LocalCluster cluster, int etcdPort) {
+  private static void rehearse(LocalCluster cluster) {
     LocalFiles files = new LocalFiles(cluster.directory());
     Config config = files.load();
     List<Synod> running = cluster.nodes().stream().map(node -> start(config, node)).toList();
@@ -121,7 +118,7 @@ final class CdsTrainingCommand implements Runnable {
                 Streams.Format.RAW);
         Main.commandLine(streams).execute((command + " --cluster " + files.cluster()).split(" "));
       }
-      putOverGrpc(etcdPort);
+      putOverGrpc(cluster.nodes().get(0).config().clientPort());
       // The classes of the routes through Akka are loaded only after the nodes have joined.
       NodeMonitor monitor = running.get(0).api().monitor();
       running

@@ -134,8 +134,8 @@ public final class Synod implements AutoCloseable {
     return new Synod(config, akka, endpoints);
   }
 
-  private static Node open(NodeConfig config, Config akka, List<Endpoint> endpoints) {
-    Addresses.check(config, !endpoints.isEmpty());
+  private static Node open(NodeConfig given, Config akka, List<Endpoint> endpoints) {
+    NodeConfig config = Addresses.choose(given, !endpoints.isEmpty());
     DataDirectory.makeParent(config.dataDirectory());
     Node node =
         Node.start(

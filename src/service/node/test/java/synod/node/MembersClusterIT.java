@@ -222,7 +222,6 @@ class MembersClusterIT {
         node.host(),
         node.peerPort(),
         node.clientPort(),
-        node.etcdPort(),
         Set.of(Role.LEARNER, Role.GATEWAY));
   }
 

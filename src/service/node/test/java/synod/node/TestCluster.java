@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scala.Option;
@@ -114,14 +113,9 @@ public final class TestCluster implements AutoCloseable {
     List<Integer> ports = FreePorts.find(2 * size);
     for (int i = 1; i <= size; i++) {
       nodes.add(
-          "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, etcd-port = %<d, roles = [%s] }"
+          "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }"
               .formatted(i, ports.get(2 * i - 2), ports.get(2 * i - 1), roles.get(i - 1)));
     }
-    String acceptors =
-        IntStream.rangeClosed(1, size)
-            .filter(i -> roles.get(i - 1).contains("acceptor"))
-            .mapToObj(i -> "n" + i)
-            .collect(Collectors.joining(", "));
     String text =
         """
         synod.data-directory = %s
@@ -131,12 +125,10 @@ public final class TestCluster implements AutoCloseable {
         synod.timing.drain-time = 1 ms
         synod.cluster {
           nodes = [ %s ]
-          acceptors = [ %s ]
           seed-nodes = [ n1 ]
         }
         """
-            .formatted(
-                ConfigUtil.quoteString(directory.toString()), String.join(", ", nodes), acceptors);
+            .formatted(ConfigUtil.quoteString(directory.toString()), String.join(", ", nodes));
     config =
         ConfigFactory.parseString(overrides)
             .withFallback(ConfigFactory.parseString(text))
@@ -191,12 +183,10 @@ public final class TestCluster implements AutoCloseable {
    * it reads it again.
    */
   void listOnly(String name, int count) {
-    Map<String, Object> lists = new HashMap<>();
-    for (String list : List.of("synod.cluster.nodes", "synod.cluster.acceptors")) {
-      lists.put(list, config.getAnyRefList(list).subList(0, count));
-    }
+    String nodes = "synod.cluster.nodes";
+    Map<String, Object> listed = Map.of(nodes, config.getAnyRefList(nodes).subList(0, count));
     Config cluster =
-        ConfigFactory.parseMap(lists).withFallback(config.withOnlyPath("synod.cluster"));
+        ConfigFactory.parseMap(listed).withFallback(config.withOnlyPath("synod.cluster"));
     Path file = directory.resolve(name + ".conf");
     try {
       DurableFiles.replace(file, cluster.root().render(ConfigRenderOptions.concise()));
@@ -237,20 +227,11 @@ public final class TestCluster implements AutoCloseable {
 
   /** Describes a new node that has all roles and is not in the cluster's configuration. */
   static Member newNode(String name) {
-    List<Integer> ports = FreePorts.find(3);
-    return new Member(
-        name,
-        "127.0.0.1",
-        ports.get(0),
-        ports.get(1),
-        new Member.EtcdPort(ports.get(2), true),
-        Set.of(Role.values()));
+    List<Integer> ports = FreePorts.find(2);
+    return new Member(name, "127.0.0.1", ports.get(0), ports.get(1), Set.of(Role.values()));
   }
 
-  /**
-   * Starts a new node whose configuration lists the given members, plus the new node as an
-   * acceptor.
-   */
+  /** Starts a new node whose configuration lists the given members, plus the new node. */
   Node join(Member newcomer, Members current) {
     List<Map<String, Object>> nodes = new ArrayList<>();
     Stream.concat(
@@ -267,12 +248,10 @@ public final class TestCluster implements AutoCloseable {
                         "roles", node.roles().stream().map(Role::label).toList())));
     Map<String, Object> cluster =
         Map.of(
-            "synod.cluster.nodes", nodes,
-            "synod.cluster.acceptors",
-                Stream.concat(current.quorums().acceptors().stream(), Stream.of(newcomer.name()))
-                    .distinct()
-                    .toList(),
-            "synod.cluster.seed-nodes", List.of(current.nodes().get(0).name()));
+            "synod.cluster.nodes",
+            nodes,
+            "synod.cluster.seed-nodes",
+            List.of(current.nodes().get(0).name()));
     configs.put(newcomer.name(), ConfigFactory.parseMap(cluster).withFallback(config));
     return start(newcomer.name());
   }

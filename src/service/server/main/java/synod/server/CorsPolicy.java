@@ -3,7 +3,6 @@ package synod.server;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,12 +70,10 @@ public final class CorsPolicy {
     names.add(config.listening().host().toLowerCase(Locale.ROOT));
     for (Member node : current.nodes()) {
       names.add(node.host().toLowerCase(Locale.ROOT));
-      for (int port : List.of(node.clientPort(), node.etcdPort().number())) {
-        all.add(origin(scheme, node.host(), port));
-        if (node.host().equals(LOOPBACK)) {
-          // Users may type localhost instead of the loopback address.
-          all.add(origin(scheme, "localhost", port));
-        }
+      all.add(origin(scheme, node.host(), node.clientPort()));
+      if (node.host().equals(LOOPBACK)) {
+        // Users may type localhost instead of the loopback address.
+        all.add(origin(scheme, "localhost", node.clientPort()));
       }
     }
     return new Known(current, all, names);

@@ -77,8 +77,6 @@ public final class ServerFixture implements AutoCloseable {
   final NodeApi nodeApi;
   public final int port;
 
-  private static final Member.EtcdPort ETCD_PORT = new Member.EtcdPort(2379, false);
-
   /** The last request sent to the chaos scheduler, and the reply that the scheduler gives. */
   volatile ChaosMessage lastChaos;
 
@@ -156,10 +154,8 @@ public final class ServerFixture implements AutoCloseable {
 
   private static NodeConfig config(
       int clientPort, NodeConfig.Security security, Set<Role> roles, Duration maxTimeout) {
-    Member self =
-        new Member(
-            "n1", "127.0.0.1", 25521, clientPort, new Member.EtcdPort(clientPort, true), roles);
-    Member other = new Member("n2", "127.0.0.1", 25522, 8082, ETCD_PORT, EnumSet.of(Role.LEARNER));
+    Member self = new Member("n1", "127.0.0.1", 25521, clientPort, roles);
+    Member other = new Member("n2", "127.0.0.1", 25522, 8082, EnumSet.of(Role.LEARNER));
     return new NodeConfig(
         "synod",
         self,

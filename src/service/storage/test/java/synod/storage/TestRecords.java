@@ -18,14 +18,7 @@ public final class TestRecords {
 
   /** Returns a record after its node has formed a cluster of one. */
   public static NodeRecord formed(NodeRecord before, String cluster) {
-    Member n1 =
-        new Member(
-            "n1",
-            "127.0.0.1",
-            25521,
-            8081,
-            new Member.EtcdPort(2379, false),
-            Set.of(Role.values()));
+    Member n1 = new Member("n1", "127.0.0.1", 25521, 8081, Set.of(Role.values()));
     Quorums quorums = Quorums.majority(List.of("n1"));
     return formed(
         before, Members.initialMembers(cluster, "", List.of(n1), quorums, Map.of("n1", DISK)));

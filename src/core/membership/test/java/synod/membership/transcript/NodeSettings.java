@@ -44,7 +44,6 @@ final class NodeSettings {
 
   private static final int PEER_PORT = 7100;
   private static final int CLIENT_PORT = 7000;
-  private static final Member.EtcdPort ETCD_PORT = new Member.EtcdPort(2379, false);
 
   private final Map<String, String> values = new HashMap<>();
 
@@ -60,7 +59,7 @@ final class NodeSettings {
     int clientPort = Integer.parseInt(value(command, "client-port", "" + CLIENT_PORT));
     String allow = value(command, "allow", "");
     return new MembershipSettings(
-        new Member(name, entry.host(), PEER_PORT, clientPort, ETCD_PORT, entry.roles()),
+        new Member(name, entry.host(), PEER_PORT, clientPort, entry.roles()),
         listed,
         initialQuorums(listed, value(command, "quorums", "majority")),
         isYes(value(command, "admits-listed", "yes")),
@@ -107,7 +106,7 @@ final class NodeSettings {
     String name = ofKind[0];
     String host = atHost.length == 2 ? atHost[1] : name;
     Set<Role> roles = roles(ofKind.length == 2 ? ofKind[1] : "voter");
-    return new Member(name, host, PEER_PORT, CLIENT_PORT, ETCD_PORT, roles);
+    return new Member(name, host, PEER_PORT, CLIENT_PORT, roles);
   }
 
   /**

@@ -84,7 +84,7 @@ public final class ClientSettings {
       int colon = address.lastIndexOf(':');
       require(
           colon > 0 && address.substring(colon + 1).matches("[0-9]{1,5}"),
-          "an address is HOST:PORT, as in 10.0.0.1:8080, not \"" + address + "\"");
+          "an address is HOST:PORT, as in 10.0.0.1:2379, not \"" + address + "\"");
       return new Node(
           name, address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }

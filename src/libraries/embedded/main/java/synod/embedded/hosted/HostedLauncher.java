@@ -99,21 +99,12 @@ public final class HostedLauncher implements ReplicaLauncher {
       }
       config = config.withFallback(cluster(List.of(localMember(spec.name()))));
     }
-    return config.withFallback(
-        parse(
-            Map.of(
-                "synod.cluster.name", "synod",
-                "synod.cluster.quorum.phase1", "majority",
-                "synod.cluster.quorum.phase2", "majority")));
+    return config;
   }
 
   private static Config cluster(List<NodeSpec.Member> members) {
-    List<String> names = members.stream().map(NodeSpec.Member::name).toList();
     return parse(
-        Map.of(
-            "synod.cluster.nodes", members.stream().map(HostedLauncher::node).toList(),
-            "synod.cluster.acceptors", names,
-            "synod.cluster.seed-nodes", names));
+        Map.of("synod.cluster.nodes", members.stream().map(HostedLauncher::node).toList()));
   }
 
   private static Map<String, Object> node(NodeSpec.Member member) {
@@ -121,9 +112,7 @@ public final class HostedLauncher implements ReplicaLauncher {
         "name", member.name(),
         "host", member.host(),
         "peer-port", member.peerPort(),
-        "client-port", member.clientPort(),
-        "etcd-port", member.clientPort(),
-        "roles", List.of("acceptor", "proposer", "learner", "gateway"));
+        "client-port", member.clientPort());
   }
 
   private static Config parse(Map<String, Object> values) {

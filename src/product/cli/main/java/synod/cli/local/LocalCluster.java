@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -32,10 +33,12 @@ import synod.concurrent.Poll;
 import synod.http.live.StatusJson;
 import synod.membership.Member;
 import synod.node.config.Addresses;
+import synod.node.config.ClusterFile;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.Ports;
 import synod.node.security.LocalAccess;
+import synod.paxos.Role;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DurableFiles;
@@ -263,9 +266,6 @@ public final class LocalCluster {
    */
   public void start(Duration timeout, Consumer<String> progress) {
     nodes.forEach(this::requireFreePorts);
-    if (nodes.stream().anyMatch(LocalCluster::lacksDefaultEtcdPort)) {
-      progress.accept(NewClusterOptions.NOT_OURS);
-    }
     List<LocalNode> started = nodes.stream().filter(LocalNode::start).toList();
     if (!started.isEmpty()) {
       progress.accept("starting " + names(started) + " in " + directory());
@@ -291,15 +291,6 @@ public final class LocalCluster {
     requireFreePorts(node);
     node.start();
     await(List.of(node), timeout, progress, LocalNode::whyNotServingItself);
-  }
-
-  /** Whether the node will serve without its default etcd port, because that is taken. */
-  private static boolean lacksDefaultEtcdPort(LocalNode node) {
-    Member.EtcdPort port = node.config().etcdPort();
-    return !node.isAlive()
-        && node.config().host().equals(LOOPBACK)
-        && !port.isNamed()
-        && Addresses.whyTaken(LOOPBACK, port.number()).isPresent();
   }
 
   private void requireFreePorts(LocalNode node) {
@@ -526,29 +517,13 @@ public final class LocalCluster {
   }
 
   private static String clusterConf(List<String> hosts, List<Ports> ports) {
-    List<String> names = IntStream.rangeClosed(1, ports.size()).mapToObj(i -> "n" + i).toList();
-    String nodes =
-        IntStream.range(0, ports.size())
-            .mapToObj(i -> node(names.get(i), hosts.get(i), ports.get(i)))
-            .collect(Collectors.joining());
-    return """
-    # A cluster on this machine, made by "synod cluster start". Synod's own cluster.conf explains the settings.
-    # The nodes have no akka-port, so Akka takes a free port at each start.
-    synod.cluster {
-      name = synod
-      nodes = [
-    %s  ]
-      acceptors = [%s]
-      seed-nodes = [%s]
-      quorum { phase1 = majority, phase2 = majority }
+    List<Member> nodes = new ArrayList<>();
+    for (int i = 0; i < ports.size(); i++) {
+      Ports own = ports.get(i);
+      nodes.add(
+          new Member("n" + (i + 1), hosts.get(i), own.peer(), own.client(), Set.of(Role.values())));
     }
-    """
-        .formatted(nodes, String.join(", ", names), ports.size() > 1 ? "n1, n2" : "n1");
-  }
-
-  private static String node(String name, String host, Ports ports) {
-    String etcd = ports.etcd() == 0 ? "" : ", etcd-port = " + ports.etcd();
-    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
-        .formatted(name, host, ports.peer(), ports.client(), etcd);
+    return "# A cluster on this machine, made by \"synod cluster start\". Synod's own cluster.conf explains the settings.\n"
+        + ClusterFile.text(nodes);
   }
 }

@@ -22,15 +22,12 @@ import synod.node.config.Ports;
  * which should be after the nodes have started.
  */
 public final class NewClusterOptions implements AutoCloseable {
-  static final String NOT_OURS =
-      "WARNING: addresses in the README, including etcdctl's default, belong to something else";
-
   private static final int DEFAULT_NODES = 5;
   private static final int MAX_NODES = 15;
   private static final int MAX_PORT = 65_535;
 
   /** The usual ports of the first node. */
-  private static final Ports USUAL = new Ports(25521, 8081, 2379);
+  private static final Ports USUAL = new Ports(25521, 8081);
 
   @Option(
       names = "--nodes",
@@ -97,18 +94,13 @@ public final class NewClusterOptions implements AutoCloseable {
     boolean mayBeUsual = !freePorts && claimUsualPorts();
     peers = peers.isEmpty() ? usualOrFree(usual.peer(), mayBeUsual) : peers;
     clients = clients.isEmpty() ? usualOrFree(usual.client(), mayBeUsual) : clients;
-    List<Integer> etcd = usualOrFree(usual.etcd(), mayBeUsual);
-    boolean hasMoved =
-        etcd.get(0) != usual.etcd() || (clientPort == null && clients.get(0) != usual.client());
-    if (hasMoved && !freePorts) {
+    if (clientPort == null && !freePorts && clients.get(0) != usual.client()) {
       warn.accept("usual ports are taken, so this cluster gets free ones, and keeps them");
-      warn.accept(NOT_OURS);
+      warn.accept("WARNING: the addresses in the README belong to something else");
     }
     List<Ports> ports = new ArrayList<>();
     for (int i = 0; i < count(); i++) {
-      // A node serves without a default port that is taken later, but not without a listed one.
-      int listed = etcd.get(0) == USUAL.etcd() ? 0 : etcd.get(i);
-      ports.add(new Ports(peers.get(i), clients.get(i), listed));
+      ports.add(new Ports(peers.get(i), clients.get(i)));
     }
     return ports;
   }
@@ -148,8 +140,7 @@ public final class NewClusterOptions implements AutoCloseable {
 
   private boolean claimUsualPorts() {
     try {
-      // The port just below the peer ports is the default of scripts/deploy.
-      claim.bind(new InetSocketAddress(LocalCluster.LOOPBACK, usual.peer() - 2));
+      claim.bind(new InetSocketAddress(LocalCluster.LOOPBACK, usual.peer() - 1));
       return true;
     } catch (IOException taken) {
       return false;

@@ -23,23 +23,12 @@ final class AddressOptions {
       description = "Port for clients (same as the first member's).")
   private @Nullable Integer clientPort;
 
-  @Option(
-      names = "--etcd-port",
-      paramLabel = "PORT",
-      description =
-          "Port for etcd clients (same as the first member's, or the client port if that is taken).")
-  private @Nullable Integer etcdPort;
-
   boolean hasHost() {
     return host != null;
   }
 
-  boolean hasEtcdPort() {
-    return etcdPort != null;
-  }
-
   boolean isEmpty() {
-    return host == null && peerPort == null && clientPort == null && etcdPort == null;
+    return host == null && peerPort == null && clientPort == null;
   }
 
   /** Returns the member with the parts of its address that the options specify. */
@@ -48,7 +37,6 @@ final class AddressOptions {
     return member.withAddress(
         requireNonNullElse(host, old.host()),
         requireNonNullElse(peerPort, old.peerPort()),
-        requireNonNullElse(clientPort, old.clientPort()),
-        requireNonNullElse(etcdPort, old.etcdPort()));
+        requireNonNullElse(clientPort, old.clientPort()));
   }
 }

@@ -28,7 +28,7 @@ final class ListMembers extends StoreCommand {
               member.name(),
               member.host(),
               Integer.toString(member.json().peerPort()),
-              member.hasClientPorts() ? Integer.toString(member.json().clientPort()) : "-",
+              member.hasClientPort() ? Integer.toString(member.json().clientPort()) : "-",
               member.kind().label(),
               member.hasVote() ? "yes" : "no",
               StateNames.of(health, member.name()) + member.remark()));

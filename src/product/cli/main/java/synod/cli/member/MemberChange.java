@@ -140,8 +140,7 @@ abstract class MemberChange extends StoreCommand {
             throw new UsageException(name + " is not a member yet: give its address with --host");
           }
           MemberEntry added = address.applyTo(members.newcomer(name, roles));
-          boolean needsOnePort = !address.hasEtcdPort() && members.isEtcdPortTaken(added);
-          return Optional.of(members.request().with(needsOnePort ? added.withOnePort() : added));
+          return Optional.of(members.request().with(added));
         });
   }
 
@@ -159,7 +158,7 @@ abstract class MemberChange extends StoreCommand {
       return;
     }
     say("Start " + name + " with this cluster.conf, or with these members in --initial-cluster:");
-    streams().line(members.clusterConf(name, members()));
+    streams().line(members.clusterConf(name, members()).stripTrailing());
   }
 
   /** Ends a command whose nodes have left already or are mistyped, which looks the same. */

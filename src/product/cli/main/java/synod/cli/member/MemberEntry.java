@@ -60,17 +60,8 @@ record MemberEntry(MemberJson json) {
     return reported().map(StateJson::disk).filter(disk -> hasVote() && !disk.equals(json.disk()));
   }
 
-  boolean hasClientPorts() {
+  boolean hasClientPort() {
     return json.clientPort() != 0;
-  }
-
-  int etcdPort() {
-    return json.etcdPort();
-  }
-
-  /** Makes the client port serve etcd's clients too. */
-  MemberEntry withOnePort() {
-    return withAddress(host(), json.peerPort(), json.clientPort(), json.clientPort());
   }
 
   String host() {
@@ -85,11 +76,6 @@ record MemberEntry(MemberJson json) {
   /** The Akka port that the member reports; 0 if it has no fixed port or does not answer. */
   int reportedAkkaPort() {
     return reported().map(StateJson::akkaPort).orElse(0);
-  }
-
-  /** Sets one port for all clients, as etcd's flags do, unless the member's ports are recorded. */
-  MemberEntry withDefaultClientPorts(int port) {
-    return hasClientPorts() || port == 0 ? this : withAddress(host(), json.peerPort(), port, port);
   }
 
   /** Describes the state of membership that the member reports. */
@@ -114,30 +100,22 @@ record MemberEntry(MemberJson json) {
   }
 
   MemberEntry withName(String name) {
-    return with(name, host(), json.peerPort(), json.clientPort(), etcdPort(), roles());
+    return with(name, host(), json.peerPort(), json.clientPort(), roles());
   }
 
-  MemberEntry withAddress(String host, int peerPort, int clientPort, int etcdPort) {
-    return with(name(), host, peerPort, clientPort, etcdPort, roles());
+  MemberEntry withAddress(String host, int peerPort, int clientPort) {
+    return with(name(), host, peerPort, clientPort, roles());
   }
 
   MemberEntry withRoles(List<String> roles) {
-    return with(name(), host(), json.peerPort(), json.clientPort(), etcdPort(), roles);
+    return with(name(), host(), json.peerPort(), json.clientPort(), roles);
   }
 
   private MemberEntry with(
-      String name, String host, int peerPort, int clientPort, int etcdPort, List<String> roles) {
+      String name, String host, int peerPort, int clientPort, List<String> roles) {
     return new MemberEntry(
         new MemberJson(
-            name,
-            host,
-            peerPort,
-            clientPort,
-            etcdPort,
-            roles,
-            json.kind(),
-            json.disk(),
-            json.state()));
+            name, host, peerPort, clientPort, roles, json.kind(), json.disk(), json.state()));
   }
 
   /**
@@ -147,7 +125,7 @@ record MemberEntry(MemberJson json) {
    */
   MemberJson requested(@Nullable String disk) {
     return new MemberJson(
-        name(), host(), json.peerPort(), json.clientPort(), etcdPort(), roles(), null, disk, null);
+        name(), host(), json.peerPort(), json.clientPort(), roles(), null, disk, null);
   }
 
   /** Returns the roles of a new member. */
@@ -156,21 +134,5 @@ record MemberEntry(MemberJson json) {
       case VOTER -> List.of("acceptor", "proposer", "learner", "gateway");
       case REPLICA -> List.of("learner", "gateway");
     };
-  }
-
-  /**
-   * Returns the member's line for a cluster.conf file. A replica gets all roles, so that it can be
-   * promoted without a restart.
-   */
-  String confLine(int akkaPort) {
-    return "    { name = %s, host = \"%s\", peer-port = %d, akka-port = %d, client-port = %d%s, roles = %s }%n"
-        .formatted(
-            name(),
-            host(),
-            json.peerPort(),
-            akkaPort,
-            json.clientPort(),
-            hasClientPorts() ? ", etcd-port = " + etcdPort() : "",
-            rolesOf(Member.Kind.VOTER));
   }
 }

@@ -2,14 +2,19 @@ package synod.cli.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.UsageException;
 import synod.cli.remote.HttpNodes;
+import synod.http.admin.MembersHandler.MemberJson;
 import synod.http.admin.MembersHandler.MembersJson;
+import synod.membership.Member;
+import synod.node.config.ClusterFile;
+import synod.paxos.Role;
 
 /**
  * A cluster's member list, as returned by {@code /v1/members}.
@@ -46,15 +51,8 @@ record MemberList(MembersJson body, JsonNode json) {
   /** Returns a new member with the address of the first member whose ports are known. */
   MemberEntry newcomer(String name, List<String> roles) {
     MemberEntry first =
-        all().stream().filter(MemberEntry::hasClientPorts).findFirst().orElse(all().get(0));
+        all().stream().filter(MemberEntry::hasClientPort).findFirst().orElse(all().get(0));
     return first.withName(name).withRoles(roles);
-  }
-
-  /** Whether another member on the same host has this member's etcd port. */
-  boolean isEtcdPortTaken(MemberEntry member) {
-    return all().stream()
-        .filter(other -> !other.name().equals(member.name()) && other.host().equals(member.host()))
-        .anyMatch(other -> other.etcdPort() == member.etcdPort());
   }
 
   /** Returns a request for this list, from which a command derives its change. */
@@ -63,39 +61,27 @@ record MemberList(MembersJson body, JsonNode json) {
   }
 
   /**
-   * Renders a cluster.conf file with which any of the members can start.
+   * Renders a cluster.conf file with which any of the members can start. A replica gets all roles,
+   * so that it can be promoted without a restart.
    *
    * @param reported a list with the members' states, which contain the ports that are not recorded
    */
   String clusterConf(String name, MemberList reported) {
-    List<String> seeds =
-        all().stream().filter(MemberEntry::hasVote).map(MemberEntry::name).toList();
-    return """
-      # The members of a running cluster, as listed for %s.
-      # An akka-port of 0 is any free port, so set it if there is a firewall between the nodes.
-      synod.cluster {
-        name = %s
-        nodes = [
-      %s  ]
-        acceptors = [%s]
-        seed-nodes = [%s]
-        quorum { phase1 = majority, phase2 = majority }
-      }\
-      """
-        .formatted(
-            name,
+    List<Member> nodes = new ArrayList<>();
+    for (MemberEntry member : all()) {
+      MemberJson json = member.json();
+      int clientPort =
+          member.hasClientPort()
+              ? json.clientPort()
+              : reported.port(member, name, MemberEntry::reportedClientPort);
+      nodes.add(
+          new Member(json.name(), json.host(), json.peerPort(), clientPort, Set.of(Role.values())));
+    }
+    return "# The members of a running cluster, as listed for %s.%n".formatted(name)
+        + ClusterFile.text(
             body.cluster(),
-            all().stream()
-                .map(member -> reported.confLine(member, name))
-                .collect(Collectors.joining()),
-            String.join(", ", all().stream().map(MemberEntry::name).toList()),
-            String.join(", ", seeds.subList(0, Math.min(2, seeds.size()))));
-  }
-
-  private String confLine(MemberEntry listed, String newcomer) {
-    MemberEntry member =
-        listed.withDefaultClientPorts(port(listed, newcomer, MemberEntry::reportedClientPort));
-    return member.confLine(port(member, newcomer, MemberEntry::reportedAkkaPort));
+            nodes,
+            node -> reported.port(require(node.name()), name, MemberEntry::reportedAkkaPort));
   }
 
   /**

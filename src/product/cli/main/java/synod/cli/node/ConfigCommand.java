@@ -84,7 +84,7 @@ public final class ConfigCommand {
       List<String> problems = new ArrayList<>();
       try {
         NodeConfig read = ConfigReader.read(config, node.name(), problems::add);
-        Addresses.requireReachable(read);
+        Addresses.reachable(read);
         fingerprint = read.fingerprint();
       } catch (ConfigurationException e) {
         problems.addAll(e.problems());

@@ -114,7 +114,6 @@ record EtcdCluster(
         listed.entrySet().stream()
             .map(each -> node(each.getKey(), each.getValue(), each.getKey().equals(self)))
             .collect(Collectors.joining(",", "[", "]")));
-    settings.put("synod.cluster.acceptors", list(listed.keySet()));
     settings.put("synod.cluster.seed-nodes", list(listed.keySet()));
     return new ConfigFiles(null, null, settings).load();
   }
@@ -123,16 +122,13 @@ record EtcdCluster(
     return names.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(",", "[", "]"));
   }
 
-  /**
-   * Renders a member's configuration entry. The local node uses one port for all clients. The
-   * client ports of other members are unknown.
-   */
+  /** Renders a member's configuration entry. The client ports of other members are unknown. */
   private String node(String member, Address address, boolean isSelf) {
-    return "{ name = %s, host = %s, peer-port = %s, client-port = %s, roles = [acceptor, proposer, learner, gateway] }"
+    return "{ name = %s, host = %s, peer-port = %s, client-port = %s }"
         .formatted(
             quoteString(member),
             quoteString(address.host()),
             address.port(),
-            isSelf ? clientPort + ", etcd-port = " + clientPort : 0);
+            isSelf ? clientPort : 0);
   }
 }

@@ -104,10 +104,7 @@ class ConsoleIT {
     }
     return Files.writeString(
         directory.resolve("cluster.conf"),
-        "synod.cluster { name = synod, acceptors = [n1], seed-nodes = [n1]\n"
-            + "quorum { phase1 = majority, phase2 = majority }\n nodes = [\n"
-            + nodes
-            + "] }");
+        "synod.cluster { name = synod, seed-nodes = [n1]\n" + "nodes = [\n" + nodes + "] }");
   }
 
   // Tests with piped input

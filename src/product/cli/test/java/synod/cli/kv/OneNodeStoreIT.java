@@ -120,11 +120,8 @@ class OneNodeStoreIT {
             """
             synod.cluster {
               name = synod
-              nodes = [ { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d,
-                roles = [acceptor, proposer, learner, gateway] } ]
-              acceptors = [ n1 ]
+              nodes = [ { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d } ]
               seed-nodes = [ n1 ]
-              quorum { phase1 = majority, phase2 = majority }
             }
             """
                 .formatted(self.peerPort(), self.clientPort()));
@@ -176,7 +173,7 @@ class OneNodeStoreIT {
     assertThat(run("member", "add", "n2").err())
         .contains("n2 is not a member yet: give its address");
     assertThat(run("member", "add", "n2", "--host", "127.0.0.1").err())
-        .contains("n1's peer port and n2's peer port are both 127.0.0.1:" + self.peerPort());
+        .contains("n1 and n2 both use 127.0.0.1:" + self.peerPort());
 
     Ended added = run("member", "add", "n2", "--host", "127.0.0.2", "--kind", "replica");
     assertThat(added.exitCode()).isZero();
@@ -227,7 +224,7 @@ class OneNodeStoreIT {
                 .split(" "));
     assertThat(run("member", "remove", "n4").exitCode()).isZero();
 
-    assertThat(added.out()).contains("client-port = 2, etcd-port = 2,");
+    assertThat(added.out()).contains("peer-port = 1, client-port = 2 }");
     NodeConfig n4 =
         ConfigReader.read(
             ConfigFactory.parseString(added.out()).withFallback(ConfigFiles.DEFAULT.load()), "n4");

@@ -455,8 +455,8 @@ class OneShotIT {
     String roles = "acceptor, proposer, learner, gateway";
     return Files.writeString(
         directory.resolve("cluster.conf"),
-        "synod.cluster { name = synod, acceptors = [n1, n2], seed-nodes = [n1]\n"
-            + "quorum { phase1 = majority, phase2 = majority }\n nodes = [\n"
+        "synod.cluster { name = synod, seed-nodes = [n1]\n"
+            + "nodes = [\n"
             + node.formatted("n1", 1, first.port(), roles)
             + node.formatted("n2", 2, second.port(), roles)
             + "] }");
@@ -648,10 +648,10 @@ class OneShotIT {
     String conf =
         """
         synod.cluster {
-          name = synod, acceptors = [a, b], seed-nodes = [a], quorum { phase1 = 2, phase2 = 2 }
+          name = synod, seed-nodes = [a], quorum { phase1 = 2, phase2 = 2 }
           nodes = [
-            { name = a, host = a, peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }
-            { name = b, host = b, peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }
+            { name = a, host = a, peer-port = 1, client-port = 2 }
+            { name = b, host = b, peer-port = 1, client-port = 2 }
             { name = c, host = 127.0.0.1, peer-port = 1, client-port = %s, roles = [learner] }
           ]
         }
@@ -668,7 +668,7 @@ class OneShotIT {
   void aNewMemberGetsAFileWithThePortsThatTheMembersReport() {
     String member =
         """
-        {"name":"%s","host":"%1$s","peerPort":2380,"clientPort":%d,"etcdPort":%<d,"kind":"voter","disk":"d","state":%s}
+        {"name":"%s","host":"%1$s","peerPort":2380,"clientPort":%d,"kind":"voter","disk":"d","state":%s}
         """;
     String list = "{\"cluster\":\"c\",\"members\":[%s]}";
     String first = member.formatted("a", 0, "{\"clientPort\":12379,\"akkaPort\":2552}");
@@ -681,7 +681,7 @@ class OneShotIT {
     assertThat(runAsIs("member", "add", "b", "--host", "b", "--http", node.address())).isZero();
 
     assertThat(node.received.get(1).text()).doesNotContain("12379");
-    String ports = "peer-port = 2380, akka-port = 2552, client-port = 12379, etcd-port = 12379";
+    String ports = "akka-port = 2552, client-port = 12379 }";
     assertThat(printed()).contains("\"a\", " + ports, "\"b\", " + ports);
   }
 
@@ -689,8 +689,7 @@ class OneShotIT {
   void statusOmitsNodesOfTheClusterFileThatAreNotMembers(@TempDir Path temporary)
       throws IOException {
     String status = "{\"ready\":true,\"config\":{\"epoch\":0,\"nodes\":[{\"name\":\"n1\"}]}}";
-    String entry =
-        "{ name = n%d, host = 127.0.0.1, peer-port = %1$d, client-port = %s, roles = [acceptor, proposer, learner, gateway] }";
+    String entry = "{ name = n%d, host = 127.0.0.1, peer-port = %1$d, client-port = %s }";
     String member =
         entry.formatted(1, node(Reply.of(StatusJson.class, status)).address().split(":")[1]);
     String absent = entry.formatted(2, closedAddress().split(":")[1]);
@@ -698,7 +697,7 @@ class OneShotIT {
     Files.writeString(
         file,
         """
-        synod.cluster { name = synod, nodes = [%s, %s], acceptors = [n1, n2], seed-nodes = [n1]
+        synod.cluster { name = synod, nodes = [%s, %s], seed-nodes = [n1]
           quorum { phase1 = majority, phase2 = majority } }
         """
             .formatted(member, absent));
@@ -811,9 +810,8 @@ class OneShotIT {
     String conf =
         """
         synod.cluster {
-          name = synod, acceptors = [n1], seed-nodes = [n1], quorum { phase1 = 1, phase2 = 1 }
-          nodes = [{ name = n1, host = 127.0.0.1, peer-port = 1, client-port = %d,
-            roles = [acceptor, proposer, learner, gateway] }]
+          name = synod, seed-nodes = [n1], quorum { phase1 = 1, phase2 = 1 }
+          nodes = [{ name = n1, host = 127.0.0.1, peer-port = 1, client-port = %d }]
         }
         """;
     String file =
@@ -844,9 +842,8 @@ class OneShotIT {
     String old =
         """
         synod.cluster {
-          name = synod, acceptors = [n1], seed-nodes = [n1], quorum { phase1 = 1, phase2 = 1 }
-          nodes = [{ name = n1, host = 127.0.0.1, peer-port = 1, client-port = %s,
-            roles = [acceptor, proposer, learner, gateway] }]
+          name = synod, seed-nodes = [n1], quorum { phase1 = 1, phase2 = 1 }
+          nodes = [{ name = n1, host = 127.0.0.1, peer-port = 1, client-port = %s }]
         }
         """;
     Path file =

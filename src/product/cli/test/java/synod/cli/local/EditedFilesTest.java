@@ -17,8 +17,8 @@ class EditedFilesTest {
   private static final String ONE_NODE =
       """
       synod.cluster {
-        name = mine, acceptors = [a], seed-nodes = [a], quorum { phase1 = majority, phase2 = majority }
-        nodes = [{ name = a, host = "%s", peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }]
+        name = mine, seed-nodes = [a]
+        nodes = [{ name = a, host = "%s", peer-port = 1, client-port = 2 }]
       }
       """;
 

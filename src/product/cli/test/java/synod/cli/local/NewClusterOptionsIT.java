@@ -22,11 +22,11 @@ class NewClusterOptionsIT {
 
   private static Ports freePortsWithRoomForAClaim() {
     List<Integer> ports =
-        Stream.generate(() -> FreePorts.find(5))
-            .filter(five -> five.get(2) == five.get(0) + 2)
+        Stream.generate(() -> FreePorts.find(3))
+            .filter(three -> three.get(1) == three.get(0) + 1)
             .findFirst()
             .orElseThrow();
-    return new Ports(ports.get(2), ports.get(3), ports.get(4));
+    return new Ports(ports.get(1), ports.get(2));
   }
 
   private NewClusterOptions options(String line) {
@@ -42,8 +42,8 @@ class NewClusterOptionsIT {
       assertThat(warnings).isEmpty();
 
       Ports other = second.choosePorts(warnings::add).get(0);
-      assertThat(List.of(other.peer(), other.client(), other.etcd()))
-          .doesNotContain(usual.peer(), usual.client(), usual.etcd());
+      assertThat(List.of(other.peer(), other.client()))
+          .doesNotContain(usual.peer(), usual.client());
     }
   }
 

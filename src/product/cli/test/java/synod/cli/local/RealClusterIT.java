@@ -217,7 +217,7 @@ class RealClusterIT {
       for (int i = 0; i < 20; i++) {
         sendGarbage("", random, node.config().peerPort());
         sendGarbage("", random, node.config().clientPort());
-        sendGarbage("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", random, node.config().etcdPort().number());
+        sendGarbage("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", random, node.config().clientPort());
       }
       assertThat(get(node, "k")).isEqualTo("v");
 

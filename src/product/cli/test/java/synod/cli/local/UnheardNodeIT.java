@@ -77,12 +77,10 @@ class UnheardNodeIT {
         synod.cluster {
           name = synod
           nodes = [
-            { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d,
-              roles = [acceptor, proposer, learner, gateway] }
+            { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d }
             { name = n2, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [learner, gateway] }
           ]
-          acceptors = [n1], seed-nodes = [n1]
-          quorum { phase1 = majority, phase2 = majority }
+          seed-nodes = [n1]
         }
         """
             .formatted(leaders.peer(), leaders.client(), others.peer(), others.client()));

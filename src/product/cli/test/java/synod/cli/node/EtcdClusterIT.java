@@ -177,10 +177,10 @@ class EtcdClusterIT {
       assertThatThrownBy(settings::checkClientPorts)
           .hasMessageContaining(":" + stranger.getLocalPort() + ", from --listen-client-urls");
       // The client URLs may have other hosts than the peer URL, which is all that the node knows.
-      Addresses.check(node, true);
+      Addresses.choose(node, true);
     }
     try (ServerSocket stranger = new ServerSocket(a.peer(), 1, loopback)) {
-      assertThatThrownBy(() -> Addresses.check(node, true))
+      assertThatThrownBy(() -> Addresses.choose(node, true))
           .hasMessageContaining(":" + stranger.getLocalPort() + ", from --listen-peer-urls");
     }
   }

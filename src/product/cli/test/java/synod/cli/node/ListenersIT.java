@@ -32,7 +32,7 @@ import synod.testsupport.GrpcProbe;
 @Timeout(120)
 class ListenersIT {
   private static final List<Ports> PORTS = Ports.free(2);
-  private static final int GRPC = PORTS.get(0).etcd();
+  private static final int GRPC = PORTS.get(1).peer();
   private static final int HTTP = PORTS.get(0).client();
   private static final int METRICS = PORTS.get(1).client();
 

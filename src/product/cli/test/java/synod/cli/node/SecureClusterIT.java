@@ -130,9 +130,7 @@ class SecureClusterIT {
                   ports.get(i - 1).client(),
                   i == 1 ? "acceptor, proposer, learner, gateway" : "learner, gateway"));
     }
-    return text
-        + "], acceptors = [n1], seed-nodes = [n1], quorum { phase1 = majority, phase2 = majority }"
-        + " }";
+    return text + "], seed-nodes = [n1]" + " }";
   }
 
   private static Synod start(String name, String tls) {

@@ -29,8 +29,7 @@ class UnfenceCommandIT {
     return Members.initialMembers(
         id,
         "",
-        List.of(
-            new Member("n1", "host", 1, 2, new Member.EtcdPort(3, true), Set.of(Role.values()))),
+        List.of(new Member("n1", "host", 1, 2, Set.of(Role.values()))),
         new Quorums(List.of("n1"), 1, 1),
         Map.of("n1", "disk"));
   }

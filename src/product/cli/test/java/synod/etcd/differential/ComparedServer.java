@@ -117,7 +117,7 @@ final class ComparedServer implements AutoCloseable {
     this.name = name;
 
     Ports ports = Ports.free(1).get(0);
-    url = "http://127.0.0.1:" + ports.etcd();
+    url = "http://127.0.0.1:" + ports.client();
     String peer = "http://127.0.0.1:" + ports.peer();
     List<String> command = new ArrayList<>(program);
     command.addAll(
@@ -134,7 +134,7 @@ final class ComparedServer implements AutoCloseable {
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
     processes.start(name, builder, directory.resolve(name + ".log"));
     channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", ports.etcd())
+        NettyChannelBuilder.forAddress("127.0.0.1", ports.client())
             .usePlaintext()
             .directExecutor()
             .maxInboundMessageSize(Integer.MAX_VALUE)

@@ -28,63 +28,71 @@ public final class Addresses {
 
   private Addresses() {}
 
-  /** Fails early if a port is in use, which usually means that the node is already running. */
-  public static void check(NodeConfig config, boolean servesHttp) {
-    Member self = config.listening();
-    if (config.usesEtcdFlags()) {
+  /**
+   * Chooses the address on which a starting node listens, and fails early if a port is in use,
+   * which usually means that the node is already running.
+   *
+   * @return the configuration with that address
+   */
+  public static NodeConfig choose(NodeConfig given, boolean servesHttp) {
+    if (given.usesEtcdFlags()) {
       // The client URLs have their own hosts, so the etcd command checks them.
+      Member self = given.listening();
       awaitName(self, "--listen-peer-urls");
       requireFree(self.name(), self.host(), self.peerPort(), "from --listen-peer-urls");
-      return;
+      return given;
     }
-    awaitName(self, "synod.listen.host");
-    requireReachable(config);
+    awaitName(given.listening(), "synod.listen.host");
+    NodeConfig config = reachable(given);
+    Member self = config.listening();
     String files = " in cluster.conf or in synod.listen";
     requireFree(self.name(), self.host(), self.peerPort(), "its host and peer-port" + files);
     if (servesHttp) {
       requireFree(self.name(), self.host(), self.clientPort(), "its host and client-port" + files);
     }
+    return config;
   }
 
   /**
-   * Fails if a node would listen only on loopback, although another member is on another machine.
-   * Debian's installer causes this by mapping a machine's own name to 127.0.1.1. A {@code
-   * synod.listen.host} that differs from the node's host passes, since a proxy may forward to it.
+   * Returns a configuration with which members on other machines can reach the node. Debian's
+   * installer maps a machine's own name to 127.0.1.1, so a node whose name leads to a loopback
+   * address listens on all addresses. That exposes nothing unprotected, because a node with a host
+   * name needs TLS and tokens anyway. A {@code synod.listen.host} that differs from the node's host
+   * is kept, since a proxy may forward to it.
    *
-   * @throws ConfigurationException if the other members cannot reach the node
+   * @throws ConfigurationException if the node's host is a loopback address or {@code localhost},
+   *     although another member is on another machine
    */
-  public static void requireReachable(NodeConfig config) {
-    requireReachable(
+  public static NodeConfig reachable(NodeConfig config) {
+    return reachable(
         config, host -> Optional.ofNullable(new InetSocketAddress(host, 0).getAddress()));
   }
 
-  static void requireReachable(NodeConfig config, Function<String, Optional<InetAddress>> resolve) {
+  static NodeConfig reachable(NodeConfig config, Function<String, Optional<InetAddress>> resolve) {
     Member self = config.self();
-    Optional<InetAddress> own = resolve.apply(self.host()).filter(InetAddress::isLoopbackAddress);
-    if (own.isEmpty() || !config.listening().host().equals(self.host())) {
-      return;
+    if (!config.listening().host().equals(self.host())
+        || resolve.apply(self.host()).filter(InetAddress::isLoopbackAddress).isEmpty()) {
+      return config;
     }
-    for (Member other : config.nodes()) {
-      if (resolve.apply(other.host()).filter(Addresses::isRemote).isPresent()) {
-        String address = own.get().getHostAddress();
-        boolean isName = !self.host().equals("localhost") && !self.host().matches("[0-9.]+|.*:.*");
-        throw new ConfigurationException(
-            List.of(
-                String.format(
-                    Locale.ROOT,
-                    "synod.cluster.nodes: %s would listen only on the loopback address %s, which %s at %s cannot reach. %s",
-                    self.name(),
-                    address,
-                    other.name(),
-                    other.host(),
-                    isName
-                        ? "This machine maps the name "
-                            + self.host()
-                            + " to that address, probably in /etc/hosts. List the nodes by IP"
-                            + " address, or set synod.listen.host = 0.0.0.0"
-                        : "Set its host to the address of this machine in the network")));
-      }
+    Member remote =
+        config.nodes().stream()
+            .filter(other -> resolve.apply(other.host()).filter(Addresses::isRemote).isPresent())
+            .findFirst()
+            .orElse(null);
+    if (remote == null) {
+      return config;
+    } else if (!SecurityReader.isLoopback(self.host())) {
+      return config.listeningOn("0.0.0.0");
     }
+    throw new ConfigurationException(
+        List.of(
+            String.format(
+                Locale.ROOT,
+                "synod.cluster.nodes: %s would listen only on the loopback address %s, which %s at %s cannot reach. Set its host to the address of this machine in the network",
+                self.name(),
+                self.host(),
+                remote.name(),
+                remote.host())));
   }
 
   private static boolean isRemote(InetAddress address) {

@@ -87,7 +87,6 @@ public final class AkkaSettings {
       int listenPort = config.getInt(LISTEN_PORT);
       derived.put(CANONICAL + ".hostname", Hosts.bracketed(self.host()));
       derived.put(CANONICAL + ".port", akkaPort);
-      derived.put(BIND + ".hostname", Addresses.bindable(node.listening().host()));
       derived.put(BIND + ".port", listenPort == 0 ? akkaPort : listenPort);
       derived.put(ROLES, self.roles().stream().map(Role::label).sorted().toList());
       derived.put(ConfigReader.FINGERPRINT, node.fingerprint());
@@ -105,10 +104,11 @@ public final class AkkaSettings {
    * @param akka from {@link ConfigReader#akkaConfig}
    * @param role a further role of this member of the Akka cluster
    */
-  public static Config forStart(Config akka, String role) {
+  public static Config forStart(Config akka, NodeConfig node, String role) {
     Map<String, Object> changed = new HashMap<>();
     changed.put(ROLES, Stream.concat(akka.getStringList(ROLES).stream(), Stream.of(role)).toList());
-    String host = akka.getString(BIND + ".hostname");
+    String host = Addresses.bindable(node.listening().host());
+    changed.put(BIND + ".hostname", host);
     int port = akka.getInt(BIND + ".port");
     Optional<String> taken = Addresses.whyTaken(host, port);
     if (taken.isPresent()) {

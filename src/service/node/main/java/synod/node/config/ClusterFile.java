@@ -2,29 +2,28 @@ package synod.node.config;
 
 import static java.util.Objects.requireNonNull;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
+import synod.membership.Member;
 import synod.membership.MembershipSettings;
+import synod.paxos.Role;
 
 /**
- * Reads the list of nodes again while a node runs, so that the members can list a new node without
- * a restart. Thread-safe.
+ * Writes the text of a cluster file, and reads the list of nodes again while a node runs, so that
+ * the members can list a new node without a restart. Thread-safe.
  */
 public final class ClusterFile {
   /** The pause between two checks of a running node. */
   public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private static final Log LOG = Log.of(ClusterFile.class);
-
-  private static final String NAME = "synod.cluster.name";
 
   private final NodeConfig config;
 
@@ -33,6 +32,43 @@ public final class ClusterFile {
 
   public ClusterFile(NodeConfig config) {
     this.config = config;
+  }
+
+  /**
+   * Returns the text of a cluster file with majority quorums, which omits every default. The first
+   * two voters are the seed nodes.
+   *
+   * @param akkaPorts the fixed Akka port of a node, or 0 for any free port
+   */
+  public static String text(String name, List<Member> nodes, ToIntFunction<Member> akkaPorts) {
+    StringBuilder text = new StringBuilder("synod.cluster {\n");
+    if (!name.equals(ClusterReader.DEFAULT_NAME)) {
+      text.append("  name = ").append(name).append('\n');
+    }
+    List<String> seeds =
+        nodes.stream().filter(node -> node.has(Role.ACCEPTOR)).limit(2).map(Member::name).toList();
+    text.append("  seed-nodes = ").append(seeds).append("\n  nodes = [\n");
+    for (Member node : nodes) {
+      text.append("    { name = ").append(node.name());
+      text.append(", host = ").append(ConfigUtil.quoteString(node.host()));
+      text.append(port("peer-port", node.peerPort(), ClusterReader.DEFAULT_PEER_PORT));
+      text.append(port("akka-port", akkaPorts.applyAsInt(node), 0));
+      text.append(port("client-port", node.clientPort(), ClusterReader.DEFAULT_CLIENT_PORT));
+      if (node.roles().size() < Role.values().length) {
+        text.append(", roles = ").append(node.roles().stream().map(Role::label).toList());
+      }
+      text.append(" }\n");
+    }
+    return text.append("  ]\n}\n").toString();
+  }
+
+  /** Returns the text of a cluster file with the default name and without fixed Akka ports. */
+  public static String text(List<Member> nodes) {
+    return text(ClusterReader.DEFAULT_NAME, nodes, node -> 0);
+  }
+
+  private static String port(String setting, int port, int byDefault) {
+    return port == byDefault ? "" : ", " + setting + " = " + port;
   }
 
   /** Returns the membership settings if the file has changed and is valid. Blocks. */
@@ -48,18 +84,18 @@ public final class ClusterFile {
       return Optional.empty();
     }
     try {
-      Config read =
-          source
-              .loadCluster()
-              .withFallback(ConfigFactory.parseMap(Map.of(NAME, config.clusterName())));
-      Settings settings = new Settings(read);
+      Settings settings = new Settings(source.loadCluster());
       ClusterReader cluster = new ClusterReader(settings);
       if (!settings.problems().isEmpty()) {
         throw new ConfigurationException(settings.problems());
       }
-      if (!read.getString(NAME).equals(config.clusterName())) {
+      if (!cluster.name().equals(config.clusterName())) {
         throw new ConfigurationException(
-            List.of("a cluster keeps its name, so restore " + NAME + " = " + config.clusterName()));
+            List.of(
+                "a cluster keeps its name, so restore "
+                    + ClusterReader.NAME
+                    + " = "
+                    + config.clusterName()));
       }
       // A node that is no longer listed is about to be removed, and has no say in who joins.
       String self = config.self().name();

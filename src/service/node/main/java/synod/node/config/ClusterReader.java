@@ -1,12 +1,12 @@
 package synod.node.config;
 
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.membership.Member;
@@ -15,19 +15,26 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /**
- * Reads and validates {@code synod.cluster}: the nodes and acceptors of the cluster. Reports
- * problems to its {@link Settings} and continues, so its results are valid only if there are none.
+ * Reads and validates {@code synod.cluster}: the nodes and quorums of the cluster. Only the names
+ * and hosts of the nodes are required. Reports problems to its {@link Settings} and continues, so
+ * its results are valid only if there are none.
  */
 public final class ClusterReader {
+  /** The name of a cluster whose file states none. */
+  static final String DEFAULT_NAME = "synod";
+
+  /** The default ports are those of etcd, where its tools look first. */
+  static final int DEFAULT_PEER_PORT = 2380;
+
+  static final int DEFAULT_CLIENT_PORT = 2379;
+
+  static final String NAME = "synod.cluster.name";
   private static final String NODES = "synod.cluster.nodes";
-  private static final String ACCEPTORS = "synod.cluster.acceptors";
   private static final String ALLOWED = "synod.cluster.allowed";
   private static final String SEEDS = "synod.cluster.seed-nodes";
 
   private static final String PHASE1 = "synod.cluster.quorum.phase1";
   private static final String PHASE2 = "synod.cluster.quorum.phase2";
-
-  private static final int ETCD_PORT = 2379;
 
   /** Akka's syntax for the name of an actor system. */
   private static final Pattern CLUSTER_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_-]{0,63}");
@@ -39,7 +46,6 @@ public final class ClusterReader {
   private final Settings settings;
 
   private final List<String> allowed;
-  private final Map<String, Integer> nodesByHost = new HashMap<>();
   private final Map<String, Integer> akkaPorts = new HashMap<>();
   private final String name;
   private final List<Member> nodes;
@@ -50,19 +56,17 @@ public final class ClusterReader {
   ClusterReader(Settings settings) {
     this.settings = settings;
     name =
-        settings.text(
-            "synod.cluster.name", CLUSTER_NAME, "1 to 64 letters, digits, \"-\" or \"_\"");
+        settings.has(NAME)
+            ? settings.text(NAME, CLUSTER_NAME, "1 to 64 letters, digits, \"-\" or \"_\"")
+            : DEFAULT_NAME;
     int problems = settings.problems().size();
     List<Settings> entries = settings.objects(NODES);
     nodes = entries.stream().map(this::node).toList();
     boolean areNodesReadable = settings.problems().size() == problems;
-    List<String> acceptors = settings.words(ACCEPTORS);
-    seedNodes = settings.words(SEEDS);
+    seedNodes = settings.has(SEEDS) ? checkedSeedNodes() : names();
     allowed = settings.has(ALLOWED) ? settings.words(ALLOWED) : List.of();
     checkAllowed();
-    checkAcceptors(acceptors);
-    checkSeedNodes();
-    quorums = quorums(acceptors);
+    quorums = checkedQuorums();
     if (nodes.isEmpty() && settings.valid(NODES)) {
       settings.problem(NODES, "is empty: a cluster has at least one node");
     } else if (areNodesReadable) {
@@ -90,7 +94,6 @@ public final class ClusterReader {
         boolean isTaken =
             port == other.peerPort()
                 || port == other.clientPort()
-                || port == other.etcdPort().number()
                 || (!other.equals(node) && port == akkaPort(other.name()));
         if (port != 0 && other.host().equals(node.host()) && isTaken) {
           entries.get(i).problem("akka-port", other.name() + " uses port " + port + " already");
@@ -131,31 +134,18 @@ public final class ClusterReader {
   }
 
   private Member node(Settings node) {
-    String host = node.host("host");
     Member read =
         new Member(
             node.text("name", MemberRules.NAME, "1 to 64 letters, digits, \"-\", \"_\" or \".\""),
-            host,
-            node.integer("peer-port", 1, 65535),
-            node.integer("client-port", 0, 65535),
-            etcdPort(node, host),
-            ConfigReader.roles(node, "roles"));
+            node.host("host"),
+            node.has("peer-port") ? node.integer("peer-port", 1, 65535) : DEFAULT_PEER_PORT,
+            node.has("client-port") ? node.integer("client-port", 0, 65535) : DEFAULT_CLIENT_PORT,
+            node.has("roles") ? ConfigReader.roles(node, "roles") : EnumSet.allOf(Role.class));
     if (node.has("akka-port")) {
       akkaPorts.put(read.name(), node.integer("akka-port", 0, 65535));
     }
     node.refuseUnknown("");
     return read;
-  }
-
-  /**
-   * Reads a node's etcd port. The default is etcd's standard port, incremented for each earlier
-   * node on the same host.
-   */
-  private Member.EtcdPort etcdPort(Settings node, String host) {
-    int before = nodesByHost.merge(host, 1, Integer::sum) - 1;
-    return node.has("etcd-port")
-        ? new Member.EtcdPort(node.integer("etcd-port", 1, 65535), true)
-        : new Member.EtcdPort(ETCD_PORT + before, false);
   }
 
   private void checkAllowed() {
@@ -167,48 +157,29 @@ public final class ClusterReader {
     }
   }
 
-  private void checkAcceptors(List<String> acceptors) {
-    if (!settings.valid(ACCEPTORS)) {
-      return;
-    }
-    if (acceptors.isEmpty()) {
-      settings.problem(
-          ACCEPTORS, "is empty: at least one acceptor is needed, three to tolerate a failure");
-    }
-    Map<String, Member> byName = byName();
-    for (String acceptor : acceptors) {
-      Member node = byName.get(acceptor);
-      if (node == null) {
-        settings.problem(ACCEPTORS, acceptor + " is not a node: the nodes are " + known());
-      } else if (!node.roles().contains(Role.ACCEPTOR)) {
-        settings.problem(ACCEPTORS, "node " + acceptor + " lacks the role acceptor");
-      }
-    }
-    for (Member node : nodes) {
-      if (node.roles().contains(Role.ACCEPTOR) && !acceptors.contains(node.name())) {
-        settings.problem(ACCEPTORS, "lacks " + node.name() + ", which has the role acceptor");
-      }
-    }
-  }
-
-  private void checkSeedNodes() {
-    if (!settings.valid(SEEDS)) {
-      return;
-    }
-    if (seedNodes.isEmpty()) {
+  private List<String> checkedSeedNodes() {
+    List<String> seeds = settings.words(SEEDS);
+    if (seeds.isEmpty() && settings.valid(SEEDS)) {
       settings.problem(SEEDS, "is empty: no node could join");
     }
-    for (String seed : seedNodes) {
-      if (!byName().containsKey(seed)) {
-        settings.problem(SEEDS, seed + " is not a node: the nodes are " + known());
+    for (String seed : seeds) {
+      if (!names().contains(seed)) {
+        settings.problem(SEEDS, seed + " is not a node: the nodes are " + Settings.list(names()));
       }
     }
+    return seeds;
   }
 
-  private @Nullable Quorums quorums(List<String> acceptors) {
+  private @Nullable Quorums checkedQuorums() {
+    List<String> acceptors =
+        nodes.stream()
+            .filter(node -> node.has(Role.ACCEPTOR))
+            .map(Member::name)
+            .distinct()
+            .toList();
     int phase1 = quorum(PHASE1, acceptors.size());
     int phase2 = quorum(PHASE2, acceptors.size());
-    if (acceptors.isEmpty() || !settings.valid(ACCEPTORS, PHASE1, PHASE2)) {
+    if (acceptors.isEmpty() || !settings.valid(PHASE1, PHASE2)) {
       return null;
     }
     try {
@@ -220,19 +191,17 @@ public final class ClusterReader {
   }
 
   private int quorum(String path, int acceptors) {
-    String text = settings.text(path, MAJORITY_OR_NUMBER, "\"majority\" or a number");
+    String text =
+        settings.has(path)
+            ? settings.text(path, MAJORITY_OR_NUMBER, "\"majority\" or a number")
+            : "majority";
     if (!settings.valid(path)) {
       return 0;
     }
     return text.equals("majority") ? acceptors / 2 + 1 : Integer.parseInt(text);
   }
 
-  private Map<String, Member> byName() {
-    return nodes.stream()
-        .collect(Collectors.toMap(Member::name, node -> node, (first, second) -> first));
-  }
-
-  private String known() {
-    return Settings.list(nodes.stream().map(Member::name).toList());
+  private List<String> names() {
+    return nodes.stream().map(Member::name).toList();
   }
 }

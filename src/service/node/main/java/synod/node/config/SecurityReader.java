@@ -135,12 +135,15 @@ final class SecurityReader {
     return settings.text(path, ANY_OR_NOTHING, "text");
   }
 
+  /** Whether a host is a loopback address on every machine. */
+  static boolean isLoopback(String host) {
+    return LOOPBACK.matcher(host).matches();
+  }
+
   private void refuseInsecure(
       Member self, String listening, boolean lacksTls, boolean lacksTokens) {
     Optional<String> reachable =
-        Stream.of(self.host(), listening)
-            .filter(host -> !LOOPBACK.matcher(host).matches())
-            .findFirst();
+        Stream.of(self.host(), listening).filter(host -> !isLoopback(host)).findFirst();
     if (reachable.isPresent() && (lacksTls || lacksTokens)) {
       List<String> missing =
           Stream.of(

@@ -298,7 +298,10 @@ final class Settings {
    * value, or only Synod's default, whose file the user cannot edit.
    */
   private String where(String path) {
-    return value(path).stream()
+    // A default of a list's element is reported with the line of that element.
+    return value(path)
+        .or(() -> Optional.of(config.root()).filter(element -> !prefix.isEmpty()))
+        .stream()
         .flatMap(Settings::leaves)
         .map(ConfigValue::origin)
         .filter(origin -> !ConfigFiles.DEFAULTS.equals("/" + origin.resource()))

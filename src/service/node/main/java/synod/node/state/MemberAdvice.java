@@ -155,9 +155,7 @@ public final class MemberAdvice {
 
   private static String options(Member node) {
     String peer = "--host " + node.host() + " --peer-port " + node.peerPort();
-    return node.clientPort() == 0
-        ? peer
-        : peer + " --client-port " + node.clientPort() + " --etcd-port " + node.etcdPort().number();
+    return node.clientPort() == 0 ? peer : peer + " --client-port " + node.clientPort();
   }
 
   private static String disk(StateReason.Disk reason) {

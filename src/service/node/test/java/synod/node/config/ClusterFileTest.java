@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.Member;
 import synod.node.role.RoleActorTest;
+import synod.paxos.Role;
 
 class ClusterFileTest {
   @TempDir Path directory;
@@ -55,7 +57,7 @@ class ClusterFileTest {
         List.of(
             "name = other",
             "nodes = [",
-            "acceptors = [n1, n9]",
+            "seed-nodes = [n1, n9]",
             "allowed = [everybody]",
             "nodes = ${missing}")) {
       write(invalid, 1, 2);
@@ -88,23 +90,33 @@ class ClusterFileTest {
     assertThat(new ClusterFile(RoleActorTest.config()).readIfChanged()).isEmpty();
   }
 
+  @Test
+  void aWrittenFileOmitsTheDefaultsAndIsReadBack() throws IOException {
+    List<Member> nodes =
+        List.of(
+            new Member("r", "::1", 7, 8, Set.of(Role.LEARNER)),
+            new Member("n1", "127.0.0.1", 2380, 2379, Set.of(Role.values())));
+    String text = ClusterFile.text("lab", nodes, node -> node.name().equals("r") ? 9 : 0);
+
+    NodeConfig read =
+        ConfigReader.read(
+            new ConfigFiles(null, Files.writeString(file, text), Map.of()).load(), "r");
+
+    assertThat(text).contains("{ name = n1, host = \"127.0.0.1\" }", "akka-port = 9");
+    assertThat(read.clusterName()).isEqualTo("lab");
+    assertThat(read.nodes()).isEqualTo(nodes);
+    assertThat(read.seedNodes()).containsExactly("n1");
+  }
+
   private List<String> listed() {
     return clusterFile.readIfChanged().orElseThrow().listed().stream().map(Member::name).toList();
   }
 
   private void write(String more, int... numbers) throws IOException {
-    String node =
-        "{ name = n%1$d, host = 127.0.0.%1$d, peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }";
-    List<String> names = IntStream.of(numbers).mapToObj(number -> "n" + number).toList();
+    String node = "{ name = n%1$d, host = 127.0.0.%1$d }";
     Files.writeString(
         file,
-        """
-    synod.cluster {
-      name = synod, nodes = %s, acceptors = %s, seed-nodes = %2$s
-      quorum { phase1 = majority, phase2 = majority }
-      %3$s
-    }
-    """
-            .formatted(IntStream.of(numbers).mapToObj(node::formatted).toList(), names, more));
+        "synod.cluster {\n nodes = %s\n %s\n}"
+            .formatted(IntStream.of(numbers).mapToObj(node::formatted).toList(), more));
   }
 }

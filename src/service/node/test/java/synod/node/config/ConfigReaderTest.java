@@ -7,16 +7,21 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.membership.Member;
+import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /**
@@ -32,14 +37,7 @@ class ConfigReaderTest {
 
     assertThat(n3.clusterName()).isEqualTo("synod");
     assertThat(n3.self())
-        .isEqualTo(
-            new Member(
-                "n3",
-                "127.0.0.1",
-                25523,
-                8083,
-                new Member.EtcdPort(2381, false),
-                Set.of(Role.values())));
+        .isEqualTo(new Member("n3", "127.0.0.1", 25523, 8083, Set.of(Role.values())));
     assertThat(n3.nodes()).hasSize(5).contains(n3.self());
     assertThat(n3.quorums().acceptors()).containsExactly("n1", "n2", "n3", "n4", "n5");
     assertThat(n3.quorums().phase1()).isEqualTo(3);
@@ -121,7 +119,7 @@ class ConfigReaderTest {
   void anIpv6AddressIsTheSameHostWithAndWithoutBrackets(String host) {
     String nodes =
         """
-        synod.cluster.acceptors = [n1], synod.cluster.seed-nodes = [n1]
+        synod.cluster.seed-nodes = [n1]
         synod.cluster.nodes = [ { name = n1, host = "%s", peer-port = 1, client-port = 2,
           roles = [acceptor, proposer, learner, gateway] } ]
         """;
@@ -138,18 +136,14 @@ class ConfigReaderTest {
   @Test
   void theBindAddressMayDifferFromTheAdvertisedAddress() {
     Config config =
-        with(
-            "synod.listen { host = 127.0.0.9, peer-port = 7, akka-port = 6, client-port = 8, etcd-port = 9 }");
+        with("synod.listen { host = 127.0.0.9, peer-port = 7, akka-port = 6, client-port = 8 }");
     NodeConfig n1 = ConfigReader.read(config, "n1");
     Config artery = ConfigReader.akkaConfig(config, n1).getConfig("akka.remote.artery");
 
     assertThat(n1.self().host()).isEqualTo("127.0.0.1");
-    assertThat(n1.listening())
-        .isEqualTo(
-            new Member("n1", "127.0.0.9", 7, 8, new Member.EtcdPort(9, true), n1.self().roles()));
+    assertThat(n1.listening()).isEqualTo(new Member("n1", "127.0.0.9", 7, 8, n1.self().roles()));
     assertThat(artery.getString("canonical.hostname")).isEqualTo("127.0.0.1");
     assertThat(artery.getInt("canonical.port")).isEqualTo(25621);
-    assertThat(artery.getString("bind.hostname")).isEqualTo("127.0.0.9");
     assertThat(artery.getInt("bind.port")).isEqualTo(6);
   }
 
@@ -160,11 +154,8 @@ class ConfigReaderTest {
       value = {
         // The cluster
         "synod.cluster.name = a b | synod.cluster.name: `a b` must be",
-        "synod.cluster.acceptors = [] | synod.cluster.acceptors: is empty",
-        "synod.cluster.acceptors = [n1, n1] | synod.cluster.acceptors: names n1 twice",
-        "synod.cluster.acceptors = [n1, n9] | synod.cluster.acceptors: n9 is not a node",
-        "synod.cluster.acceptors = [n1, n2, n3] | synod.cluster.acceptors: lacks n4, which has the role",
-        "synod.cluster.acceptors = 7 | synod.cluster.acceptors: 7 is not a list",
+        "synod.cluster.seed-nodes = [n1, n1] | synod.cluster.seed-nodes: names n1 twice",
+        "synod.cluster.seed-nodes = 7 | synod.cluster.seed-nodes: 7 is not a list",
         "synod.cluster.seed-nodes = [n9] | synod.cluster.seed-nodes: n9 is not a node: the nodes are n1, n2",
         "synod.cluster.seed-nodes = [] | synod.cluster.seed-nodes: is empty",
         "synod.cluster.quorum.phase1 = 2 | synod.cluster.quorum: quorums of 2 (phase 1) and 3 (phase 2) of 5",
@@ -228,12 +219,11 @@ class ConfigReaderTest {
       value = {
         "name = n1 | synod.cluster.nodes[1].name: two nodes are named n1",
         "name = a/b | synod.cluster.nodes[1].name: \"a/b\" must be",
-        "peer-port = 25521 | synod.cluster.nodes[1].peer-port: n1's peer port and n2's peer port are both 127.0.0.1:25521",
+        "peer-port = 25521 | synod.cluster.nodes[1].peer-port: n1 and n2 both use 127.0.0.1:25521",
         "akka-port = 8081 | synod.cluster.nodes[1].akka-port: n1 uses port 8081 already",
-        "peer-port = 8082 | synod.cluster.nodes[1].client-port: n2's peer port and n2's client port are both 127.0.0.1:8082",
+        "peer-port = 8082 | synod.cluster.nodes[1].client-port: n2 uses port 8082 for both its peers and its clients",
         "client-port = -1 | synod.cluster.nodes[1].client-port: -1 must lie between 0 and 65535",
         "client-port = 65536 | synod.cluster.nodes[1].client-port: 65536 must lie between 0 and 65535",
-        "etcd-port = 8081 | synod.cluster.nodes[1].etcd-port: n1's client port and n2's etcd port are both 127.0.0.1:8081",
         "host = \"\" | synod.cluster.nodes[1].host: \"\" must be a host",
         "host = \"10.0.0.1:80\" | synod.cluster.nodes[1].host: \"10.0.0.1:80\" must be a host",
         "host = \"::g\" | synod.cluster.nodes[1].host: \"::g\" must be a host",
@@ -243,13 +233,11 @@ class ConfigReaderTest {
         "roles = [chairman] | synod.cluster.nodes[1].roles: chairman is not a role",
         "roles = [acceptor, proposer] | synod.cluster.nodes[1].roles: n2 has the roles [acceptor, proposer], but",
         "roles = [acceptor, gateway] | synod.cluster.nodes[1].roles: n2 has the roles [acceptor, gateway], but",
-        "roles = [learner] | synod.cluster.acceptors: node n2 lacks the role acceptor",
-        "htp-port = 1 | synod.cluster.nodes[1].htp-port: unknown setting; did you mean",
+        "per-port = 1 | synod.cluster.nodes[1].per-port: unknown setting; did you mean",
       })
   void aNodeWithInvalidSettingsIsRefusedByName(String setting, String problem) {
     String nodes =
         """
-        synod.cluster.acceptors = [n1, n2]
         synod.cluster.nodes = [
           { name = n1, host = 127.0.0.1, peer-port = 25521, client-port = 8081
             roles = [acceptor, proposer, learner, gateway] }
@@ -262,12 +250,46 @@ class ConfigReaderTest {
   }
 
   @Test
+  void namesAndHostsAreACompleteClusterFile(@TempDir Path directory) throws IOException {
+    NodeConfig n3 = readFile(directory, "lab1", "lab2", "lab3");
+
+    assertThat(n3.clusterName()).isEqualTo("synod");
+    assertThat(n3.self()).isEqualTo(new Member("n3", "lab3", 2380, 2379, Set.of(Role.values())));
+    assertThat(n3.quorums()).isEqualTo(Quorums.majority(List.of("n1", "n2", "n3")));
+    assertThat(n3.seedNodes()).containsExactly("n1", "n2", "n3");
+  }
+
+  @Test
+  void twoNodesOnOneHostGetOneErrorThatAsksForPorts(@TempDir Path directory) {
+    ConfigurationException refused =
+        catchThrowableOfType(
+            ConfigurationException.class, () -> readFile(directory, "lab1", "lab2", "lab1"));
+
+    assertThat(refused.problems())
+        .singleElement()
+        .asString()
+        .contains("n1 and n3 both use lab1:2380", "needs its own peer-port and client-port")
+        .endsWith("lab.conf: 4)");
+  }
+
+  /** Reads the configuration of n3 from a cluster file that has only names and hosts. */
+  private static NodeConfig readFile(Path directory, String... hosts) throws IOException {
+    StringBuilder text = new StringBuilder("synod.cluster.nodes = [\n");
+    for (int i = 0; i < hosts.length; i++) {
+      text.append("{ name = n%d, host = %s }\n".formatted(i + 1, hosts[i]));
+    }
+    Path file = Files.writeString(directory.resolve("lab.conf"), text + "]");
+    Map<String, String> insecure = Map.of("synod.security.allow-insecure", "on");
+    return ConfigReader.read(new ConfigFiles(null, file, insecure).load(), "n3");
+  }
+
+  @Test
   void aClusterWithoutAProposerIsRefused() {
     assertThat(
             problems(
                 """
                 synod.security.allow-insecure = on
-                synod.cluster.acceptors = [n1], synod.cluster.seed-nodes = [n1]
+                synod.cluster.seed-nodes = [n1]
                 synod.cluster.nodes = [
                   { name = n1, host = h, peer-port = 1, client-port = 2, roles = [acceptor, learner, gateway] }
                 ]
@@ -293,7 +315,7 @@ class ConfigReaderTest {
             """
             synod.timing.heartbeat-interval = soon
             synod.limits.max-txn-ops = 0
-            synod.cluster.acceptors = [n1, n9]
+            synod.cluster.seed-nodes = [n1, n9]
             """);
 
     assertThat(problems)
@@ -315,9 +337,8 @@ class ConfigReaderTest {
     assertThat(problems(two("other", 11, "[acceptor, learner, gateway]")))
         .singleElement()
         .asString()
-        .startsWith(
-            "synod.cluster.nodes[1].peer-port: n1's peer port and n2's peer port are both other:11")
-        .endsWith("(test: 5)");
+        .startsWith("synod.cluster.nodes[1].peer-port: n1 and n2 both use other:11")
+        .endsWith("(test: 4)");
   }
 
   @Test
@@ -327,7 +348,7 @@ class ConfigReaderTest {
             with(
                 """
                 synod.security.allow-insecure = on
-                synod.cluster.acceptors = [a, p], synod.cluster.seed-nodes = [a, p]
+                synod.cluster.seed-nodes = [a, p]
                 synod.cluster.nodes = [
                   { name = a, host = h, peer-port = 1, client-port = 2, roles = [acceptor, learner, gateway] }
                   { name = p, host = h, peer-port = 3, client-port = 4, roles = [acceptor, proposer, learner, gateway] }
@@ -357,7 +378,7 @@ class ConfigReaderTest {
     String fingerprint = fingerprint("");
 
     assertThat(fingerprint).matches("[0-9a-f]{16}");
-    assertThat(fingerprint("synod.cluster.acceptors = [n5, n4, n3, n2, n1]"))
+    assertThat(fingerprint("synod.cluster.seed-nodes = [n5, n4, n3, n2, n1]"))
         .isEqualTo(fingerprint);
     assertThat(fingerprint("synod.timing.request-timeout = 1 s")).isEqualTo(fingerprint);
     assertThat(fingerprint("synod.cluster.name = other")).isNotEqualTo(fingerprint);
@@ -387,7 +408,7 @@ class ConfigReaderTest {
     String settings =
         """
         synod.listen.host = "%s"
-        synod.cluster.acceptors = [n1], synod.cluster.seed-nodes = [n1]
+        synod.cluster.seed-nodes = [n1]
         synod.cluster.nodes = [ { name = n1, host = "%s", peer-port = 1, client-port = 2,
           roles = [acceptor, proposer, learner, gateway] } ]
         """
@@ -426,7 +447,6 @@ class ConfigReaderTest {
   private static String two(String host, int port, String rolesOfN2) {
     return """
     synod.security.allow-insecure = on
-    synod.cluster.acceptors = [n1, n2]
     synod.cluster.nodes = [
       { name = n1, host = %s, peer-port = 11, client-port = 12, roles = [acceptor, proposer, learner, gateway] }
       { name = n2, host = other, peer-port = %d, client-port = 14, roles = %s }

@@ -19,11 +19,8 @@ import synod.membership.StateReason;
 import synod.paxos.Role;
 
 class AdviceTest {
-  private static final Member N4 =
-      new Member(
-          "n4", "lab", 7100, 7000, new Member.EtcdPort(2379, false), EnumSet.allOf(Role.class));
-  private static final String OPTIONS =
-      "--host lab --peer-port 7100 --client-port 7000 --etcd-port 2379\"";
+  private static final Member N4 = new Member("n4", "lab", 7100, 7000, EnumSet.allOf(Role.class));
+  private static final String OPTIONS = "--host lab --peer-port 7100 --client-port 7000\"";
   private static final Map<Class<?>, Object> SAMPLES =
       Map.ofEntries(
           Map.entry(String.class, "x"),

@@ -51,7 +51,7 @@ class PageHttpIT {
         new PageHandler(new CorsPolicy(server.facts.config, members::get), Runnable::run);
     List<Member> nodes = new ArrayList<>(first.nodes());
     Member last = nodes.get(nodes.size() - 1);
-    nodes.add(new Member("n3", "10.0.0.3", 25523, 8083, last.etcdPort(), last.roles()));
+    nodes.add(new Member("n3", "10.0.0.3", 25523, 8083, last.roles()));
 
     members.set(Members.initialMembers("", "", nodes, first.quorums(), Map.of("n1", "")));
 

@@ -44,13 +44,7 @@ class PublishedMembersTest {
   }
 
   private static Member node(String name, int clientPort) {
-    return new Member(
-        name,
-        "peer",
-        2380,
-        clientPort,
-        new Member.EtcdPort(clientPort, true),
-        Set.of(Role.GATEWAY));
+    return new Member(name, "peer", 2380, clientPort, Set.of(Role.GATEWAY));
   }
 
   @Test

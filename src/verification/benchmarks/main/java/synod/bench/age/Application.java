@@ -78,7 +78,7 @@ final class Application implements AutoCloseable {
   private SynodClient connect(Member member) {
     return SynodClient.connect(
         settings()
-            .node(member.name(), member.http().getHostString(), member.http().getPort())
+            .node(member.name(), member.address().getHostString(), member.address().getPort())
             .build());
   }
 

@@ -43,7 +43,7 @@ public final class EtcdDriver implements Driver {
 
   /** Prepares the connection that {@link #connect} opens. */
   public static NettyChannelBuilder channel(Member server) {
-    return configure(NettyChannelBuilder.forAddress(server.grpc()), server);
+    return configure(NettyChannelBuilder.forAddress(server.address()), server);
   }
 
   /** Like {@link #channel(Member)}, but connects to the first of the servers that accepts. */
@@ -78,7 +78,7 @@ public final class EtcdDriver implements Driver {
         @Override
         public void start(Listener2 listener) {
           List<EquivalentAddressGroup> addresses =
-              servers.stream().map(server -> new EquivalentAddressGroup(server.grpc())).toList();
+              servers.stream().map(server -> new EquivalentAddressGroup(server.address())).toList();
           listener.onResult(
               ResolutionResult.newBuilder()
                   .setAddressesOrError(StatusOr.fromValue(addresses))

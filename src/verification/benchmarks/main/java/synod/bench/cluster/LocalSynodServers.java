@@ -164,9 +164,8 @@ public class LocalSynodServers implements Servers {
   }
 
   private Member member(synod.membership.Member node) {
-    InetSocketAddress grpc = new InetSocketAddress(node.host(), node.etcdPort().number());
-    InetSocketAddress http = new InetSocketAddress(node.host(), node.clientPort());
-    return new Member(node.name(), http, grpc, cluster.node(node.name()).pid(), security);
+    InetSocketAddress address = new InetSocketAddress(node.host(), node.clientPort());
+    return new Member(node.name(), address, cluster.node(node.name()).pid(), security);
   }
 
   /**

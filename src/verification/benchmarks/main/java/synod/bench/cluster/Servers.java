@@ -48,19 +48,13 @@ public interface Servers extends AutoCloseable {
   /**
    * One server of the cluster.
    *
-   * @param http the address of its HTTP API
-   * @param grpc its address for etcd clients
+   * @param address its address for all clients
    * @param pid its process id; empty if it isn't running
    */
-  record Member(
-      String name,
-      InetSocketAddress http,
-      InetSocketAddress grpc,
-      OptionalLong pid,
-      Security security) {
+  record Member(String name, InetSocketAddress address, OptionalLong pid, Security security) {
     /** The base URL of the HTTP API. */
     public String url() {
-      return security.scheme() + Hosts.withPort(http.getHostString(), http.getPort());
+      return security.scheme() + Hosts.withPort(address.getHostString(), address.getPort());
     }
 
     /**

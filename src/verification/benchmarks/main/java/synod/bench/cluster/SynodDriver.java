@@ -20,7 +20,8 @@ public final class SynodDriver implements Driver {
   SynodDriver(List<Member> nodes, int outstandingMax) {
     ClientSettings.Builder settings = ClientSettings.builder();
     nodes.forEach(
-        node -> settings.node(node.name(), node.http().getHostString(), node.http().getPort()));
+        node ->
+            settings.node(node.name(), node.address().getHostString(), node.address().getPort()));
     nodes.get(0).security().context().ifPresent(settings::tls);
     if (outstandingMax > settings.build().outstandingMax()) {
       settings.outstandingMax(outstandingMax);

@@ -91,7 +91,7 @@ public record StartRun(String name, IntFunction<Servers> clusters, FigureReport 
 
   private static boolean listens(Servers servers, Member member) throws IOException {
     servers.requireRunning();
-    SocketChannel.open(member.grpc()).close();
+    SocketChannel.open(member.address()).close();
     return true;
   }
 

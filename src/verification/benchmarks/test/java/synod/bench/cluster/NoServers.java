@@ -14,7 +14,7 @@ public interface NoServers extends Servers {
   /** Returns a member that runs in this JVM. */
   static Member member(String name, URI endpoint) {
     InetSocketAddress address = new InetSocketAddress(endpoint.getHost(), endpoint.getPort());
-    return new Member(name, address, address, OptionalLong.empty(), Security.NONE);
+    return new Member(name, address, OptionalLong.empty(), Security.NONE);
   }
 
   @Override

@@ -58,7 +58,7 @@ final class RecordingClient implements AutoCloseable {
   record Context(
       Lab lab, ChannelCredentials credentials, Consumer<Observation> recorder, long startNanos) {
     List<InetSocketAddress> nodes() {
-      return lab.nodes().stream().map(Lab::etcdAddress).toList();
+      return lab.nodes().stream().map(Lab::clientAddress).toList();
     }
   }
 

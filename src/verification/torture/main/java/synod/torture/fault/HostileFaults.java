@@ -184,7 +184,7 @@ final class HostileFaults {
         fault,
         HELLOS,
         (socket, victim) -> {
-          socket.connect(Lab.etcdAddress(victim), TIMEOUT_MILLIS);
+          socket.connect(Lab.clientAddress(victim), TIMEOUT_MILLIS);
           socket.getOutputStream().write(hello.array(), 0, hello.position());
           return socket;
         });

@@ -27,7 +27,7 @@ final class Http2Attacker {
   private volatile @Nullable RawHttp2 client;
 
   void connect(Lab lab, LocalNode node, int millis) throws IOException {
-    client = new RawHttp2(lab.machines().connect(socket, Lab.etcdAddress(node), millis, "h2"), 0);
+    client = new RawHttp2(lab.machines().connect(socket, Lab.clientAddress(node), millis, "h2"), 0);
   }
 
   private RawHttp2 client() {

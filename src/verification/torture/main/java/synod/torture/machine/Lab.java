@@ -135,9 +135,8 @@ public final class Lab implements AutoCloseable {
   }
 
   private Member member(String name, Ports ports) {
-    Member.EtcdPort etcd = new Member.EtcdPort(ports.etcd(), true);
     return new Member(
-        name, machines.host(name), ports.peer(), ports.client(), etcd, EnumSet.allOf(Role.class));
+        name, machines.host(name), ports.peer(), ports.client(), EnumSet.allOf(Role.class));
   }
 
   private void list(List<Member> members) {
@@ -301,8 +300,8 @@ public final class Lab implements AutoCloseable {
     return size;
   }
 
-  public static InetSocketAddress etcdAddress(LocalNode node) {
-    return new InetSocketAddress(node.config().host(), node.config().etcdPort().number());
+  public static InetSocketAddress clientAddress(LocalNode node) {
+    return new InetSocketAddress(node.config().host(), node.config().clientPort());
   }
 
   /** The file with the CA's certificate; empty without TLS. */

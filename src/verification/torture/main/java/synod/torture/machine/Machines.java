@@ -28,7 +28,7 @@ import synod.node.config.Ports;
  * machines are called only while holding the lock of the {@link Lab}.
  */
 public final class Machines {
-  private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
+  private static final Ports PORTS = new Ports(25_520, 8_080);
 
   /**
    * JVM flags for short-lived nodes. Unlike the demo's nodes, these are under load from their first

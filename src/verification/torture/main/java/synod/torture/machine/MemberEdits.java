@@ -6,12 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.local.LocalFiles;
 import synod.membership.Member;
-import synod.paxos.Role;
+import synod.node.config.ClusterFile;
 import synod.storage.file.DurableFiles;
 
 /** Edits a list of members as an operator does: in {@code cluster.conf}, or through the API. */
@@ -22,38 +21,9 @@ final class MemberEdits {
 
   /** Replaces the {@code cluster.conf} in a cluster's directory. Running nodes read it again. */
   static void write(Path directory, List<Member> nodes) {
-    String text =
-        """
-        synod.cluster {
-          name = synod
-          nodes = [
-        %s  ]
-          acceptors = [%s]
-          seed-nodes = [%s]
-          quorum { phase1 = majority, phase2 = majority }
-        }
-        """
-            .formatted(
-                nodes.stream().map(MemberEdits::line).collect(Collectors.joining()),
-                names(nodes),
-                names(nodes.stream().limit(2).toList()));
     Path file = new LocalFiles(directory).cluster();
-    Shell.files(file + " can't be written", () -> DurableFiles.replace(file, text));
-  }
-
-  private static String line(Member node) {
-    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d, etcd-port = %d, roles = %s }%n"
-        .formatted(
-            node.name(),
-            node.host(),
-            node.peerPort(),
-            node.clientPort(),
-            node.etcdPort().number(),
-            node.roles().stream().sorted().map(Role::label).toList());
-  }
-
-  private static String names(List<Member> nodes) {
-    return nodes.stream().map(Member::name).collect(Collectors.joining(", "));
+    Shell.files(
+        file + " can't be written", () -> DurableFiles.replace(file, ClusterFile.text(nodes)));
   }
 
   /**

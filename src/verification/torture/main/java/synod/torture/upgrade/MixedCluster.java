@@ -99,14 +99,10 @@ final class MixedCluster {
     Node added = new Node("n" + (nodes.size() + 1), ports.get(0), ports.get(1));
     nodes.add(added);
     if (launcher == NodeStart.NODE) {
-      String entry =
-          "{ name = %s, host = 127.0.0.1, peer-port = %s, client-port = %s, etcd-port = %3$s, roles = [acceptor, proposer, learner, gateway] }";
+      String entry = "{ name = %s, host = 127.0.0.1, peer-port = %s, client-port = %s }";
       DurableFiles.replace(
           directory.resolve("cluster.conf"),
-          "synod.cluster { name = synod, allowed = [], seed-nodes = [n1], "
-              + "quorum { phase1 = majority, phase2 = majority }, acceptors = ["
-              + listed(Node::name)
-              + "], nodes = ["
+          "synod.cluster { seed-nodes = [n1], nodes = ["
               + listed(node -> entry.formatted(node.name, node.peerPort, node.clientPort))
               + "] }\n");
     }

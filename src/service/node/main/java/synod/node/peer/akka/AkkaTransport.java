@@ -42,7 +42,8 @@ public final class AkkaTransport {
 
   /** Completes the actor system's settings for the start of this process. */
   public Config settingsForStart(Config settings) {
-    return AkkaSettings.forStart(settings, new AkkaProcess(node.name(), node.incarnation()).role());
+    return AkkaSettings.forStart(
+        settings, node.config(), new AkkaProcess(node.name(), node.incarnation()).role());
   }
 
   /** Adds the executors and the TLS engines of the remoting to the setup of the actor system. */
