@@ -30,6 +30,7 @@ import synod.cli.io.StandardOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageErrors;
 import synod.cli.io.Version;
+import synod.cli.io.WordWrap;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.OwnNodes;
 import synod.cli.node.CheckPutCommand;
@@ -79,7 +80,7 @@ public final class Main {
     CommandLine synod = own(streams, command -> true);
     ServiceLoader.load(AddedCommand.class).forEach(synod::addSubcommand);
     synod.addSubcommand(new CompletionCommand());
-    synod.getCommandSpec().usageMessage().width(100);
+    synod.getCommandSpec().usageMessage().width(WordWrap.helpWidth());
     synod.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups.LIST);
     return withHandlers(synod);
   }
@@ -135,7 +136,7 @@ public final class Main {
     return synod
         .setCommandName(ProgramName.CURRENT.name())
         .setOut(ProgramName.CURRENT.adapting(synod.getOut()))
-        .setErr(ProgramName.CURRENT.adapting(synod.getErr()))
+        .setErr(ProgramName.CURRENT.adapting(WordWrap.fittingErrors(synod.getErr())))
         .setExpandAtFiles(false)
         .registerConverter(Path.class, new FileArgument())
         .setExecutionExceptionHandler(new Failures())

@@ -59,7 +59,7 @@ public record Streams(@Nullable InputStream in, OutputStream out, Format format)
   }
 
   /** Whether both input and output are a terminal. */
-  private static boolean isTerminal() {
+  static boolean isTerminal() {
     Console console = System.console();
     if (console == null) {
       return false;

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Formats text in aligned columns. Cells continue on further lines, so that a table fits. */
 public final class Table {
-  /** The maximum length of a line. */
+  /** The maximum length of a line. A narrower terminal lowers it. */
   public static final int WIDTH = 120;
 
   private static final String GAP = "  ";
@@ -42,17 +42,18 @@ public final class Table {
         }
       }
     }
-    // Words are broken only if wrapping between them is not enough.
-    narrow(widths, longestWords, from);
-    narrow(widths, new int[widths.length], from);
+    // Words are broken only if wrapping between them is not enough, and never for a terminal's
+    // sake.
+    narrow(widths, longestWords, from, Math.min(WIDTH, WordWrap.columns()));
+    narrow(widths, new int[widths.length], from, WIDTH);
     return lines.stream()
         .flatMap(line -> render(line, widths, from))
         .collect(Collectors.joining(System.lineSeparator()));
   }
 
   /** Narrows the widest text columns, down to their limits, until the table fits. */
-  private static void narrow(int[] widths, int[] limits, int numbersFrom) {
-    int excess = IntStream.of(widths).sum() + GAP.length() * (widths.length - 1) - WIDTH;
+  private static void narrow(int[] widths, int[] limits, int numbersFrom, int total) {
+    int excess = IntStream.of(widths).sum() + GAP.length() * (widths.length - 1) - total;
     for (; excess > 0; excess--) {
       Optional<Integer> widest =
           IntStream.range(0, Math.min(widths.length, numbersFrom))

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.io.ErrorText;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Table;
+import synod.cli.io.Text;
+import synod.cli.io.WordWrap;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -48,16 +49,13 @@ public final class ConfigCommand {
     }
   }
 
-  /**
-   * Prints a node's effective configuration, or the errors that would prevent the node from
-   * starting.
-   */
+  /** Prints the errors that would prevent a node from starting, or that there are none. */
   @Command(
       name = "check",
       mixinStandardHelpOptions = true,
       sortOptions = false,
       description = {
-        "Print a node's effective settings, their sources, and any errors.",
+        "Check whether a node can be started with its configuration, and print any errors.",
         "Takes the options of \"synod node\". Does not open ports or the data directory."
       },
       exitCodeListHeading = "Exit codes:%n",
@@ -67,7 +65,14 @@ public final class ConfigCommand {
 
     @Mixin private NodeOptions node;
 
-    @Option(names = "--json", description = "Print one JSON object that includes any errors.")
+    @Option(
+        names = "--settings",
+        description = "First list all effective settings and their sources.")
+    private boolean listsSettings;
+
+    @Option(
+        names = "--json",
+        description = "Print one JSON object with the settings and any errors.")
     private boolean json;
 
     private record Found(
@@ -95,26 +100,24 @@ public final class ConfigCommand {
       if (json) {
         out.println(JsonOutput.tree(new Found(node.name(), settings, fingerprint, problems)));
       } else {
-        out.println(table(settings));
-        if (problems.isEmpty()) {
-          out.println();
-          out.println(
-              "%s can be started with this configuration. Its fingerprint is %s, which must be the same on every node. The node checks its heap when it starts."
-                  .formatted(node.name(), fingerprint));
+        if (listsSettings) {
+          settings.forEach(
+              each -> out.println(each.path() + " = " + each.value() + "  # " + each.from()));
         }
         problems.forEach(problem -> err.println(ErrorText.of(problem)));
+        out.println(WordWrap.fit(verdict(fingerprint, problems)));
       }
       out.flush();
       err.flush();
       return problems.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
     }
 
-    private static String table(List<EffectiveSetting> settings) {
-      List<List<String>> lines = new ArrayList<>();
-      lines.add(List.of("SETTING", "FROM", "VALUE"));
-      settings.forEach(
-          setting -> lines.add(List.of(setting.path(), setting.from(), setting.value())));
-      return Table.render(lines);
+    private String verdict(@Nullable String fingerprint, List<String> problems) {
+      return problems.isEmpty()
+          ? "%s can be started with this configuration. Its fingerprint is %s, which must be the same on every node. The node checks its heap when it starts."
+              .formatted(node.name(), fingerprint)
+          : "The configuration of %s has %s."
+              .formatted(node.name(), Text.count(problems.size(), "error"));
     }
   }
 }

@@ -20,6 +20,7 @@ import synod.cli.io.ExitCodes;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
+import synod.cli.io.WordWrap;
 import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
@@ -139,7 +140,7 @@ public abstract class StoreCommand implements Callable<Integer> {
 
   /** Prints the result in the format that the user selected, and returns the exit code 0. */
   public final int print(JsonNode asJson, String asText) {
-    streams().line(json ? asJson.toString() : asText);
+    streams().line(json ? asJson.toString() : WordWrap.fit(asText));
     return ExitCode.OK;
   }
 

@@ -37,29 +37,41 @@ class ConfigCommandTest {
   void everySettingIsListedWithItsValueAndOrigin() throws IOException {
     Path file = directory.resolve("my.conf");
     Files.writeString(file, "\nsynod.limits.max-txn-ops = 4\n");
-    assertThat(check("n2", "--config", file.toString(), "-D", "synod.timing.drain-time=700ms"))
+    assertThat(
+            check(
+                "n2",
+                "--settings",
+                "--config",
+                file.toString(),
+                "-D",
+                "synod.timing.drain-time=700ms"))
         .isZero();
     assertThat(out.toString().lines())
-        .anyMatch(line -> line.matches("synod\\.limits\\.max-txn-ops +(/|\\w:).* 4"))
-        .anyMatch(line -> line.matches("synod\\.timing\\.drain-time +command line: 1 +\"700ms\""))
-        .anyMatch(line -> line.matches("synod\\.cluster\\.name +built-in +\"synod\""))
+        .anyMatch(line -> line.equals("synod.limits.max-txn-ops = 4  # " + file + ": 2"))
+        .anyMatch(line -> line.equals("synod.timing.drain-time = \"700ms\"  # command line: 1"))
+        .anyMatch(line -> line.equals("synod.transport = \"akka\"  # built-in"))
         .anyMatch(
             line ->
                 line.startsWith("n2 can be started with this configuration. Its fingerprint is "));
     assertThat(err.toString()).isEmpty();
-    // The table may wrap a long path.
     assertThat(check("n2", "--config", file.toString(), "--json")).isZero();
     assertThat(out.toString())
         .contains("\"from\":\"" + file.toString().replace("\\", "\\\\") + ": 2\"");
   }
 
   @Test
-  void chaosOverHttpNeedsItsOption() {
+  void aValidConfigurationGetsOnlyItsVerdict() {
     assertThat(check("n1")).isZero();
+    assertThat(out.toString()).startsWith("n1 can be started").hasLineCount(1);
+  }
+
+  @Test
+  void chaosOverHttpNeedsItsOption() {
+    assertThat(check("n1", "--settings")).isZero();
     assertThat(out.toString()).containsPattern("synod.chaos.http .*\"off\"");
-    assertThat(check("n1", "--allow-chaos")).isZero();
+    assertThat(check("n1", "--settings", "--allow-chaos")).isZero();
     assertThat(out.toString()).doesNotContainPattern("synod.chaos.roles .*acceptor");
-    assertThat(out.toString()).containsPattern("synod.chaos.http +command line.*\"on\"");
+    assertThat(out.toString()).containsPattern("synod.chaos.http = \"on\"  # command line");
   }
 
   @Test
@@ -67,7 +79,7 @@ class ConfigCommandTest {
     assertThat(check("n1", "-D", "synod.limits.max-txn-ops=0", "-D", "synod.typo=1")).isEqualTo(2);
     assertThat(err.toString())
         .contains("synod.limits.max-txn-ops: 0 must lie between", "synod.typo: unknown setting");
-    assertThat(out.toString()).contains("synod.limits.max-txn-ops").doesNotContain("can be");
+    assertThat(out.toString().lines()).containsExactly("The configuration of n1 has 2 errors.");
   }
 
   @Test
@@ -83,10 +95,10 @@ class ConfigCommandTest {
 
   @Test
   void theChaosOptionAddsTheAcceptorToTheRolesThatFail() {
-    assertThat(check("n1", "--chaos", "-D", "synod.chaos.roles=[learner]")).isZero();
+    assertThat(check("n1", "--settings", "--chaos", "-D", "synod.chaos.roles=[learner]")).isZero();
     assertThat(out.toString())
         .containsPattern("synod.chaos.roles .*acceptor.*learner")
-        .containsPattern("synod.chaos.http +command line");
+        .containsPattern("synod.chaos.http = .*# command line");
   }
 
   @Test
