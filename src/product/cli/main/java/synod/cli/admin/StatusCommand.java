@@ -44,11 +44,7 @@ public final class StatusCommand extends StoreCommand {
   @Override
   public int run() {
     List<NodeAnswer<StatusJson>> answers = CurrentMembers.statuses(access(), timeout());
-    print(json(answers), table(answers));
-    if (!wantsJson()) {
-      explanations(answers).stream().map(ProgramName.CURRENT::adapt).forEach(streams()::line);
-      tolerance(answers).map(ProgramName.CURRENT::adapt).ifPresent(streams()::line);
-    }
+    print(json(answers), text(answers));
     if (statuses(answers).isEmpty() && access().refusesConnections()) {
       sayError(
           "no node can be reached. Start the nodes (\"synod cluster start\" runs a cluster"
@@ -59,17 +55,14 @@ public final class StatusCommand extends StoreCommand {
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
   }
 
-  /** Returns a line for each detail that the table leaves out, with the nodes that report it. */
-  private static List<String> explanations(List<NodeAnswer<StatusJson>> answers) {
-    Map<String, List<String>> nodes = new LinkedHashMap<>();
-    for (NodeAnswer<StatusJson> answer : answers) {
-      for (String detail : details(answer)) {
-        nodes.computeIfAbsent(detail, any -> new ArrayList<>()).add(answer.node().name());
-      }
-    }
-    return nodes.entrySet().stream()
-        .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
-        .toList();
+  /** Returns the table, and below it the details that it leaves out. */
+  private static String text(List<NodeAnswer<StatusJson>> answers) {
+    Map<String, List<String>> details = new LinkedHashMap<>();
+    answers.forEach(answer -> details.put(answer.node().name(), details(answer)));
+    List<String> lines = new ArrayList<>(List.of(table(answers)));
+    lines.addAll(StateNames.explanations(details));
+    tolerance(answers).ifPresent(lines::add);
+    return ProgramName.CURRENT.adapt(String.join(System.lineSeparator(), lines));
   }
 
   /** Returns the statuses of the nodes that have answered. */
@@ -190,7 +183,8 @@ public final class StatusCommand extends StoreCommand {
   private static List<String> cells(NodeAnswer<StatusJson> answer) {
     String name = answer.node().name();
     if (!answer.isOk()) {
-      return List.of(name, "-", StateNames.UNREACHABLE, "-", "-", "-", "-", "-", "-");
+      return List.of(
+          name, "-", StateNames.withoutStatus(answer.refusal()), "-", "-", "-", "-", "-", "-");
     }
     StatusJson status = answer.body().orElseThrow();
     return List.of(

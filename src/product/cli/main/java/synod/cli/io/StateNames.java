@@ -1,9 +1,14 @@
 package synod.cli.io;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
+import synod.model.Reason;
 import synod.node.health.ClusterHealth;
 import synod.node.state.NotReadyReason;
 import synod.paxos.Ballot;
@@ -24,6 +29,7 @@ import synod.paxos.Ballot;
  */
 public final class StateNames {
   public static final String UNREACHABLE = "unreachable";
+  public static final String NOT_READY = "not ready";
 
   private static final Set<String> SETTLED = Set.of("voting", "replicating");
 
@@ -32,6 +38,35 @@ public final class StateNames {
       Set.of("not_ready", "failed", "foreign", "data_lost");
 
   private StateNames() {}
+
+  /**
+   * Returns the state of a node that has not given its status. A node withholds it until it knows
+   * the cluster's users, as while the cluster forms, and from a client without the permission.
+   *
+   * @param refusal null if the node has not answered
+   */
+  public static String withoutStatus(@Nullable Reason refusal) {
+    if (refusal == null) {
+      return UNREACHABLE;
+    }
+    return refusal == Reason.UNAVAILABLE ? NOT_READY : "unknown";
+  }
+
+  /**
+   * Returns a line for each detail, with the nodes that report it.
+   *
+   * @param details each node's name with its details, in the order of the table above them
+   */
+  public static List<String> explanations(Map<String, List<String>> details) {
+    Map<String, List<String>> nodes = new LinkedHashMap<>();
+    details.forEach(
+        (node, own) ->
+            own.forEach(
+                detail -> nodes.computeIfAbsent(detail, any -> new ArrayList<>()).add(node)));
+    return nodes.entrySet().stream()
+        .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
+        .toList();
+  }
 
   /** Returns a node's state by its own status. */
   public static String of(StatusJson status) {
@@ -73,7 +108,7 @@ public final class StateNames {
     } else if (!rolesNotUp.isEmpty()) {
       return String.join(", ", rolesNotUp);
     }
-    return isReady ? "ready" : "not ready";
+    return isReady ? "ready" : NOT_READY;
   }
 
   /**

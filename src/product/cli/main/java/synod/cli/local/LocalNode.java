@@ -312,14 +312,19 @@ public final class LocalNode implements HttpNode {
    */
   public Optional<String> whyNotServing() {
     if (!config.roles().contains(Role.GATEWAY)) {
-      return whyNot("GET", "/health/ready", 200);
+      return whyNotReady();
     }
-    return whyNot("GET", "/health/ready", 200)
+    return whyNotReady()
         .map(why -> knowsNoObstacle() ? NOT_SERVING_YET + why : why)
         .or(
             () ->
                 whyNot("DELETE", "/v1/sessions/" + NO_SESSION + "?timeout=1s", GONE)
                     .map(why -> NOT_SERVING_YET + why));
+  }
+
+  /** Returns why the node's readiness probe fails, or empty if it passes. */
+  Optional<String> whyNotReady() {
+    return whyNot("GET", "/health/ready", 200);
   }
 
   /** See {@link PutCheck#run}. */

@@ -20,6 +20,7 @@ import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
+import synod.model.Reason;
 
 /** Sends a request to several nodes in parallel. */
 public final class NodeAnswers {
@@ -29,11 +30,16 @@ public final class NodeAnswers {
    * @param body empty if the request failed
    * @param json the body as the node sent it, for {@code --json}; JSON null if the request failed
    * @param problem why the request failed; null if it succeeded
+   * @param refusal why the node has answered with an error; null if it has not
    */
   public record NodeAnswer<T>(
-      HttpAddress node, Optional<T> body, JsonNode json, @Nullable String problem) {
+      HttpAddress node,
+      Optional<T> body,
+      JsonNode json,
+      @Nullable String problem,
+      @Nullable Reason refusal) {
     public NodeAnswer(HttpAddress node, String problem) {
-      this(node, Optional.empty(), NullNode.getInstance(), problem);
+      this(node, Optional.empty(), NullNode.getInstance(), problem, null);
     }
 
     public boolean isOk() {
@@ -79,9 +85,10 @@ public final class NodeAnswers {
       Class<T> type) {
     try {
       HttpAnswer answer = askWithRetry(http, node, request, timeout);
-      return new NodeAnswer<>(node, Optional.of(answer.expect(type)), answer.json(), null);
+      return new NodeAnswer<>(node, Optional.of(answer.expect(type)), answer.json(), null, null);
     } catch (RefusedException e) {
-      return new NodeAnswer<>(node, Causes.message(e));
+      return new NodeAnswer<>(
+          node, Optional.empty(), NullNode.getInstance(), Causes.message(e), e.reason());
     } catch (ConnectException | HttpConnectTimeoutException e) {
       return new NodeAnswer<>(node, Causes.unreachable(e));
     } catch (SSLHandshakeException e) {

@@ -554,6 +554,20 @@ class OneShotIT {
   }
 
   @Test
+  void statusDoesNotCallANodeThatAnswersUnreachable() {
+    FakeNode forming = node(Reply.problem(503, "unavailable", ""));
+    FakeNode guarded = node(Reply.problem(401, "unauthenticated", ""));
+
+    assertThat(runAsIs("status", "--http", forming.address() + "," + guarded.address())).isOne();
+
+    assertThat(printed())
+        .containsPattern(forming.address() + " +- +not ready")
+        .containsPattern(guarded.address() + " +- +unknown")
+        .contains("because of the test")
+        .doesNotContain("unreachable");
+  }
+
+  @Test
   void statusShowsEachNodeAndFailsIfNoneServes() throws IOException {
     Reply status =
         Reply.of(

@@ -19,7 +19,7 @@ import synod.http.live.StatusJson;
  * misbehave: {@code NODE.dies} (prints a line and exits), {@code NODE.idle} (never becomes ready),
  * {@code NODE.stubborn} (ignores SIGTERM), {@code NODE.full} (has a full disk), {@code NODE.last}
  * (is ready only after n3 has been asked), {@code NODE.cold} (its reads time out while the file
- * exists).
+ * exists), {@code NODE.forming} (refuses all requests).
  */
 public final class FakeNode {
   private FakeNode() {}
@@ -45,6 +45,12 @@ public final class FakeNode {
     boolean last = Files.exists(data.resolve(name + ".last"));
     HttpServer server =
         HttpServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(port.group(1))), 0);
+    if (Files.exists(data.resolve(name + ".forming"))) {
+      server.createContext(
+          "/", exchange -> answer(exchange, 503, "{\"detail\": \"waiting for n3\"}"));
+      server.start();
+      return;
+    }
     server.createContext(
         "/health/ready",
         exchange -> {

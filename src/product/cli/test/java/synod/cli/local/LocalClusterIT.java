@@ -10,11 +10,13 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.node.config.Ports;
 
@@ -66,6 +68,22 @@ class LocalClusterIT {
     LocalCluster.create(directory, Ports.free(1), "", FAKE);
 
     assertThat(files.load().getBoolean("synod.chaos.http")).isFalse();
+  }
+
+  @Test
+  void theStatusSaysWhatRunningNodesWaitFor() throws IOException {
+    cluster.start(TIMEOUT, said::add);
+    cluster.node("n1").kill();
+    Files.createFile(cluster.node("n1").dataDirectory().resolveSibling("n1.forming"));
+    cluster.node("n1").start();
+    CancellableWaits.require(
+        TIMEOUT,
+        () -> "n1 listens",
+        () -> cluster.node("n1").whyNotReady().equals(Optional.of("waiting for n3")));
+
+    assertThat(ClusterStatus.table(cluster))
+        .containsPattern("n1 +running .* not ready")
+        .endsWith("n1: waiting for n3");
   }
 
   @Test
