@@ -13,6 +13,7 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
+import synod.cli.io.Wildcards;
 import synod.cli.remote.StoreCommand;
 import synod.http.kv.UsageHandler.GroupJson;
 import synod.http.kv.UsageHandler.UsageJson;
@@ -71,7 +72,11 @@ public final class UsageCommand extends StoreCommand {
             + Text.percentEncoded(prefix)
             + (stale ? "&consistency=stale" : "");
     HttpAnswer answer = access().nodes().scanAny(target, timeout());
-    return print(answer.json(), table(answer.expect(UsageJson.class)));
+    UsageJson usage = answer.expect(UsageJson.class);
+    if (usage.groups().isEmpty()) {
+      Wildcards.advice(prefix, "usage").ifPresent(this::say);
+    }
+    return print(answer.json(), table(usage));
   }
 
   private String table(UsageJson usage) {

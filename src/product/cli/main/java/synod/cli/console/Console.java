@@ -18,10 +18,12 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.Signal;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
+import org.jline.utils.InfoCmp.Capability;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IHelpSectionRenderer;
 import synod.cli.io.Streams;
+import synod.cli.io.WordWrap;
 import synod.cli.remote.ClusterAccess;
 import synod.storage.file.DurableFiles;
 
@@ -58,13 +60,15 @@ final class Console {
   /** Reads and runs commands until the user exits. */
   int run(ClusterAccess access, IHelpSectionRenderer commandList) {
     LineRunner runner =
-        new LineRunner(access, streams(), this::complain, this::history, commandList);
+        new LineRunner(access, streams(), this::complain, this::history, this::clear, commandList);
     LineReader lines =
         LineReaderBuilder.builder()
             .terminal(terminal)
             .appName("synod")
             .parser(new VerbatimParser())
-            .completer(new ConsoleCompleter(runner.commands(), access))
+            .completer(
+                new ConsoleCompleter(
+                    runner, access, new KeyCompleter(access::sharedClient, this::notice)))
             .variable(LineReader.HISTORY_FILE, usableHistoryFile())
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .build();
@@ -111,7 +115,8 @@ final class Console {
 
   /** Prints a message above the current line; may be called from any thread at any time. */
   void notice(String text) {
-    String shown = styled(text, AttributedStyle.DEFAULT.foreground(AttributedStyle.YELLOW));
+    String shown =
+        styled(WordWrap.fit(text), AttributedStyle.DEFAULT.foreground(AttributedStyle.YELLOW));
     LineReader lines = reader;
     if (lines == null) {
       print(shown);
@@ -120,8 +125,13 @@ final class Console {
     }
   }
 
+  private void clear() {
+    terminal.puts(Capability.clear_screen);
+    terminal.flush();
+  }
+
   private void complain(String text) {
-    print(styled(text, AttributedStyle.DEFAULT.foreground(AttributedStyle.RED)));
+    print(styled(WordWrap.fit(text), AttributedStyle.DEFAULT.foreground(AttributedStyle.RED)));
   }
 
   private void print(String text) {

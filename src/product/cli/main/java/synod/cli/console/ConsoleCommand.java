@@ -29,6 +29,7 @@ import synod.cli.io.ExitCodes;
 import synod.cli.io.ProgramName;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
+import synod.cli.io.WordWrap;
 import synod.cli.remote.ClusterAccess;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
@@ -43,7 +44,7 @@ import synod.text.ByteOrderMark;
     name = "console",
     sortOptions = false,
     description = {
-      "Run commands interactively until Ctrl-D. Type help to list the commands. Command names are not case-sensitive.",
+      "Run commands interactively until Ctrl-D. Type help to list the commands. Tab completes commands and keys. Command names are not case-sensitive.",
       "With piped input, each line is a command, and consecutive puts may be batched into one revision.",
       Words.RULES
     },
@@ -111,11 +112,12 @@ public final class ConsoleCommand implements Callable<Integer> {
     try (Terminal terminal = builder.dumb(true).build()) {
       Console console = new Console(terminal, System.getenv("NO_COLOR") == null, history);
       connect(console::notice);
-      console.streams().line(clusterState());
+      console.streams().line(WordWrap.fit(clusterState()));
       console
           .streams()
           .line(
-              "Try \"put greeting hello\" and \"get greeting\". Type help for all commands, or exit.");
+              WordWrap.fit(
+                  "Try \"put greeting hello\" and \"get greeting\". Type help for more, or exit."));
       return console.run(access, commandList);
     }
   }
@@ -153,7 +155,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8));
     connect(notice -> complain.accept("synod: " + notice));
-    LineRunner runner = new LineRunner(access, printed, complain, List::of, commandList);
+    LineRunner runner = new LineRunner(access, printed, complain, List::of, () -> {}, commandList);
     PipedPuts puts = new PipedPuts(access::sharedClient, printed, complain, runner::run);
     List<Integer> exitCodes = new ArrayList<>();
     String read;

@@ -2,9 +2,9 @@ package synod.cli.console;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jline.reader.Candidate;
@@ -12,40 +12,59 @@ import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpAddress;
 import synod.paxos.Role;
 
-/** Completes commands, their options, known keys and the arguments of chaos commands. */
+/** Completes commands, their options, keys and the arguments of chaos commands. */
 final class ConsoleCompleter implements Completer {
+  private static final Set<String> TAKE_KEY =
+      Set.of("get", "put", "delete", "cas", "list", "watch", "usage");
+
+  private final List<String> names;
   private final Map<String, Supplier<CommandLine>> commands;
   private final ClusterAccess access;
+  private final KeyCompleter keys;
 
-  ConsoleCompleter(Map<String, Supplier<CommandLine>> commands, ClusterAccess access) {
-    this.commands = commands;
+  ConsoleCompleter(LineRunner runner, ClusterAccess access, KeyCompleter keys) {
+    this.names = runner.names();
+    this.commands = runner.commands();
     this.access = access;
+    this.keys = keys;
   }
 
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
     List<String> before = StoreCommands.normalized(line.words().subList(0, line.wordIndex()));
-    Stream<String> fitting = line.word().startsWith("-") ? options(before) : words(before);
-    fitting.forEach(text -> candidates.add(new Candidate(text)));
+    if (line.word().startsWith("-")) {
+      options(before).map(Candidate::new).forEach(candidates::add);
+    } else if (isKeyNext(before)) {
+      candidates.addAll(keys.candidates(line.word().substring(0, line.wordCursor())));
+    } else {
+      words(before).map(Candidate::new).forEach(candidates::add);
+    }
+  }
+
+  /** Whether the words are a command that takes a key, and options that take no value. */
+  private boolean isKeyNext(List<String> before) {
+    if (before.isEmpty() || !TAKE_KEY.contains(before.get(0))) {
+      return false;
+    }
+    CommandSpec command = requireNonNull(commands.get(before.get(0))).get().getCommandSpec();
+    return before.stream()
+        .skip(1)
+        .map(command.optionsMap()::get)
+        .allMatch(option -> option != null && option.arity().max() == 0);
   }
 
   private Stream<String> words(List<String> before) {
     if (before.isEmpty()) {
-      List<String> names = new ArrayList<>(commands.keySet());
-      names.add(LineRunner.HELP);
-      names.add(LineRunner.HISTORY);
-      names.addAll(LineRunner.LEAVE);
       return names.stream();
     }
     int position = before.size();
     return switch (before.get(0)) {
-      case "get", "put", "delete", "cas", "list", "usage" ->
-          position == 1 ? access.knownKeys().all().stream().map(Words::typed) : Stream.of();
       case "member" -> position == 1 ? subcommands("member") : Stream.of();
       case "chaos" -> chaos(before.subList(1, position));
       case "kill" -> kill(before.subList(1, position));

@@ -19,18 +19,21 @@ import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.UsageErrors;
 import synod.cli.io.UsageException;
+import synod.cli.io.WordWrap;
 import synod.cli.remote.ClusterAccess;
 
 /** Runs one line of console input, which is either typed or read from a pipe. */
 final class LineRunner {
   static final String HELP = "help";
-  static final String HISTORY = "history";
-  static final List<String> LEAVE = List.of("exit", "quit");
+  private static final String HISTORY = "history";
+  private static final String CLEAR = "clear";
+  private static final List<String> LEAVE = List.of("exit", "quit");
 
   private final Map<String, Supplier<CommandLine>> commands;
   private final Streams streams;
   private final Consumer<String> complain;
   private final Supplier<List<String>> history;
+  private final Runnable clearScreen;
   private final IHelpSectionRenderer commandList;
   private boolean hasExited;
 
@@ -44,17 +47,27 @@ final class LineRunner {
       Streams streams,
       Consumer<String> complain,
       Supplier<List<String>> history,
+      Runnable clearScreen,
       IHelpSectionRenderer commandList) {
     this.commands = StoreCommands.forConsole(access, streams);
     this.streams = streams;
     this.complain = complain;
     this.history = history;
+    this.clearScreen = clearScreen;
     this.commandList = commandList;
   }
 
   /** Returns the factories of the commands that use the cluster, by command name. */
   Map<String, Supplier<CommandLine>> commands() {
     return commands;
+  }
+
+  /** Returns the names of all commands, including those that only the console has. */
+  List<String> names() {
+    List<String> names = new ArrayList<>(commands.keySet());
+    names.addAll(List.of(HELP, HISTORY, CLEAR));
+    names.addAll(LEAVE);
+    return names;
   }
 
   /** Whether the last line was a command to exit. */
@@ -95,6 +108,10 @@ final class LineRunner {
       history.get().forEach(streams::line);
       return ExitCode.OK;
     }
+    if (name.equals(CLEAR)) {
+      clearScreen.run();
+      return ExitCode.OK;
+    }
     if (!commands.containsKey(name)) {
       return noSuch(name);
     }
@@ -133,10 +150,7 @@ final class LineRunner {
   }
 
   private int noSuch(String name) {
-    List<String> known = new ArrayList<>(commands.keySet());
-    known.addAll(List.of(HELP, HISTORY));
-    known.addAll(LEAVE);
-    String meant = UsageErrors.suggestion(name, known);
+    String meant = UsageErrors.suggestion(name, names());
     complain.accept(UsageErrors.withHelp("synod", "there is no command " + name + meant, HELP));
     return ExitCode.USAGE;
   }
@@ -154,22 +168,24 @@ final class LineRunner {
     if (command == null) {
       return noSuch(String.join(" ", path));
     }
-    streams.line(ProgramName.CURRENT.adapt(command.getUsageMessage().stripTrailing()));
+    streams.line(
+        WordWrap.fit(ProgramName.CURRENT.adapt(command.getUsageMessage().stripTrailing())));
     return ExitCode.OK;
   }
 
   private String overview() {
-    CommandLine all = new CommandLine(CommandSpec.create()).setUsageHelpWidth(100);
+    CommandLine all = new CommandLine(CommandSpec.create()).setUsageHelpWidth(WordWrap.helpWidth());
     commands.values().forEach(command -> all.addSubcommand(command.get()));
     List<List<String>> lines = new ArrayList<>();
 
     lines.add(List.of(HISTORY, "Show the history of typed lines."));
+    lines.add(List.of(CLEAR, "Clear the screen."));
     lines.add(List.of(HELP, "Show this list, or the options of a command."));
     lines.add(List.of(String.join(", ", LEAVE), "Exit the console (or press Ctrl-D)."));
     return "%s%nUse the console:%n%s%n%s"
         .formatted(
             commandList.render(all.getHelp()).stripLeading(),
             Table.render(lines).indent(2),
-            Words.RULES);
+            WordWrap.fit(Words.RULES, WordWrap.helpWidth()));
   }
 }

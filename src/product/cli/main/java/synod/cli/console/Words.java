@@ -17,7 +17,7 @@ final class Words {
       Put a word that has spaces or begins with a quote in quotes of the other kind, as in '{"a": 1}'.
       Only $'...' has escapes: \\n, \\t, \\' and \\\\. A line that begins with # is a comment.
       Results are shown with such escapes, so a stored backslash appears twice.
-      PUT, GET and DELETE also take the forms PUT (key, value) and PUT,key,value, so quote a key that
+      PUT, GET and DELETE also take the forms PUT (key, value) and PUT,key,value, so quote a key that \
       begins with a parenthesis. GET,key and DELETE,key ignore a third column.\
       """;
 

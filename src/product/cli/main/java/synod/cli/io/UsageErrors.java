@@ -1,12 +1,32 @@
 package synod.cli.io;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Describes mistakes in a command's arguments, for both the command line and the console. */
 public final class UsageErrors {
+  /** The names that redis-cli, etcdctl and shells have for Synod's commands. */
+  private static final Map<String, List<String>> OTHER_NAMES =
+      Map.of(
+          "put", List.of("set", "mset", "setnx"),
+          "get", List.of("cat", "mget", "exists"),
+          "delete", List.of("rm", "remove", "unlink"),
+          "list", List.of("keys", "scan", "dir", "find", "dbsize"),
+          "watch", List.of("subscribe", "psubscribe", "monitor", "tail"),
+          "status", List.of("info", "ping", "endpoint"),
+          "backup", List.of("snapshot", "save"),
+          "help", List.of("?", "man"),
+          "clear", List.of("cls"),
+          "exit", List.of("q", "bye", "logout"));
+
+  /** The commands of etcdctl that work with Synod, and that Synod's own client does not have. */
+  private static final Set<String> ONLY_IN_ETCDCTL =
+      Set.of("txn", "lease", "lock", "elect", "compaction", "alarm", "auth", "user", "role");
 
   private UsageErrors() {}
 
@@ -22,7 +42,13 @@ public final class UsageErrors {
     }
     CommandSpec command = wrong.getCommandLine().getCommandSpec();
     String typed = unknown.getUnmatched().get(0);
-    if (typed.startsWith("-")) {
+    if (typed.equals("--prefix")
+        && Set.of("get", "list", "watch", "usage").contains(command.name())) {
+      // This is how etcdctl selects keys.
+      String meant = command.name().equals("get") ? "list" : command.name();
+      return "unknown option --prefix. \"%s PREFIX\" selects all keys with a prefix"
+          .formatted(meant);
+    } else if (typed.startsWith("-")) {
       return "unknown option " + typed + suggestion(typed, command.optionsMap().keySet());
     }
 
@@ -36,8 +62,15 @@ public final class UsageErrors {
 
   /** Returns the end of a message that names the closest known word, or "" if none is close. */
   public static String suggestion(String typed, Collection<String> known) {
-    // Other stores call a put "set", which is spelled almost like its opposite.
-    String meant = typed.equals("set") && known.contains("put") ? "put" : typed;
-    return Spelling.nearest(meant, known).map(near -> ". Did you mean " + near + "?").orElse("");
+    if (ONLY_IN_ETCDCTL.contains(typed) && known.contains("put")) {
+      return ". Use etcdctl for that; docs/etcd.md shows how";
+    }
+    // Another program's name comes first, because "set" is spelled almost like its opposite.
+    return known.stream()
+        .filter(word -> OTHER_NAMES.getOrDefault(word, List.of()).contains(typed))
+        .findFirst()
+        .or(() -> Spelling.nearest(typed, known))
+        .map(near -> ". Did you mean " + near + "?")
+        .orElse("");
   }
 }

@@ -5,9 +5,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.CancellableWaits;
+import synod.cli.io.ExitCodes;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
+import synod.cli.io.Wildcards;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.http.kv.ListHandler;
@@ -47,8 +49,11 @@ public final class DeleteCommand extends WriteCommand {
     }
     WriteOptions options = revision == null ? options() : options().ifRevision(revision);
     WriteResult result = CancellableWaits.result(client().delete(Text.utf8(key), options));
-    access().knownKeys().forget(key);
-    return report(result);
+    int exitCode = report(result);
+    if (exitCode == ExitCodes.NOT_FOUND) {
+      adviseOnWildcard();
+    }
+    return exitCode;
   }
 
   private int deleteAll() {
@@ -58,7 +63,14 @@ public final class DeleteCommand extends WriteCommand {
     String target = "/v1/kv?prefix=" + Text.percentEncoded(key);
     HttpAnswer answer = access().nodes().write("DELETE", target, timeout());
     ListHandler.Deleted done = answer.expectWritten(ListHandler.Deleted.class);
+    if (done.deleted() == 0) {
+      adviseOnWildcard();
+    }
     String keys = Text.count(done.deleted(), "key");
     return print(answer.json(), "OK, deleted " + keys + ", revision " + done.revision());
+  }
+
+  private void adviseOnWildcard() {
+    Wildcards.advice(key, "delete --prefix").ifPresent(this::say);
   }
 }

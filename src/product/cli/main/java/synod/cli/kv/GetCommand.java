@@ -10,6 +10,7 @@ import synod.cli.io.CancellableWaits;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
+import synod.cli.io.Wildcards;
 import synod.cli.remote.StoreCommand;
 import synod.client.GetResult;
 import synod.client.ReadOptions;
@@ -40,10 +41,10 @@ public final class GetCommand extends StoreCommand {
             client().get(key, revision == null ? options : options.at(revision)));
     KeyValue found = answer.entry().orElse(null);
     if (found == null) {
-      access().knownKeys().forget(key);
-      return fail(ExitCodes.NOT_FOUND, "there is no key " + Text.printable(Text.utf8(key)));
+      say("there is no key " + Text.printable(Text.utf8(key)));
+      Wildcards.advice(key, "list").ifPresent(this::say);
+      return ExitCodes.NOT_FOUND;
     }
-    access().knownKeys().remember(found.key());
     if (wantsJson()) {
       streams().line(JsonOutput.of(found).put("revision", answer.revision()).toString());
     } else {

@@ -13,6 +13,7 @@ import synod.cli.io.CancellableWaits;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
+import synod.cli.io.Wildcards;
 import synod.cli.remote.StoreCommand;
 import synod.client.access.InternalClient;
 import synod.model.KeyRange;
@@ -80,10 +81,12 @@ public final class ListCommand extends StoreCommand {
     Query.Range query = query();
     RangeAnswer page =
         CancellableWaits.result(InternalClient.readPage(client(), query, read.with(timeout())));
+    if (count ? page.count() == 0 : page.entries().isEmpty()) {
+      Wildcards.advice(prefix, "list").ifPresent(this::say);
+    }
     if (count) {
       return print(JsonOutput.object().put("count", page.count()), Long.toString(page.count()));
     }
-    page.entries().forEach(entry -> access().knownKeys().remember(entry.key()));
     if (wantsJson()) {
       streams().line(json(page).toString());
       return ExitCode.OK;

@@ -18,6 +18,7 @@ import synod.cli.io.CancelledException;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
+import synod.cli.io.Wildcards;
 import synod.cli.remote.StoreCommand;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
@@ -77,6 +78,7 @@ public final class WatchCommand extends StoreCommand {
     if (from != null && from < 1) {
       throw new UsageException("--from takes a revision, which is at least 1, not " + from);
     }
+    Wildcards.advice(prefix, "watch").ifPresent(this::say);
     ClientSettings settings =
         access()
             .settings(timeout())

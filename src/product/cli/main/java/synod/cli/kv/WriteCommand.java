@@ -32,9 +32,7 @@ public abstract class WriteCommand extends StoreCommand {
 
   /** Sets a key, prints the outcome and returns the exit code. */
   final int put(String key, byte[] value, WriteOptions options) {
-    WriteResult result = CancellableWaits.result(client().put(Text.utf8(key), value, options));
-    access().knownKeys().remember(Text.utf8(key));
-    return report(result);
+    return report(CancellableWaits.result(client().put(Text.utf8(key), value, options)));
   }
 
   @Override

@@ -132,7 +132,6 @@ public final class ClusterAccess implements AutoCloseable {
       description = "The private key of the client certificate (or set SYNOD_KEY).")
   private @Nullable Path key;
 
-  private final KnownKeys knownKeys;
   private @Nullable Selection selection;
   private @Nullable HttpNodes nodes;
   private @Nullable SynodClient client;
@@ -151,9 +150,7 @@ public final class ClusterAccess implements AutoCloseable {
   /** The nodes in the cluster file; null until it has been read. */
   private @Nullable List<Member> configured;
 
-  public ClusterAccess() {
-    knownKeys = new KnownKeys();
-  }
+  public ClusterAccess() {}
 
   /** Selects one node of a console's cluster, with the same credentials and session. */
   ClusterAccess(ClusterAccess console, String node) {
@@ -170,7 +167,6 @@ public final class ClusterAccess implements AutoCloseable {
     ca = console.ca;
     certificate = console.certificate;
     key = console.key;
-    knownKeys = console.knownKeys;
     answerListener = console.answerListener;
   }
 
@@ -297,7 +293,10 @@ public final class ClusterAccess implements AutoCloseable {
     return created;
   }
 
-  /** Returns the client that was passed to {@link #use}. */
+  /**
+   * Returns the client that was passed to {@link #use}. Once {@link #nodes} has been called, this
+   * method changes nothing, so other threads may call it too.
+   */
   public SynodClient sharedClient() {
     requireOwnCluster();
     return requireNonNull(client);
@@ -322,10 +321,6 @@ public final class ClusterAccess implements AutoCloseable {
     return (isBroken || message.contains("fatal alert")) && certificate == null
         ? message + "; a node that requires a client certificate needs --cert and --key"
         : message;
-  }
-
-  public KnownKeys knownKeys() {
-    return knownKeys;
   }
 
   @Override

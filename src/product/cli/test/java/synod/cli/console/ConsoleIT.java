@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jline.reader.Candidate;
@@ -38,13 +39,18 @@ import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.remote.ClusterAccess;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
 import synod.concurrent.Poll;
+import synod.endpoint.ClientEndpoint;
 import synod.http.admin.MembersHandler.MembersJson;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.Synod;
+import synod.node.TestCluster;
 import synod.testsupport.Background;
 import synod.testsupport.ChildProcesses;
 import synod.testsupport.RemoteGateway;
@@ -205,6 +211,15 @@ class ConsoleIT {
             noInput -> assertThat(noInput).contains("standard input"),
             noHelp -> assertThat(noHelp).contains("wat"));
     assertThat(node.received).isEmpty();
+  }
+
+  @Test
+  void habitsFromOtherProgramsGetAHint() {
+    FakeNode node = node(request -> APPLIED);
+    assertThat(pipe("clear\n", "--http", node.address())).isZero();
+    pipe("KEYS *\nrm a\nset a 1\nlease grant 5\nget a --prefix\n", "--http", node.address());
+    assertThat(err.toString())
+        .containsSubsequence("mean list?", "mean delete?", "mean put?", "etcdctl", "list PREFIX");
   }
 
   @Test
@@ -387,6 +402,7 @@ class ConsoleIT {
               new Streams(null, out, Streams.Format.LINES),
               message -> requestsAtMessage.add(node.received.size()),
               List::of,
+              () -> {},
               CommandLine.Help::commandList)
           .run(List.of("member", "add", "a"));
     }
@@ -397,19 +413,22 @@ class ConsoleIT {
   @Test
   void commandsOptionsKeysAndNodesAreCompleted() {
     FakeNode node = node(request -> APPLIED);
+    SynodClient store = storeWith(List.of("seen"));
     try (ClusterAccess access = http(node)) {
-
       LineRunner runner =
           new LineRunner(
               access,
               new Streams(null, out, Streams.Format.LINES),
               line -> {},
               List::of,
+              () -> {},
               CommandLine.Help::commandList);
-      runner.run(List.of("put", "seen", "v"));
-      ConsoleCompleter completer = new ConsoleCompleter(runner.commands(), access);
+      ConsoleCompleter completer =
+          new ConsoleCompleter(runner, access, new KeyCompleter(() -> store, err::write));
       assertThat(completed(completer, "")).contains("put", "kill", "help", "exit");
-      assertThat(completed(completer, "get ")).containsExactly("seen");
+      await(() -> completed(completer, "get ").equals(List.of("seen")));
+      await(() -> completed(completer, "del --prefix s").equals(List.of("seen")));
+      assertThat(completed(completer, "put seen ")).isEmpty();
       assertThat(completed(completer, "get seen --")).contains("--stale", "--json");
       assertThat(completed(completer, "chaos "))
           .containsExactly("on", "off", "status", "kill", "restart");
@@ -420,6 +439,59 @@ class ConsoleIT {
       assertThat(completed(completer, "chaos kill acceptor ")).containsExactly("on");
       assertThat(completed(completer, "nonsense ")).isEmpty();
     }
+  }
+
+  @Test
+  void aCompletionReadsFewKeysButAlwaysTheLast() {
+    List<String> keys = new ArrayList<>(List.of("a\u001b[2J", "a b", "cat", "dog"));
+    for (int i = 0; i < 2 * KeyCompleter.KEYS_MAX; i++) {
+      keys.add("capital/" + i);
+    }
+    SynodClient store = storeWith(keys);
+    KeyCompleter completer = new KeyCompleter(() -> store, err::write);
+
+    assertThat(offered(completer, "ca"))
+        .hasSize(KeyCompleter.KEYS_MAX + 1)
+        .startsWith("capital/0")
+        .endsWith("cat");
+    assertThat(offered(completer, "a")).containsExactly("$'a b'");
+  }
+
+  @Test
+  void aCompletionThatHangsIsNeitherAwaitedNorRepeated() {
+    SynodClient store = storeWith(List.of("late"));
+    CompletableFuture<SynodClient> connection = new CompletableFuture<>();
+    AtomicInteger reads = new AtomicInteger();
+    KeyCompleter completer =
+        new KeyCompleter(
+            () -> {
+              reads.incrementAndGet();
+              return connection.join();
+            },
+            err::write);
+
+    assertThat(completer.candidates("l")).isEmpty();
+    assertThat(completer.candidates("other")).isEmpty();
+    assertThat(err.toString()).contains("no node has answered");
+    connection.complete(store);
+    assertThat(offered(completer, "l")).containsExactly("late");
+    assertThat(reads).hasValue(1);
+  }
+
+  private SynodClient storeWith(List<String> keys) {
+    Synod node = open(new TestCluster(directory, 1, "").startSynod("n1", new ClientEndpoint()));
+    assertThat(node.awaitReady()).isTrue();
+    String address = "127.0.0.1:" + node.api().config().self().clientPort();
+    SynodClient client = open(SynodClient.connect(ClientSettings.of(address)));
+    keys.forEach(key -> client.put(key, "v").block());
+    return client;
+  }
+
+  /** Presses Tab until the keys have arrived. */
+  private List<String> offered(KeyCompleter completer, String typed) {
+    List<Candidate> found = new ArrayList<>();
+    await(() -> found.addAll(completer.candidates(typed)));
+    return found.stream().map(Candidate::value).toList();
   }
 
   private static List<String> completed(ConsoleCompleter completer, String line) {

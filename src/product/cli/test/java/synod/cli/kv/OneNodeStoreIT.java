@@ -81,6 +81,23 @@ class OneNodeStoreIT {
     return Integer.parseInt(run("list", prefix, "--count").out().strip());
   }
 
+  @Test
+  void aPatternThatMatchesNothingGetsAHint() {
+    run("put", "glob/a", "1");
+    run("put", "star*", "1");
+
+    assertThat(run("list", "glob/*").err()).contains("* is not a wildcard", "\"list glob/\"");
+    assertThat(run("list", "*", "--count").err()).contains("\"list ''\" selects all keys");
+    assertThat(run("get", "glob/?").err()).contains("? is not a wildcard", "\"list glob/\"");
+    assertThat(run("usage", "glob/*").err()).contains("\"usage glob/\"");
+    assertThat(run("delete", "glob/*").err()).contains("\"delete --prefix glob/\"");
+    assertThat(run("delete", "--prefix", "glob/*").err()).contains("\"delete --prefix glob/\"");
+    assertThat(run("watch", "star*", "--from", "1", "--count", "1").err()).contains("watch star");
+    assertThat(count("glob/")).isEqualTo(1);
+    assertThat(run("list", "star*")).isEqualTo(new Ended(0, "star*\t1\n", ""));
+    assertThat(run("list", "star*", "--count").err()).isEmpty();
+  }
+
   // Tests of past revisions and leases
 
   @Test
