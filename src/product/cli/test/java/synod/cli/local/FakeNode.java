@@ -28,7 +28,7 @@ public final class FakeNode {
     String name = args[1];
     Path data = Path.of(args[7]);
     Matcher port =
-        Pattern.compile("name = " + name + ",.* client-port = (\\d+),")
+        Pattern.compile("name = " + name + ",.* client-port = (\\d+)")
             .matcher(Files.readString(Path.of(args[3])));
     if (!port.find()) {
       throw new IllegalArgumentException("no node " + name);
