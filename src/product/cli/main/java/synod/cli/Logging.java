@@ -29,7 +29,9 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import synod.cli.io.ProgramName;
 import synod.cli.io.Timestamps;
@@ -90,8 +92,11 @@ public final class Logging extends ContextAwareBase implements Configurator {
     Level level = Level.toLevel(System.getProperty("synod.log.level"), Level.INFO);
     Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
+    Optional<Path> redirected =
+        Optional.ofNullable(System.getenv(LogRotation.VARIABLE)).map(Path::of);
     for (String target : System.getProperty("synod.log.target", "System.out").split(",", -1)) {
-      root.addAppender(new Queued(appender(logs, target)));
+      root.addAppender(
+          new Queued(appender(logs, target), isConsole(target) ? redirected : Optional.empty()));
     }
     // Keys can be secret, so debugging a parent logger must not show them.
     logs.getLogger(Log.VERBOSE).setLevel(Level.INFO);
@@ -106,6 +111,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
+  /** Also appends the lines from now on to a file, which {@link LogRotation} limits. */
+  static void addFile(Path file) {
+    LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
+    logs.getLogger(Logger.ROOT_LOGGER_NAME)
+        .addAppender(
+            new Queued(appender(logs, file.toAbsolutePath().toString()), Optional.of(file)));
+  }
+
   private static Appender<ILoggingEvent> appender(LoggerContext logs, String target) {
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
     encoder.setContext(logs);
@@ -115,9 +128,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     encoder.start();
     OutputStreamAppender<ILoggingEvent> appender;
     if (isConsole(target)) {
-      String output = System.getenv(LogRotation.VARIABLE);
-      ConsoleAppender<ILoggingEvent> console =
-          output == null ? new ConsoleAppender<>() : new RotatingConsole(Path.of(output));
+      ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
       console.setTarget(target);
       appender = console;
     } else {
@@ -143,27 +154,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
   static String message(ILoggingEvent event, ProgramName programName) {
     String text = String.valueOf(event.getFormattedMessage());
     return Log.quotesClients(event.getLoggerName()) ? text : programName.adapt(text);
-  }
-
-  /** A console that a launcher has redirected to a file. */
-  private static final class RotatingConsole extends ConsoleAppender<ILoggingEvent> {
-    private final LogRotation rotation;
-
-    RotatingConsole(Path file) {
-      rotation = new LogRotation(file, LogRotation.PART_BYTES);
-    }
-
-    @Override
-    protected void append(ILoggingEvent event) {
-      rotation.rotateIfFull(reason -> super.append(warning(reason)));
-      super.append(event);
-    }
-
-    /** Logback would drop a line that an appender passes to a logger. */
-    private ILoggingEvent warning(String text) {
-      Logger logger = ((LoggerContext) getContext()).getLogger(LogRotation.class);
-      return new LoggingEvent(Logger.FQCN, logger, Level.WARN, text, null, null);
-    }
   }
 
   /** Applies the limit of {@link Log} to the lines of Akka, Netty and all other libraries. */
@@ -194,9 +184,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
   /** Passes the lines of libraries through the queue as well, because they log on the loop too. */
   static final class Queued extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final Appender<ILoggingEvent> target;
+    private final Optional<LogRotation> rotation;
 
-    Queued(Appender<ILoggingEvent> target) {
+    /**
+     * @param rotated the file in which the target's lines end up, if its size must be limited
+     */
+    Queued(Appender<ILoggingEvent> target, Optional<Path> rotated) {
       this.target = target;
+      rotation = rotated.map(file -> new LogRotation(file, LogRotation.PART_BYTES));
       start();
     }
 
@@ -213,7 +208,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
       if (!target.isStarted()) {
         target.start();
       }
+      rotation.ifPresent(log -> log.rotateIfFull(reason -> target.doAppend(warning(reason))));
       target.doAppend(event);
+    }
+
+    /** Logback would drop a line that an appender passes to a logger. */
+    private ILoggingEvent warning(String text) {
+      Logger logger = ((LoggerContext) target.getContext()).getLogger(LogRotation.class);
+      return new LoggingEvent(Logger.FQCN, logger, Level.WARN, text, null, null);
     }
 
     /**

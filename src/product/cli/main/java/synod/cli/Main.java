@@ -110,7 +110,7 @@ public final class Main {
   private static CommandLine own(Streams streams, Predicate<Class<?>> wanted) {
     CommandLine synod = new CommandLine(new Main());
     Stream.of(
-            new NodeCommand(),
+            new NodeCommand(Logging::addFile),
             new EtcdCommand(),
             new CdsTrainingCommand(),
             new CheckPutCommand(),
@@ -199,7 +199,8 @@ public final class Main {
   public static void runNode(String[] args, Endpoint observer) {
     StopSignals.exitDuringStart();
     configureProcess();
-    CommandLine synod = new CommandLine(new Main()).addSubcommand(new NodeCommand(observer));
+    CommandLine synod =
+        new CommandLine(new Main()).addSubcommand(new NodeCommand(Logging::addFile, observer));
     System.exit(withHandlers(synod).execute(args));
   }
 

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,7 +114,8 @@ class LoggingTest {
     pipe.setName("System.out");
     pipe.start();
     Logger logger = new LoggerContext().getLogger("io.netty");
-    new Logging.Queued(pipe).doAppend(new LoggingEvent("", logger, Level.WARN, "slow", null, null));
+    new Logging.Queued(pipe, Optional.empty())
+        .doAppend(new LoggingEvent("", logger, Level.WARN, "slow", null, null));
     resumed.complete(null);
     assertThat(written.join()).isEqualTo("slow");
   }

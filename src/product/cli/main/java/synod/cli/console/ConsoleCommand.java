@@ -1,7 +1,12 @@
 package synod.cli.console;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.BufferedReader;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -15,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IHelpSectionRenderer;
@@ -22,6 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ErrorText;
@@ -39,20 +46,20 @@ import synod.concurrent.Causes;
 import synod.http.live.HealthJson;
 import synod.text.ByteOrderMark;
 
-/** {@code console}: reads and runs commands from a terminal or a pipe. */
+/** {@code console}: reads and runs commands from a terminal, a file or a pipe. */
 @Command(
     name = "console",
     sortOptions = false,
     description = {
       "Run commands interactively until Ctrl-D. Type help to list the commands. Tab completes commands and keys. Command names are not case-sensitive.",
-      "With piped input, each line is a command, and consecutive puts may be batched into one revision.",
+      "In a file or in piped input, each line is a command, and consecutive puts may be batched into one revision.",
       Words.RULES
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
-      "0:done; from a pipe: every command succeeded",
+      "0:done; from a file or a pipe: every command succeeded",
       "2:wrong usage",
-      "other:from a pipe: the exit code of the first command that failed"
+      "other:from a file or a pipe: the exit code of the first command that failed"
     })
 public final class ConsoleCommand implements Callable<Integer> {
   private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(3);
@@ -79,8 +86,14 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Option(
       names = "--echo",
       description =
-          "Show each line of piped input before its answer, with the time and the replica that answered. Do not batch puts.")
+          "Show each line of a file or of piped input before its answer, with the time and the replica that answered. Do not batch puts.")
   private boolean echo;
+
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "Run the commands in this file, instead of reading standard input.")
+  private @Nullable Path file;
 
   private final Streams streams;
   private final IHelpSectionRenderer commandList;
@@ -93,7 +106,12 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try {
-      return streams.isForPerson() ? runInteractive() : runPiped();
+      if (file != null) {
+        try (InputStream commands = open(file)) {
+          return runLines(commands);
+        }
+      }
+      return streams.isForPerson() ? runInteractive() : runLines(requireNonNull(streams.in()));
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     } catch (RefusedException e) {
@@ -102,6 +120,15 @@ public final class ConsoleCommand implements Callable<Integer> {
       throw new UncheckedIOException(e);
     } finally {
       access.close();
+    }
+  }
+
+  /** Unlike {@code Files.newInputStream}, this refuses a directory, and works with a named pipe. */
+  private static InputStream open(Path file) {
+    try {
+      return new FileInputStream(file.toFile());
+    } catch (FileNotFoundException e) {
+      throw new UsageException("cannot read " + e.getMessage());
     }
   }
 
@@ -136,7 +163,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   }
 
   /** Runs the commands line by line, and continues after a failure. */
-  private int runPiped() throws IOException {
+  private int runLines(InputStream commands) throws IOException {
     EchoOutput transcript = new EchoOutput(streams.out());
     if (echo) {
       access.onAnswer(transcript::answeredBy);
@@ -153,7 +180,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         };
     Streams printed = new Streams(null, echo ? transcript : streams.out(), Streams.Format.LINES);
     BufferedReader lines =
-        new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8));
+        new BufferedReader(new InputStreamReader(commands, StandardCharsets.UTF_8));
     connect(notice -> complain.accept("synod: " + notice));
     LineRunner runner = new LineRunner(access, printed, complain, List::of, () -> {}, commandList);
     PipedPuts puts = new PipedPuts(access::sharedClient, printed, complain, runner::run);

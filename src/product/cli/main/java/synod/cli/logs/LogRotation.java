@@ -14,7 +14,7 @@ import synod.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
 /**
- * Limits the file to which a launcher appends a node's output. A full log is copied to {@code
+ * Limits the file to which a node or its launcher appends the log. A full log is copied to {@code
  * FILE.part-N}, where N counts up from 1, and is then truncated. Logback's rolling appender would
  * rename it instead, and the JVM's own messages, such as the reason for a crash, would then go to a
  * deleted file.

@@ -1,15 +1,25 @@
 package synod.cli.node;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.typesafe.config.Config;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import synod.concurrent.Causes;
 import synod.endpoint.ClientEndpoint;
 import synod.log.Log;
 import synod.node.Endpoint;
@@ -44,10 +54,21 @@ public final class NodeCommand implements Runnable {
       description = "Log each request with its key, and each step of Paxos.")
   private boolean verbose;
 
+  @Option(
+      names = "--log-file",
+      paramLabel = "FILE",
+      description = "Also append the log to this file, and rotate it at 16 MiB.")
+  private @Nullable Path logFile;
+
+  private final Consumer<Path> logTo;
   private final Endpoint[] observers;
 
-  /** Creates the command. The node opens the given endpoints in addition to its server. */
-  public NodeCommand(Endpoint... observers) {
+  /**
+   * @param logTo adds a file to the targets of the log
+   * @param observers the endpoints that the node opens in addition to its server
+   */
+  public NodeCommand(Consumer<Path> logTo, Endpoint... observers) {
+    this.logTo = logTo;
     this.observers = observers.clone();
   }
 
@@ -57,6 +78,10 @@ public final class NodeCommand implements Runnable {
     Config config = options.load();
 
     System.setProperty("synod.node", name);
+    if (logFile != null) {
+      requireWritable(logFile);
+      logTo.accept(logFile);
+    }
     Log log = Log.of(NodeCommand.class);
     NodeConfig node = ConfigReader.read(config, name, warning -> log.warn("{}", warning));
     options.files().sources().forEach(source -> log.info("{} has read {}", name, source));
@@ -74,5 +99,14 @@ public final class NodeCommand implements Runnable {
           out.flush();
         },
         observers);
+  }
+
+  /** Logback would silently drop the lines for a file that it cannot open. */
+  private void requireWritable(Path file) {
+    try {
+      Files.write(file, new byte[0], CREATE, APPEND);
+    } catch (IOException e) {
+      throw new ParameterException(spec.commandLine(), "--log-file: " + Causes.message(e), e);
+    }
   }
 }

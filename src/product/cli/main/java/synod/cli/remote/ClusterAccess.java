@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.typesafe.config.Config;
 import java.io.Console;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -46,9 +45,6 @@ import synod.paxos.Role;
  * thread-safe.
  */
 public final class ClusterAccess implements AutoCloseable {
-  /** Where the containers of compose.yaml have their cluster file. */
-  private static final Path INSTALLED = Path.of("/etc/synod/cluster.conf");
-
   private static final Duration IDENTITY_TIMEOUT = Duration.ofSeconds(5);
 
   /** Long enough for TCP to repeat its first packet twice. */
@@ -67,7 +63,7 @@ public final class ClusterAccess implements AutoCloseable {
       paramLabel = "FILE",
       description =
           "The cluster file. Defaults to the file that cluster start created in this directory (unless only nodes that were started by hand run here), then"
-              + " /etc/synod/cluster.conf, then the cluster.conf of the source tree or package.")
+              + " the cluster.conf of the source tree or package.")
   private @Nullable Path clusterFile;
 
   @Option(
@@ -481,10 +477,7 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   private Selection select() {
-    Optional<Path> file =
-        Optional.ofNullable(clusterFile)
-            .or(LocalCluster::clusterFileHere)
-            .or(() -> Optional.of(INSTALLED).filter(Files::exists));
+    Optional<Path> file = Optional.ofNullable(clusterFile).or(LocalCluster::clusterFileHere);
     if (file.isEmpty()) {
       return new Selection(file, OwnNodes.startedByHand());
     }

@@ -116,6 +116,25 @@ class ConsoleIT {
   // Tests with piped input
 
   @Test
+  void aFileIsRunInsteadOfTheInput() throws IOException {
+    Path commands = Files.writeString(directory.resolve("commands"), "put from file\n");
+    String address = node(operation -> APPLIED).address();
+
+    assertThat(pipe("put from pipe\n", "--echo", "--http", address, commands.toString())).isZero();
+
+    assertThat(printed()).contains("put from file", "OK").doesNotContain("pipe");
+  }
+
+  @Test
+  void aFileThatCannotBeReadIsAUsageError() {
+    Path missing = directory.resolve("missing");
+
+    assertThat(pipe("", "--http", "127.0.0.1:1", missing.toString())).isEqualTo(2);
+
+    assertThat(err.toString()).contains("cannot read " + missing);
+  }
+
+  @Test
   void aMistakeInTheArgumentsGetsASuggestion() throws IOException {
     Path file = clusterFile(open(RemoteGateway.store()).port());
     pipe("put k two words\nput k v --timeuot 3s\n", "--cluster", file.toString());

@@ -26,6 +26,7 @@ import synod.cli.Main;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.NodeLauncher;
+import synod.cli.logs.LogRotation;
 import synod.membership.MembershipEffect;
 import synod.membership.NodeRecord;
 import synod.node.Endpoint;
@@ -123,21 +124,10 @@ class NodeProcessIT {
   void aNodeWhoseLogFileHangsSaysSoServesAndStops(@TempDir Path directory) throws Exception {
     Path log = directory.resolve("log");
     assertThat(new ProcessBuilder("mkfifo", log.toString()).start().waitFor()).isZero();
-    LocalCluster.create(directory, Ports.free(1), "", NodeLauncher.REAL);
-    LocalFiles files = new LocalFiles(directory);
-    List<String> command =
-        ChildProcesses.java(
-            "-Dsynod.log.target=" + log,
-            "-cp",
-            System.getProperty("java.class.path"),
-            Main.class.getName(),
-            "node",
-            "n1",
-            "--cluster=" + files.cluster(),
-            "--data=" + files.data());
+    ProcessBuilder node = singleNode(directory, log.toString());
     Path output = directory.resolve("output");
     try (ChildProcesses processes = new ChildProcesses()) {
-      processes.start("n1", new ProcessBuilder(command), output);
+      processes.start("n1", node, output);
 
       for (String line : List.of(log + " hangs", "n1 serves at")) {
         TestCluster.await(() -> ChildProcesses.read(output).contains(line), line);
@@ -145,6 +135,54 @@ class NodeProcessIT {
       assertThat(processes.stop("n1", Duration.ofSeconds(30))).isTrue();
       assertThat(processes.get("n1").exitValue()).isZero();
     }
+  }
+
+  @Test
+  void aLogFileIsRotatedAndHasTheSameLinesAsTheOutput(@TempDir Path directory) throws Exception {
+    Path log = Files.write(directory.resolve("n1.log"), new byte[(int) LogRotation.PART_BYTES]);
+    Path output = directory.resolve("output");
+    try (ChildProcesses processes = new ChildProcesses()) {
+      processes.start("n1", singleNode(directory, "System.out", "--log-file=" + log), output);
+
+      for (Path file : List.of(output, log)) {
+        TestCluster.await(
+            () -> ChildProcesses.read(file).contains("n1 is starting"),
+            "the first line in " + file);
+      }
+      assertThat(directory.resolve("n1.log.part-1")).hasSize(LogRotation.PART_BYTES);
+      assertThat(Files.size(log)).isLessThan(LogRotation.PART_BYTES);
+    }
+  }
+
+  @Test
+  void aLogFileThatCannotBeWrittenIsRefused(@TempDir Path directory) throws Exception {
+    Path log = directory.resolve("missing/n1.log");
+    Path output = directory.resolve("output");
+    try (ChildProcesses processes = new ChildProcesses()) {
+      processes.start("n1", singleNode(directory, "System.out", "--log-file=" + log), output);
+
+      assertThat(processes.get("n1").waitFor()).isEqualTo(2);
+      assertThat(ChildProcesses.read(output)).contains("--log-file: " + log);
+    }
+  }
+
+  private static ProcessBuilder singleNode(Path directory, String logTarget, String... options)
+      throws IOException {
+    LocalCluster.create(directory, Ports.free(1), "", NodeLauncher.REAL);
+    LocalFiles files = new LocalFiles(directory);
+    List<String> command =
+        new ArrayList<>(
+            ChildProcesses.java(
+                "-Dsynod.log.target=" + logTarget,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "node",
+                "n1",
+                "--cluster=" + files.cluster(),
+                "--data=" + files.data()));
+    Collections.addAll(command, options);
+    return new ProcessBuilder(command);
   }
 
   @Test
