@@ -3,17 +3,21 @@
 #   docker build --tag synod .
 #   docker run --rm --publish 127.0.0.1:2379:2379 synod      # a single node, without TLS or users
 
-FROM debian:bookworm-slim AS java
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jre-headless etcd-client && rm -rf /var/lib/apt/lists/*
+FROM debian:trixie-slim AS java
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-21-jre-headless etcd-client \
+  && apt-get clean && rm -rf /var/lib/apt/lists/*
 
 FROM java AS build
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-21-jdk-headless maven
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 bash -c '. scripts/lib.sh && ensure_package' \
   && mkdir /opt/synod && tar -xzf target/synod-*.tar.gz --strip-components=1 --no-same-owner -C /opt/synod
 
 FROM java
+LABEL org.opencontainers.image.title="Synod" \
+  org.opencontainers.image.description="A strongly consistent key-value store replicated by Multi-Paxos on an Akka cluster" \
+  org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /opt/synod /opt/synod
 # The class data archive, which shortens every start, is part of the image.
 ENV SYNOD_CACHE=/var/cache/synod
@@ -21,6 +25,8 @@ RUN ln -s /opt/synod/scripts/etcd /opt/synod/scripts/synod /usr/local/bin/ \
   && /opt/synod/scripts/archive \
   && install -d -o 1000 -g 1000 -m 700 /data
 USER 1000:1000
+# The console keeps its history in the home directory.
+ENV HOME=/data
 WORKDIR /data
 VOLUME /data
 EXPOSE 2379 2380
