@@ -72,6 +72,18 @@ jobs:
             src/*/*/target/*-reports
           retention-days: 14
 
+  # The jobs above run in a container, which has no Docker engine.
+  compose:
+    name: Docker Compose
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: scripts/dev/compose
+      - run: SYNOD_ENGINE=docker scripts/dev/image synod-demo
+
   newest-jdk:
     name: JDK ${{ matrix.release }}
     runs-on: ubuntu-latest
