@@ -78,7 +78,7 @@ services:
 
 volumes:
   data:
-  # This volume is emptied when the last container stops, so the story does not repeat earlier runs. A node keeps at most 64 MiB here.
+  # This volume is emptied when the last container stops, so the story does not repeat earlier runs. A node keeps four files of 16 MiB here.
   logs: { driver_opts: { type: tmpfs, device: tmpfs } }
 
 configs:

@@ -26,13 +26,13 @@ import synod.model.internal.Selection;
 
 /**
  * Completes keys from the store. The read has its own thread, and at most one is pending, so the
- * prompt waits no longer than {@link #PATIENCE}, whatever the nodes do. Not thread-safe.
+ * prompt waits no longer than {@link #WAIT_MAX}, whatever the nodes do. Not thread-safe.
  */
 final class KeyCompleter {
   /** The number of keys that are read from the start of the range. */
   static final int KEYS_MAX = 50;
 
-  private static final Duration PATIENCE = Duration.ofMillis(400);
+  private static final Duration WAIT_MAX = Duration.ofMillis(400);
 
   /** A stale read needs no quorum. */
   private static final ReadOptions READ = ReadOptions.STALE.withTimeout(Duration.ofSeconds(2));
@@ -51,7 +51,7 @@ final class KeyCompleter {
 
   /**
    * @param client called on the thread of the read; may block
-   * @param notices told why no keys are offered
+   * @param notices receives the reason why no keys are offered
    */
   KeyCompleter(Supplier<SynodClient> client, Consumer<String> notices) {
     this.client = client;
@@ -70,11 +70,11 @@ final class KeyCompleter {
       pending = lookup;
     }
     try {
-      List<Candidate> found = lookup.result().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      List<Candidate> found = lookup.result().get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
       pending = null;
       return lookup.prefix().equals(prefix) ? found : List.of();
     } catch (TimeoutException e) {
-      notices.accept("no keys yet: no node has answered within " + PATIENCE.toMillis() + " ms");
+      notices.accept("no keys yet: no node has answered within " + WAIT_MAX.toMillis() + " ms");
     } catch (ExecutionException e) {
       pending = null;
       notices.accept("cannot complete keys: " + Causes.message(Causes.unwrap(e)));
