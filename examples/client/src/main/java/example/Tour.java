@@ -124,13 +124,11 @@ public final class Tour {
 
   private static void lock(SynodClient client) throws InterruptedException {
     SynodLock lock = client.lock("backup");
-    long token =
-        lock.withLock(
-            held -> {
-              held.lost().thenAccept(why -> System.out.println("stop at once: " + why));
-              return held.token();
-            });
-    System.out.println("backup with token " + token);
+    lock.withLock(
+        held -> {
+          held.lost().thenAccept(why -> System.out.println("stop at once: " + why));
+          System.out.println("backup with token " + held.token());
+        });
 
     try (Ownership held = lock.acquire()) {
       TxnResult fenced =

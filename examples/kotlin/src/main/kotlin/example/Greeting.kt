@@ -11,6 +11,11 @@ suspend fun greet(client: SynodClient): String {
   return client.get("greeting").await().text().orElse("none")
 }
 
+/** Blocks the thread while it waits for the lock, so do not call it in a coroutine. */
+fun greetAlone(client: SynodClient) {
+  client.lock("greeting").withLock { held -> println("hello with token ${held.token()}") }
+}
+
 /** Takes a node's address and a timeout in milliseconds. */
 fun main(arguments: Array<String>) = runBlocking {
   SynodClient.connect(arguments[0]).use { client ->

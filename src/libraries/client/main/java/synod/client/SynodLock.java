@@ -3,10 +3,12 @@ package synod.client;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import synod.client.LockHolds.Hold;
 import synod.client.exception.LockLostException;
@@ -27,12 +29,13 @@ import synod.client.exception.RefusedException;
  * }
  * }</pre>
  *
- * <p>With {@link #withLock} and the methods of {@link Lock}, the lock belongs to the calling
- * thread, which may re-enter it. All {@code SynodLock} objects with the same client and name are
- * the same lock. {@link #acquire} and {@link #tryAcquire} instead return an {@link Ownership} that
- * any thread may release; they are not reentrant, and instead of waiting for a lock that the
- * calling thread has locked, they throw an {@link IllegalStateException}. In both cases the lock
- * can be lost; {@link Ownership} describes when, and how to guard against it.
+ * <p>With {@link #withLock(Action) withLock}, {@link #callWithLock} and the methods of {@link
+ * Lock}, the lock belongs to the calling thread, which may re-enter it. All {@code SynodLock}
+ * objects with the same client and name are the same lock. {@link #acquire} and {@link #tryAcquire}
+ * instead return an {@link Ownership} that any thread may release; they are not reentrant, and
+ * instead of waiting for a lock that the calling thread has locked, they throw an {@link
+ * IllegalStateException}. In both cases the lock can be lost; {@link Ownership} describes when, and
+ * how to guard against it.
  *
  * <p>If a thread ends without unlocking, the lock stays held, as a {@link
  * java.util.concurrent.locks.ReentrantLock} does, and the client logs a warning.
@@ -53,7 +56,32 @@ public final class SynodLock implements Lock {
   public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
   /**
-   * Work that needs the lock.
+   * Work that needs the lock and has no result. It extends {@link Consumer} so that Java prefers it
+   * when it chooses between the two forms of {@code withLock}.
+   *
+   * @param <E> the checked exception that the work throws, if any
+   */
+  @FunctionalInterface
+  public interface Action<E extends Exception> extends Consumer<Ownership> {
+    /** Does the work. The ownership has the fencing token, and must not be released here. */
+    void run(Ownership ownership) throws E;
+
+    /** Like {@link #run}, but wraps a checked exception in a {@link CompletionException}. */
+    @Override
+    @SuppressWarnings("FunctionalInterfaceMethodChanged") // A Consumer cannot throw it unwrapped.
+    default void accept(Ownership ownership) {
+      try {
+        run(ownership);
+      } catch (RuntimeException e) {
+        throw e;
+      } catch (Exception e) {
+        throw new CompletionException(e);
+      }
+    }
+  }
+
+  /**
+   * Work that needs the lock and has a result.
    *
    * @param <T> the type of the result
    * @param <E> the checked exception that the work throws, if any
@@ -76,12 +104,35 @@ public final class SynodLock implements Lock {
    * Waits for the lock, runs a task on this thread, and unlocks however the task ends. The task may
    * re-enter the lock.
    *
-   * @return the task's result
    * @throws LockLostException if the lock was lost meanwhile. If the task has also thrown, the loss
    *     is added to its exception as suppressed
    */
+  @SuppressWarnings("overloads") // An Action is a Consumer, so no call is ambiguous.
+  public <E extends Exception> void withLock(Action<E> task) throws E, InterruptedException {
+    Objects.requireNonNull(task, "task");
+    callWithLock(
+        ownership -> {
+          task.run(ownership);
+          return ownership;
+        });
+  }
+
+  /**
+   * Like {@link #withLock(Action)}. Kotlin chooses this form for a lambda, because it cannot infer
+   * the type of an exception.
+   */
+  @SuppressWarnings("overloads")
+  public void withLock(Consumer<Ownership> task) throws InterruptedException {
+    Action<RuntimeException> action = Objects.requireNonNull(task, "task")::accept;
+    withLock(action);
+  }
+
+  /**
+   * Like {@link #withLock(Action)}, but returns the task's result. It has its own name because Java
+   * could not choose an overload for a lambda such as {@code held -> work()}.
+   */
   @SuppressWarnings("try") // The resource exists only to unlock.
-  public <T, E extends Exception> T withLock(Task<T, E> task) throws E, InterruptedException {
+  public <T, E extends Exception> T callWithLock(Task<T, E> task) throws E, InterruptedException {
     Objects.requireNonNull(task, "task");
     lockInterruptibly();
     try (Unlocking unlocking = this::unlock) {

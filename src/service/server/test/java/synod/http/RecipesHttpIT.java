@@ -7,6 +7,7 @@ import static synod.client.internal.RecipeKind.GROUP;
 import static synod.client.internal.RecipeKind.LOCK;
 import static synod.client.internal.RecipeKind.SEMAPHORE;
 
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -215,9 +216,35 @@ class RecipesHttpIT {
       assertThatThrownBy(lock::lock).hasMessageContaining("wait for itself");
       assertThat(outer.isHeld()).isTrue();
     }
-    int depth = lock.withLock(outer -> lock.withLock(inner -> lock.getHoldCount()));
+    int depth = lock.callWithLock(outer -> lock.callWithLock(inner -> lock.getHoldCount()));
     assertThat(depth).isEqualTo(2);
     assertThat(keys(LOCK.prefix("nested"))).isZero();
+  }
+
+  @Test
+  void aScopedTaskNeedsNoResult() throws InterruptedException {
+    SynodLock lock = client.lock("no-result", LONG_TTL);
+    List<Ownership> seen = new ArrayList<>();
+    Consumer<Ownership> consumer = seen::add;
+    lock.withLock(
+        held -> {
+          seen.add(held);
+        });
+    lock.withLock(held -> seen.add(held));
+    lock.withLock(held -> consumer.accept(held));
+    lock.withLock(seen::add);
+    lock.withLock(consumer);
+    assertThat(seen).hasSize(5).noneMatch(Ownership::isHeld);
+
+    IOException checked = new IOException("the application's own failure");
+    assertThatThrownBy(
+            () ->
+                lock.withLock(
+                    held -> {
+                      throw checked;
+                    }))
+        .isSameAs(checked);
+    assertThat(keys(LOCK.prefix("no-result"))).isZero();
   }
 
   @Test
@@ -228,7 +255,7 @@ class RecipesHttpIT {
         held -> {
           throw mistake;
         };
-    assertThatThrownBy(() -> lock.withLock(throwing)).isSameAs(mistake);
+    assertThatThrownBy(() -> lock.callWithLock(throwing)).isSameAs(mistake);
     assertThatThrownBy(lock.withLockAsync(throwing::run)::block).isSameAs(mistake);
     assertThatThrownBy(lock.withLockAsync(held -> null)::block).hasMessageContaining("no stage");
     assertThatThrownBy(lock.withLockAsync(held -> client.delete(held.key()))::block)
@@ -780,7 +807,10 @@ class RecipesHttpIT {
     closing.lock("busy-async", LONG_TTL).withLockAsync(held -> work.apply(held.lost()));
     closing.semaphore("busy-async", 1, LONG_TTL).withPermitAsync(held -> work.apply(held.lost()));
     THREADS.submit(
-        () -> closing.lock("busy-task", LONG_TTL).withLock(held -> work.apply(held.lost()).get()));
+        () ->
+            closing
+                .lock("busy-task", LONG_TTL)
+                .callWithLock(held -> work.apply(held.lost()).get()));
     THREADS.submit(
         () -> {
           try (Ownership held = closing.lock("busy-try", LONG_TTL).tryAcquire().orElseThrow()) {
