@@ -27,10 +27,11 @@
       <version>5.14.4</version>
       <scope>test</scope>
     </dependency>
+    <!-- Discards the log of the nodes. A test that fails shows its trace instead. -->
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <version>1.6.10</version>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>2.0.20</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -7,7 +7,6 @@ import static synod.actorkit.PaxosMessage.Kind.ACCEPT;
 import static synod.actorkit.PaxosMessage.Kind.REJECTED;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -44,7 +43,6 @@ class DuelTest {
           paxos.await(red);
           paxos.await(blue);
           assertTrue(paxos.isLeader("n1"));
-          paxos.timePasses(Duration.ofSeconds(1));
           Optional<String> color = paxos.valueAt("n1", "color");
           assertTrue(color.isPresent());
           assertEquals(color, paxos.valueAt("n2", "color"));

@@ -92,6 +92,14 @@ class EmbeddingIT {
   }
 
   @Test
+  void aSimulationPrintsNothingWithItsPomAlone() {
+    assertThat(DIRECTORY.resolve("simulation/src/test/resources")).doesNotExist();
+    assertThat(DIRECTORY.resolve("simulation/target/surefire-reports/TEST-example.DuelTest.xml"))
+        .content()
+        .doesNotContain("<system-out>", "<system-err>");
+  }
+
+  @Test
   void aCounterOnPaxosAloneSurvivesTheCrashOfItsLeader() throws Exception {
     String classPath = "target/classes:" + DownstreamBuild.jar(Repository.path("src/core/paxos"));
 

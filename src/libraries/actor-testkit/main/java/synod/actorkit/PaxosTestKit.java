@@ -32,6 +32,7 @@ import synod.model.request.Outcome;
 import synod.node.config.ConfigReader;
 import synod.node.health.NodeEvent;
 import synod.node.message.RoleMessage;
+import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
 import synod.store.ReadView;
 
@@ -70,6 +71,12 @@ public final class PaxosTestKit implements AutoCloseable {
   private static final int MAX_NODES = 9;
   private static final Duration STEP = Duration.ofMillis(1);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /**
+   * Long enough for a learner to fetch a value that it has missed, but too short for an election.
+   */
+  private static final Duration CATCH_UP = PaxosSettings.DEFAULT.electionTimeoutMin().dividedBy(2);
+
   private static final Duration UNTIL_RESTARTED = Duration.ofDays(100);
   private static final String AKKA =
       """
@@ -210,18 +217,36 @@ public final class PaxosTestKit implements AutoCloseable {
   }
 
   /**
-   * Advances the clock until a request has ended, and returns its result. Use this instead of
-   * {@code join}, because the roles do not run while the test's thread is blocked.
+   * Advances the clock until a request has ended and every running learner has applied it, and
+   * returns its result. Followers usually need 10 ms. The wait for them ends after 300 ms, or after
+   * 10 ms while a {@link Fault} lasts. To skip it, use {@code runUntil(request::isDone)}.
+   *
+   * <p>The roles do not run while the test's thread is blocked. The methods {@code join} and {@code
+   * get} of an unfinished request therefore throw an {@link IllegalStateException}.
    *
    * @throws AssertionError if the request has failed
    */
   public <T> T await(CompletableFuture<T> request) {
     runUntil(request::isDone);
+    letFollowersLearn();
     try {
       return request.join();
     } catch (CompletionException e) {
       throw withTrace(new AssertionError(requireNonNull(e.getCause()).getMessage(), e.getCause()));
     }
+  }
+
+  private void letFollowersLearn() {
+    long slot = nodes.values().stream().mapToLong(TestNode::appliedSlot).max().orElseThrow();
+    // A fault may keep a follower behind on purpose, and a long wait would disturb that scenario.
+    Duration limit = network.hasFaults() ? PaxosSettings.NOTICE_DELAY : CATCH_UP;
+    long deadline = clock.now() + limit.toNanos();
+    List<TestNode> learners =
+        nodes.values().stream().filter(node -> node.isUp(synod.paxos.Role.LEARNER)).toList();
+    runUntil(
+        () ->
+            clock.now() >= deadline
+                || learners.stream().allMatch(node -> node.appliedSlot() >= slot));
   }
 
   /**
@@ -265,11 +290,8 @@ public final class PaxosTestKit implements AutoCloseable {
     String request = what + " through " + node;
     trace.action(request);
     CompletableFuture<T> answer =
-        target
-            .requests
-            .submitAsNode(operation, null, TIMEOUT.dividedBy(2))
-            .thenApply(outcome -> answered(request, outcome, result))
-            .toCompletableFuture();
+        SimulatedFuture.of(target.requests.submitAsNode(operation, null, TIMEOUT.dividedBy(2)))
+            .thenApply(outcome -> answered(request, outcome, result));
     settle();
     return answer;
   }
@@ -300,8 +322,7 @@ public final class PaxosTestKit implements AutoCloseable {
 
   /** Returns the value that a node's learner has applied for a key, without asking other nodes. */
   public Optional<String> valueAt(String node, String key) {
-    try (ReadView view =
-        requireNonNull(node(node).context.views().pin(), "the replica is closed")) {
+    try (ReadView view = node(node).replica()) {
       return text(view.read(new Query.Get(key.getBytes(UTF_8))));
     }
   }

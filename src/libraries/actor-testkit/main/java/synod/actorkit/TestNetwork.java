@@ -47,6 +47,10 @@ final class TestNetwork {
     isClosed = true;
   }
 
+  boolean hasFaults() {
+    return !rules.isEmpty();
+  }
+
   void observe(Consumer<PaxosMessage> observer) {
     observers.add(observer);
   }

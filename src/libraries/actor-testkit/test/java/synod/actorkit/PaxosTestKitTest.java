@@ -9,8 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.actorkit.PaxosMessage.Kind;
 import synod.actorkit.PaxosTestKit.Fault;
 import synod.actorkit.PaxosTestKit.Role;
@@ -32,6 +38,75 @@ class PaxosTestKitTest {
       paxos.timePasses(Duration.ofSeconds(2));
     }
     return sent;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5, 9})
+  void everyReplicaHasAnAwaitedWrite(int size) {
+    List<String> nodes = IntStream.rangeClosed(1, size).mapToObj(number -> "n" + number).toList();
+    PaxosTestKit.run(
+        size,
+        paxos -> {
+          for (String leader : List.of("n2", "n1")) {
+            for (String gateway : nodes) {
+              paxos.await(paxos.put(gateway, "k", gateway));
+              assertThat(nodes)
+                  .map(node -> paxos.valueAt(node, "k"))
+                  .containsOnly(Optional.of(gateway));
+            }
+            paxos.campaign(leader);
+          }
+        });
+  }
+
+  @Test
+  void aReplicaWhoseAcceptorIsDownHasAnAwaitedWriteToo() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          paxos.stop("n2", Role.ACCEPTOR);
+          for (String value : List.of("a", "b", "c")) {
+            paxos.await(paxos.put("n1", "k", value));
+            assertThat(paxos.valueAt("n2", "k")).contains(value);
+          }
+        });
+  }
+
+  @Test
+  void awaitingWritesDoesNotLetAnIsolatedNodeTimeOut() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          paxos.partition("n1");
+          paxos.campaign("n2");
+          for (String value : List.of("a", "b", "c", "d", "e")) {
+            paxos.await(paxos.put("n2", "k", value));
+            assertThat(paxos.valueAt("n3", "k")).contains(value);
+          }
+          assertThat(paxos.isLeader("n1")).isTrue();
+        });
+  }
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void blockingOnAnUnfinishedRequestFailsWithAdvice() {
+    PaxosTestKit.run(
+        3,
+        paxos -> {
+          Fault slow = paxos.hold(message -> message.is(Kind.ACCEPT));
+          CompletableFuture<Long> write = paxos.put("n1", "k", "v");
+          List<ThrowingCallable> waits =
+              List.of(
+                  write::join,
+                  write::get,
+                  () -> write.get(1, TimeUnit.DAYS),
+                  write.thenApply(slot -> slot + 1)::join);
+          for (ThrowingCallable wait : waits) {
+            assertThatThrownBy(wait).hasMessageContaining("call paxos.await(future)");
+          }
+          slow.end();
+          assertThat(paxos.await(write)).isEqualTo(write.join());
+        });
   }
 
   @Test
