@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -75,22 +74,16 @@ public final class ConfigCommand {
         description = "Print one JSON object with the settings and any errors.")
     private boolean json;
 
-    private record Found(
-        String node,
-        List<EffectiveSetting> settings,
-        @Nullable String fingerprint,
-        List<String> problems) {}
+    private record Found(String node, List<EffectiveSetting> settings, List<String> problems) {}
 
     @Override
     public Integer call() {
       Config config = node.load();
       List<EffectiveSetting> settings = EffectiveSetting.of(config);
-      String fingerprint = null;
       List<String> problems = new ArrayList<>();
       try {
         NodeConfig read = ConfigReader.read(config, node.name(), problems::add);
         Addresses.reachable(read);
-        fingerprint = read.fingerprint();
       } catch (ConfigurationException e) {
         problems.addAll(e.problems());
       }
@@ -98,24 +91,24 @@ public final class ConfigCommand {
       PrintWriter out = spec.commandLine().getOut();
       PrintWriter err = spec.commandLine().getErr();
       if (json) {
-        out.println(JsonOutput.tree(new Found(node.name(), settings, fingerprint, problems)));
+        out.println(JsonOutput.tree(new Found(node.name(), settings, problems)));
       } else {
         if (listsSettings) {
           settings.forEach(
               each -> out.println(each.path() + " = " + each.value() + "  # " + each.from()));
         }
         problems.forEach(problem -> err.println(ErrorText.of(problem)));
-        out.println(WordWrap.fit(verdict(fingerprint, problems)));
+        out.println(WordWrap.fit(verdict(problems)));
       }
       out.flush();
       err.flush();
       return problems.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
     }
 
-    private String verdict(@Nullable String fingerprint, List<String> problems) {
+    private String verdict(List<String> problems) {
       return problems.isEmpty()
-          ? "%s can be started with this configuration. Its fingerprint is %s, which must be the same on every node. The node checks its heap when it starts."
-              .formatted(node.name(), fingerprint)
+          ? "%s can be started with this configuration. The node checks its heap when it starts."
+              .formatted(node.name())
           : "The configuration of %s has %s."
               .formatted(node.name(), Text.count(problems.size(), "error"));
     }

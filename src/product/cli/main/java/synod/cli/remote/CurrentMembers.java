@@ -9,6 +9,7 @@ import java.util.Optional;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.http.live.StatusJson;
 import synod.http.live.StatusJson.NodeJson;
+import synod.model.Reason;
 
 /**
  * Finds the current members, for commands that address all nodes. The cluster file may predate a
@@ -52,9 +53,34 @@ public final class CurrentMembers {
         .toList();
   }
 
-  /** Fetches the status of each node that {@link #targets} returns. */
+  /**
+   * Fetches the status of each node that {@link #targets} returns. The result also has the listed
+   * nodes that run, but wait outside that cluster. Otherwise, a file with one address of another
+   * cluster would show only that cluster, and hide the mistake.
+   */
   public static List<NodeAnswer<StatusJson>> statuses(ClusterAccess access, Duration timeout) {
-    return members(access, ask(access, access.nodes().addresses(), timeout), timeout);
+    List<NodeAnswer<StatusJson>> listed = ask(access, access.nodes().addresses(), timeout);
+    List<NodeAnswer<StatusJson>> members = members(access, listed, timeout);
+    List<NodeAnswer<StatusJson>> all = new ArrayList<>(members);
+    for (NodeAnswer<StatusJson> answer : listed) {
+      HttpAddress node = answer.node();
+      if (answer.refusal() == Reason.UNAVAILABLE
+          && members.stream().noneMatch(member -> member.node().url().equals(node.url()))) {
+        // A member may have the same name.
+        HttpAddress named =
+            new HttpAddress(
+                node.name() + "@" + node.host(), node.host(), node.port(), node.tls(), true);
+        all.add(
+            new NodeAnswer<>(
+                named,
+                answer.body(),
+                answer.json(),
+                "is listed in the cluster file, but the members above do not include it. "
+                    + answer.problem(),
+                answer.refusal()));
+      }
+    }
+    return all;
   }
 
   private static List<NodeAnswer<StatusJson>> members(

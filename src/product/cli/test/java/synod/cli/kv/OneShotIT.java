@@ -720,6 +720,26 @@ class OneShotIT {
   }
 
   @Test
+  void statusShowsAListedNodeThatWaitsOutsideTheClusterThatAnswers(@TempDir Path temporary)
+      throws IOException {
+    String status = "{\"ready\":true,\"config\":{\"epoch\":0,\"nodes\":[{\"name\":\"n1\"}]}}";
+    String entry = "{ name = n%d, host = 127.0.0.1, peer-port = %1$d, client-port = %s }";
+    FakeNode member = node(Reply.of(StatusJson.class, status));
+    FakeNode waiting = node(Reply.problem(503, "unavailable", ""));
+    Path file =
+        Files.writeString(
+            temporary.resolve("cluster.conf"),
+            "synod.cluster.nodes = [%s, %s]"
+                .formatted(
+                    entry.formatted(1, member.address().split(":")[1]),
+                    entry.formatted(2, waiting.address().split(":")[1])));
+
+    runAsIs("status", "--cluster", file.toString());
+
+    assertThat(printed()).contains("n2@127.0.0.1: is listed in the cluster file");
+  }
+
+  @Test
   void statusSaysHowManyAcceptorsMayStillFail() throws IOException {
     String status =
         "{\"node\":\"%s\",\"ready\":true,\"roles\":{\"acceptor\":{\"state\":\"up\"},"

@@ -50,9 +50,7 @@ class ConfigCommandTest {
         .anyMatch(line -> line.equals("synod.limits.max-txn-ops = 4  # " + file + ": 2"))
         .anyMatch(line -> line.equals("synod.timing.drain-time = \"700ms\"  # command line: 1"))
         .anyMatch(line -> line.equals("synod.transport = \"akka\"  # built-in"))
-        .anyMatch(
-            line ->
-                line.startsWith("n2 can be started with this configuration. Its fingerprint is "));
+        .anyMatch(line -> line.startsWith("n2 can be started with this configuration."));
     assertThat(err.toString()).isEmpty();
     assertThat(check("n2", "--config", file.toString(), "--json")).isZero();
     assertThat(out.toString())

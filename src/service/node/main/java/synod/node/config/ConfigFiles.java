@@ -19,8 +19,9 @@ import synod.storage.file.ExternalFiles;
  * {@code home} that they do not replace, the {@code application.conf} and {@code actor-system.conf}
  * in Synod's jar, and the libraries' defaults.
  *
- * <p>A cluster file replaces all of {@code synod.cluster}. A configuration file only needs to
- * contain the settings that differ from the defaults.
+ * <p>A cluster file replaces all of {@code synod.cluster}, and so does a configuration file that
+ * lists nodes. A configuration file only needs to contain the settings that differ from the
+ * defaults.
  *
  * @param configFile null for none
  * @param clusterFile null for none
@@ -90,6 +91,10 @@ public record ConfigFiles(
   public Config load() {
     try {
       Config own = settingsFile().map(ConfigFiles::parse).orElse(ConfigFactory.empty());
+      if (clusterFile == null && !own.withOnlyPath(CLUSTER + ".nodes").isEmpty()) {
+        // The default seed nodes would name nodes that this list lacks.
+        own = alone(own);
+      }
       return given()
           .withFallback(systemProperties())
           .withFallback(

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
+import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.node.security.AccessTokens;
 import synod.node.security.AllowedNames;
@@ -143,7 +144,9 @@ final class SecurityReader {
   private void refuseInsecure(
       Member self, String listening, boolean lacksTls, boolean lacksTokens) {
     Optional<String> reachable =
-        Stream.of(self.host(), listening).filter(host -> !isLoopback(host)).findFirst();
+        Stream.of(self.host(), listening) // An invalid host has its own error.
+            .filter(host -> Hosts.isValid(host) && !isLoopback(host))
+            .findFirst();
     if (reachable.isPresent() && (lacksTls || lacksTokens)) {
       List<String> missing =
           Stream.of(

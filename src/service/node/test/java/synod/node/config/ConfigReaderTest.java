@@ -272,6 +272,26 @@ class ConfigReaderTest {
         .endsWith("lab.conf: 4)");
   }
 
+  @Test
+  void aConfigurationFileThatListsNodesGetsNoSeedNodesOfTheDefaults(@TempDir Path directory)
+      throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("own.conf"),
+            "synod.cluster.nodes = [{ name = a, host = localhost }]");
+
+    assertThat(ConfigReader.read(new ConfigFiles(file, null, Map.of()).load(), "a").seedNodes())
+        .containsExactly("a");
+  }
+
+  @Test
+  void aMissingHostIsOneError() {
+    assertThat(problems("synod.cluster { seed-nodes = [n1], nodes = [{ name = n1 }] }"))
+        .singleElement()
+        .asString()
+        .startsWith("synod.cluster.nodes[0].host: is missing");
+  }
+
   /** Reads the configuration of n3 from a cluster file that has only names and hosts. */
   private static NodeConfig readFile(Path directory, String... hosts) throws IOException {
     StringBuilder text = new StringBuilder("synod.cluster.nodes = [\n");
