@@ -8,7 +8,7 @@ updates:
       minor-and-patch:
         update-types: [minor, patch]
     ignore:
-      # Akka is pinned by its licence: see docs/dependencies.md.
+      # Akka is pinned by its licence: see docs/reference/dependencies.md.
       - dependency-name: "com.typesafe.akka:*"
       # Agrona 2 needs access to the JDK's internal packages.
       - dependency-name: "org.agrona:agrona"

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An Akka application with a replica of the store inside. docs/embedding.md explains it. It depends on Synod only through Maven coordinates. -->
+<!-- An Akka application with a replica of the store inside. docs/develop/embedding.md explains it. It depends on Synod only through Maven coordinates. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
     xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

@@ -1,4 +1,4 @@
-# Three instances of the example, each with an embedded replica. docs/spring.md shows how to create the image and the secret.
+# Three instances of the example, each with an embedded replica. docs/develop/spring.md shows how to create the image and the secret.
 apiVersion: v1
 kind: Service
 metadata:

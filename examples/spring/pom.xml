@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Three instances of a Spring Boot application, of which exactly one runs a scheduled job. docs/spring.md explains it. -->
+<!-- Three instances of a Spring Boot application, of which exactly one runs a scheduled job. docs/develop/spring.md explains it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
     xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

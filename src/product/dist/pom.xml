@@ -173,7 +173,7 @@
                   <target>
                     <delete dir="${project.build.directory}/guides"/>
                     <copy todir="${project.build.directory}/guides">
-                      <fileset dir="${project.basedir}/../../.." includes="docs/**/*.md,docs/**/*.png,docs/**/*.svg,docs/**/*.json,docs/**/*.yml,CHANGELOG.md,SECURITY.md"/>
+                      <fileset dir="${project.basedir}/../../.." includes="docs/**/*.md,docs/**/*.gif,docs/**/*.png,docs/**/*.svg,docs/**/*.json,docs/**/*.yml,CHANGELOG.md,SECURITY.md"/>
                     </copy>
                     <replaceregexp flags="g" encoding="UTF-8" replace="\1"
                         match="\[([^\]\[]*)\]\((\.\./)*(src|examples|scripts|\.ci|\.github|pom\.xml|Dockerfile|compose\.yaml|CONTRIBUTING\.md|RELEASING\.md)([/#][^)]*)?\)">

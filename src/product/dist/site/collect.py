@@ -35,7 +35,7 @@ def site_link(document, link):
     target = (document.parent / link[1]).resolve()
     if (target / "README.md").exists():
         return f"]({link[1]}/README.md)"
-    if target.suffix in (".md", ".png", ".svg"):
+    if target.suffix in (".md", ".gif", ".png", ".svg"):
         return link[0]
     path = target.relative_to(ROOT)
     if target.is_dir():
@@ -55,7 +55,7 @@ def built_files(pattern):
 
 
 def copy_javadoc():
-    index = "# Javadoc\n\nThese artifacts contain the [supported API](../docs/api.md).\n\n"
+    index = "# Javadoc\n\nThese artifacts contain the [supported API](../docs/reference/api.md).\n\n"
     for jar in built_files("*-javadoc.jar"):
         artifact = jar.name.rsplit("-", 2)[0]
         zipfile.ZipFile(jar).extractall(OUT / "javadoc" / artifact)

@@ -17,47 +17,47 @@ nav:
   - Recorded run: play/index.html
   - Sandbox: play/sandbox.html
   - Learn Paxos:
-      - docs/tutorial.md
-      - docs/paxos.md
-      - docs/simulations.md
-      - docs/course/README.md
-      - docs/course/lab.md
+      - docs/learn/tutorial.md
+      - docs/learn/paxos.md
+      - docs/learn/simulations.md
+      - docs/learn/course.md
+      - docs/learn/lab.md
   - Write an application:
-      - docs/spring.md
-      - docs/java.md
-      - docs/embedding.md
-      - docs/testing.md
-      - docs/akka.md
+      - docs/develop/spring.md
+      - docs/develop/java.md
+      - docs/develop/embedding.md
+      - docs/develop/testing.md
+      - docs/develop/akka.md
   - Operate a cluster:
-      - docs/deployment.md
-      - docs/migration.md
-      - docs/security.md
-      - docs/capacity.md
-      - docs/monitoring.md
-      - docs/operations.md
-      - docs/recovery.md
-      - docs/versions.md
+      - docs/operate/deployment.md
+      - docs/operate/migration.md
+      - docs/operate/security.md
+      - docs/operate/capacity.md
+      - docs/operate/monitoring.md
+      - docs/operate/operations.md
+      - docs/operate/recovery.md
+      - docs/operate/versions.md
   - References:
-      - docs/guarantees.md
-      - docs/limits.md
-      - docs/performance.md
-      - docs/commands.md
-      - docs/http.md
-      - docs/api.md
+      - docs/reference/guarantees.md
+      - docs/reference/limits.md
+      - docs/reference/performance.md
+      - docs/reference/commands.md
+      - docs/reference/http.md
+      - docs/reference/api.md
       - javadoc/README.md
-      - docs/etcd.md
-      - docs/page.md
+      - docs/reference/etcd.md
+      - docs/learn/page.md
       - Settings: source/application.conf.md
-      - docs/etcd-flags.md
-      - docs/alerts.md
-      - docs/metrics.md
-      - docs/faq.md
+      - docs/reference/etcd-flags.md
+      - docs/operate/alerts.md
+      - docs/reference/metrics.md
+      - docs/reference/faq.md
       - CHANGELOG.md
-      - docs/dependencies.md
+      - docs/reference/dependencies.md
   - Design:
-      - docs/architecture.md
-      - docs/membership.md
-      - docs/verification.md
-      - docs/bug-catalog.md
-      - docs/decisions/README.md
+      - docs/internals/architecture.md
+      - docs/internals/membership.md
+      - docs/internals/verification.md
+      - docs/internals/bug-catalog.md
+      - docs/internals/decisions/README.md
   - Contributing: CONTRIBUTING.md

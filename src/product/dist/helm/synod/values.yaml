@@ -56,7 +56,7 @@ backup:
   # A ReadWriteMany claim that all members use instead of their own volumes.
   existingClaim: ""
 
-# Makes a new installation start with the data of a backup. docs/deployment.md has the steps.
+# Makes a new installation start with the data of a backup. docs/operate/deployment.md has the steps.
 restore:
   # The backup's path on its volume, such as synod-0/20260131T030000Z-CLUSTER.db.
   file: ""

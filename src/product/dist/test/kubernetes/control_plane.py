@@ -10,7 +10,7 @@ from pods import SCRATCH, Loop, Network, Pod, check, run, wait_for
 
 PKI = "/etc/kubernetes/pki"
 ETCDCTL = ["etcdctl", f"--cacert={PKI}/etcd/ca.crt", f"--cert={PKI}/etcd/healthcheck-client.crt", f"--key={PKI}/etcd/healthcheck-client.key"]
-# The patch that docs/deployment.md gives for kubeadm.
+# The patch that docs/operate/deployment.md gives for kubeadm.
 SYNOD_PATCH = {"spec": {"containers": [{"name": "etcd", "image": "synod", "securityContext": {"runAsUser": 0}}]}}
 
 

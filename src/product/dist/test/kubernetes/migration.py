@@ -1,4 +1,4 @@
-"""Moves a control plane with data from etcd to Synod and back, with the commands that it reads from docs/migration.md.
+"""Moves a control plane with data from etcd to Synod and back, with the commands that it reads from docs/operate/migration.md.
 
 After each move, the store must have the same revision and the same keys, and the API server must return the same objects.
 """
@@ -9,7 +9,7 @@ import load
 from control_plane import ControlPlane
 from pods import ROOT, check, step, wait_for
 
-GUIDE = (ROOT / "docs/migration.md").read_text()
+GUIDE = (ROOT / "docs/operate/migration.md").read_text()
 # An API server renews its Lease, and removes its address from the Service "kubernetes" while it is stopped. Events expire.
 CHANGED_BY_RESTART = re.compile(r"leases/kube-system/apiserver-.*|endpoint(slice)?s/default/kubernetes|events/.*")
 

@@ -42,7 +42,7 @@ import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.LossReason;
 
-/** The examples from docs/java.md, in order. */
+/** The examples from docs/develop/java.md, in order. */
 public final class Tour {
   /**
    * @param addresses HTTP addresses of nodes, as in 127.0.0.1:8081

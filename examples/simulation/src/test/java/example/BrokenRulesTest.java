@@ -11,7 +11,7 @@ import synod.actorkit.PaxosTestKit;
 import synod.actorkit.PaxosTestKit.Fault;
 
 /**
- * The solutions to exercises 7 to 10 of docs/course. Each schedule runs twice: it gets two values
+ * The solutions to exercises 7 to 10 of docs/learn/course.md. Each schedule runs twice: it gets two values
  * chosen if the rule is broken, and is harmless otherwise.
  */
 class BrokenRulesTest {

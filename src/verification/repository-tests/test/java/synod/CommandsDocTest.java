@@ -24,12 +24,12 @@ import synod.cli.Main;
 import synod.testsupport.Repository;
 
 /**
- * Checks that docs/commands.md matches the definitions of the commands. With {@code
+ * Checks that docs/reference/commands.md matches the definitions of the commands. With {@code
  * -Drewrite=true}, the test writes the file instead.
  */
 class CommandsDocTest {
   private static final int WIDTH = 120;
-  private static final Path DOCUMENT = Repository.path("docs", "commands.md");
+  private static final Path DOCUMENT = Repository.path("docs/reference/commands.md");
 
   private static final String INTRODUCTION =
       """

@@ -353,7 +353,7 @@ class DeployScriptIT {
   }
 
   /**
-   * Recovers from the loss of a majority as described in docs/recovery.md. The surviving node was
+   * Recovers from the loss of a majority as described in docs/operate/recovery.md. The surviving node was
    * not a founding member of the old cluster. Another old member keeps running, and is ignored.
    */
   private void goOnAfterTheLossOfAMajority() throws IOException {

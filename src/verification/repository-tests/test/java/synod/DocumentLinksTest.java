@@ -1,5 +1,8 @@
 package synod;
 
+import org.junit.jupiter.api.Test;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -32,6 +35,11 @@ class DocumentLinksTest {
 
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
+  /** Matches a document's path from the root, with the heading before it or the anchor after it. */
+  private static final Pattern MENTION =
+      Pattern.compile(
+          "(?:\"([^\"\\\\\n]+)\\\\?\" in )?(?<![\\w/.-])(docs/[\\w/.-]*\\w)(?:#([\\w-]+))?");
+
   static List<Path> documents() throws IOException {
     try (Stream<Path> top = Files.list(Repository.ROOT);
         Stream<Path> docs = Files.walk(Repository.path("docs"))) {
@@ -63,6 +71,37 @@ class DocumentLinksTest {
     }
   }
 
+  /** Messages, help texts, alerts, scripts, comments and the site name documents by their paths. */
+  @Test
+  void everyDocumentThatAnotherFileNamesExists() throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (String place :
+        List.of("src", "scripts", "examples", "docs", "application.conf", "cluster.conf")) {
+      try (Stream<Path> all = Files.walk(Repository.path(place))) {
+        all.filter(Files::isRegularFile)
+            .filter(file -> !Repository.ROOT.relativize(file).toString().contains("/target/"))
+            .forEach(files::add);
+      }
+    }
+    int mentions = 0;
+    for (Path file : files) {
+      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      if (!text.contains("docs/")) {
+        continue;
+      }
+      for (MatchResult mention : MENTION.matcher(text).results().toList()) {
+        mentions++;
+        Path document = Repository.path(mention.group(2));
+        assertThat(document).as("named in %s", file).exists();
+        String heading = mention.group(1) == null ? mention.group(3) : anchor(mention.group(1));
+        if (heading != null) {
+          assertThat(anchors(document)).as("%s, named in %s", document, file).contains(heading);
+        }
+      }
+    }
+    assertThat(mentions).isPositive();
+  }
+
   @ParameterizedTest
   @MethodSource("documents")
   void everyLinkedMethodIsInItsFile(Path document) throws IOException {
@@ -78,7 +117,7 @@ class DocumentLinksTest {
    * to.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/paxos.md"})
+  @ValueSource(strings = {"README.md", "docs/learn/paxos.md"})
   void codeIsQuotedAsItAppearsInItsFile(String name) throws IOException {
     Path document = Repository.path(name);
     String text = Files.readString(document);
@@ -97,9 +136,12 @@ class DocumentLinksTest {
     return HEADING
         .matcher(withoutBlocks(file))
         .results()
-        .map(heading -> heading.group(1).strip().toLowerCase(Locale.ROOT))
-        .map(heading -> heading.replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-'))
+        .map(heading -> anchor(heading.group(1)))
         .toList();
+  }
+
+  private static String anchor(String heading) {
+    return heading.strip().toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-');
   }
 
   private static String withoutBlocks(Path file) throws IOException {

@@ -29,7 +29,7 @@ class DocumentedCommandsIT {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/tutorial.md"})
+  @ValueSource(strings = {"README.md", "docs/learn/tutorial.md"})
   void everyCommandWorksAsPrinted(String document) throws Exception {
     List<String> blocks =
         BLOCK

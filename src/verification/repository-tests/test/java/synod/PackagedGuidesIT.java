@@ -25,7 +25,7 @@ class PackagedGuidesIT {
 
     try (Stream<Path> files = Files.walk(directory)) {
       assertThat(files.filter(file -> file.toString().endsWith(".md")))
-          .anyMatch(file -> file.endsWith("docs/operations.md"))
+          .anyMatch(file -> file.endsWith("docs/operate/operations.md"))
           .allSatisfy(DocumentLinksTest::checkLinks);
     }
   }

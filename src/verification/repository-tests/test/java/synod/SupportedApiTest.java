@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import synod.testsupport.Repository;
 
 /**
- * Checks that docs/api.md, the published Javadoc and the package comments name the same API, and
+ * Checks that docs/reference/api.md, the published Javadoc and the package comments name the same API, and
  * that this API is self-contained, returns no null and avoids common class names.
  */
 class SupportedApiTest {
@@ -55,7 +55,7 @@ class SupportedApiTest {
     var inputs = files.getJavaFileObjectsFromPaths(supportedFiles());
     var task =
         (JavacTask) compiler.getTask(null, files, error -> {}, List.of("-proc:none"), null, inputs);
-    List<String> listed = find(TABLE_ROW, "docs/api.md");
+    List<String> listed = find(TABLE_ROW, "docs/reference/api.md");
     types =
         listed.stream()
             .map(name -> task.getElements().getPackageElement(name))
@@ -75,13 +75,13 @@ class SupportedApiTest {
     assertThat(find(JAVADOC_INCLUDE, "pom.xml"))
         .map(path -> path.replace('/', '.'))
         .isNotEmpty()
-        .containsExactlyInAnyOrderElementsOf(find(TABLE_ROW, "docs/api.md"));
+        .containsExactlyInAnyOrderElementsOf(find(TABLE_ROW, "docs/reference/api.md"));
   }
 
   @Test
   void everyListedPackageExists() throws IOException {
     List<Path> files = mainCode();
-    for (String name : find(TABLE_ROW, "docs/api.md")) {
+    for (String name : find(TABLE_ROW, "docs/reference/api.md")) {
       assertThat(files.stream().anyMatch(file -> belongsTo(file, name)))
           .as("%s exists", name)
           .isTrue();
@@ -90,7 +90,7 @@ class SupportedApiTest {
 
   @Test
   void exactlyTheUnlistedPackagesAreMarkedAsInternal() throws IOException {
-    List<String> listed = find(TABLE_ROW, "docs/api.md");
+    List<String> listed = find(TABLE_ROW, "docs/reference/api.md");
     List<Path> comments =
         mainCode().stream().filter(file -> file.endsWith("package-info.java")).toList();
     assertThat(comments)
@@ -186,7 +186,7 @@ class SupportedApiTest {
 
   /** Returns the source files of the supported API. */
   static List<Path> supportedFiles() throws IOException {
-    List<String> listed = find(TABLE_ROW, "docs/api.md");
+    List<String> listed = find(TABLE_ROW, "docs/reference/api.md");
     return mainCode().stream()
         .filter(file -> listed.stream().anyMatch(name -> belongsTo(file, name)))
         .toList();

@@ -15,7 +15,7 @@ import synod.testsupport.Repository;
  * With {@code -Drewrite=true}, the test copies the transcripts into the document instead.
  */
 class TranscriptsDocTest {
-  private static final Path DOCUMENT = Repository.path("docs", "membership.md");
+  private static final Path DOCUMENT = Repository.path("docs/internals/membership.md");
 
   /** Matches a block of text, and the link to a transcript that ends the paragraph before it. */
   private static final Pattern QUOTATION =

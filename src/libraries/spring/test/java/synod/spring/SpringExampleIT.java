@@ -40,7 +40,7 @@ class SpringExampleIT {
     String code = Files.readString(CODE);
     String properties = Files.readString(PROPERTIES);
 
-    assertThat(Repository.path("docs/spring.md")).content().contains(code, properties);
+    assertThat(Repository.path("docs/develop/spring.md")).content().contains(code, properties);
   }
 
   @Test

@@ -25,7 +25,7 @@ import synod.testsupport.Background;
 
 /**
  * Takes the screenshots in docs/images. Starts real five-process clusters and follows the steps of
- * docs/tutorial.md in their web UI. Usage: Screenshots WORK DIRECTORY
+ * docs/learn/tutorial.md in their web UI. Usage: Screenshots WORK DIRECTORY
  */
 public final class Screenshots {
   private static final String PLOTTED =

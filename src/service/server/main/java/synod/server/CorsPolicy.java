@@ -115,7 +115,7 @@ public final class CorsPolicy {
       return Optional.of(
           "pages from "
               + origin
-              + " may not use this node: without tokens (docs/security.md) only the cluster's own"
+              + " may not use this node: without tokens (docs/operate/security.md) only the cluster's own"
               + " pages and those in synod.security.cors-origins (or --cors) may");
     }
     String host = PORT.matcher(authority).replaceFirst("").toLowerCase(Locale.ROOT);
@@ -133,6 +133,6 @@ public final class CorsPolicy {
                 + host
                 + "\" is not allowed; add the name to "
                 + NAMES
-                + " (or to --host-whitelist), or enable access tokens (docs/security.md)");
+                + " (or to --host-whitelist), or enable access tokens (docs/operate/security.md)");
   }
 }

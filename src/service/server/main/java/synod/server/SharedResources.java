@@ -84,7 +84,7 @@ public record SharedResources(
     return nodeApi.config().has(Role.GATEWAY) && nodeApi.monitor().access().isOutdated()
         ? refusal
             + ". This node has missed a change of the users, so ask another member, or present a"
-            + " token from this node's synod.security.tokens-file (docs/security.md)"
+            + " token from this node's synod.security.tokens-file (docs/operate/security.md)"
         : refusal;
   }
 }

@@ -544,7 +544,7 @@ class ClientHttpIT {
     }
   }
 
-  /** The examples in docs/java.md must be excerpts from working programs. */
+  /** The examples in docs/develop/java.md must be excerpts from working programs. */
   @Test
   void theGuidesExamplesWork() throws Exception {
     Path source = Repository.path("examples/client/src/main/java/example/Tour.java");
@@ -560,7 +560,7 @@ class ClientHttpIT {
                     Repository.path("examples/worker/src/main/java/example/Reports.java")));
     Matcher examples =
         Pattern.compile("```java\n(.+?)```", Pattern.DOTALL)
-            .matcher(Files.readString(Repository.path("docs/java.md")));
+            .matcher(Files.readString(Repository.path("docs/develop/java.md")));
     // An example consists of imports and an excerpt, in which "// ..." marks an omission.
     Pattern gap = Pattern.compile("(?m)(?<=^import .{1,100};)$|// \\.\\.\\.$");
     assertThat(

@@ -13,7 +13,7 @@ public final class HttpRefusals {
 
   private HttpRefusals() {}
 
-  /** Whether a response is a node's own refusal; see "Outcomes" in docs/http.md. */
+  /** Whether a response is a node's own refusal; see "Outcomes" in docs/reference/http.md. */
   public static boolean isRefusal(int status, CharSequence body) {
     return (status / 100 == 4 || status == UNAVAILABLE || status == QUOTA_EXCEEDED)
         && OWN_TYPE.matcher(body).find();

@@ -25,7 +25,7 @@
  *
  * <p>Most of these extensions only withhold a request or a reply. That looks like a lost message
  * here, so it cannot make the algorithm unsafe (§2.1). Trimming and changes of servers do more, and
- * {@code docs/paxos.md} says why they are safe. This package uses only the messages {@code
+ * {@code docs/learn/paxos.md} says why they are safe. This package uses only the messages {@code
  * Prepare}, {@code Promise}, {@code Accept}, {@code Accepted}, {@code Rejected} and {@code Chosen}.
  *
  * <p>Internal API: may change in any release.

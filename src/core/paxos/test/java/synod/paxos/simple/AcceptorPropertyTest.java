@@ -10,7 +10,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 
-/** Checks random calls to {@link Acceptor} against the handout, {@code docs/course/lab.md}. */
+/** Checks random calls to {@link Acceptor} against the handout, {@code docs/learn/lab.md}. */
 class AcceptorPropertyTest {
   @Test
   void randomCallsKeepEveryRule() {

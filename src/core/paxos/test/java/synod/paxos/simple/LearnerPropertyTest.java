@@ -14,7 +14,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 
-/** Checks random calls to {@link Learner} against the handout, {@code docs/course/lab.md}. */
+/** Checks random calls to {@link Learner} against the handout, {@code docs/learn/lab.md}. */
 class LearnerPropertyTest {
   @Test
   void randomCallsKeepEveryRule() {

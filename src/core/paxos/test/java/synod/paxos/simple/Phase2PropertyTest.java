@@ -14,7 +14,7 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
 
-/** Checks random calls to {@link Phase2} against the handout, {@code docs/course/lab.md}. */
+/** Checks random calls to {@link Phase2} against the handout, {@code docs/learn/lab.md}. */
 class Phase2PropertyTest {
   @Test
   void randomCallsKeepEveryRule() {

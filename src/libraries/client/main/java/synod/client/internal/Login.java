@@ -11,7 +11,7 @@ import synod.client.config.ClientSettings.User;
  * node may reject the token after a failover. Confined to the client's thread.
  */
 final class Login {
-  /** The endpoint that issues tokens; see docs/http.md. */
+  /** The endpoint that issues tokens; see docs/reference/http.md. */
   static final String PATH = "/v1/token";
 
   private final User user;

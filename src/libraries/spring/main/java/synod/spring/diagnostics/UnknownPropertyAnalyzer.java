@@ -27,7 +27,7 @@ final class UnknownPropertyAnalyzer
         ? null
         : new FailureAnalysis(
             String.join(System.lineSeparator(), lines),
-            "Correct the name, or remove the property. Synod's docs/spring.md lists all properties.",
+            "Correct the name, or remove the property. Synod's docs/develop/spring.md lists all properties.",
             cause);
   }
 

@@ -354,7 +354,7 @@ class SynodAutoConfigurationIT {
         Repository.path(
             "src/libraries/spring/target/classes/META-INF/spring-configuration-metadata.json");
     JsonNode properties = new ObjectMapper().readTree(metadata.toFile()).get("properties");
-    String guide = Files.readString(Repository.path("docs/spring.md"));
+    String guide = Files.readString(Repository.path("docs/develop/spring.md"));
 
     assertThat(properties.findValuesAsText("name")).contains("synod.replica.members");
     assertThat(properties)

@@ -63,7 +63,7 @@ public final class UsageErrors {
   /** Returns the end of a message that names the closest known word, or "" if none is close. */
   public static String suggestion(String typed, Collection<String> known) {
     if (ONLY_IN_ETCDCTL.contains(typed) && known.contains("put")) {
-      return ". Use etcdctl for that; docs/etcd.md shows how";
+      return ". Use etcdctl for that; docs/reference/etcd.md shows how";
     }
     // Another program's name comes first, because "set" is spelled almost like its opposite.
     return known.stream()

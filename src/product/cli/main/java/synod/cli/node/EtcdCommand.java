@@ -39,7 +39,7 @@ public final class EtcdCommand implements Runnable {
       --config-file.
 
       %s
-      etcd's other flags are ignored with a warning, or refused. docs/etcd-flags.md lists them all.
+      etcd's other flags are ignored with a warning, or refused. docs/reference/etcd-flags.md lists them all.
       """;
 
   @Spec private CommandSpec spec;

@@ -53,7 +53,7 @@ record EtcdData(Path directory) {
         mv %1$s %2$s
         %3$s restore snapshot.db --data-dir %1$s --keep-revisions
 
-      Start all members again with the same --initial-cluster. docs/migration.md has the details.""";
+      Start all members again with the same --initial-cluster. docs/operate/migration.md has the details.""";
 
   private static final String MIXED =
       """
@@ -69,7 +69,7 @@ record EtcdData(Path directory) {
       """
       This directory contains the data of Synod, which etcd cannot read. etcd needs a directory with
       the name of this file, so it refuses to start here instead of serving an empty store.
-      Do not delete this file. To return to etcd, follow docs/migration.md.
+      Do not delete this file. To return to etcd, follow docs/operate/migration.md.
       """;
 
   private Path member() {

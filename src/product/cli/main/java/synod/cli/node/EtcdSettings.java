@@ -247,7 +247,7 @@ final class EtcdSettings {
       warnings.add(
           "The peer URLs mix http and https, but this member reaches only members that use "
               + (tls.peersUseTls() ? "https" : "http")
-              + ". See \"Change peer TLS\" in docs/etcd.md.");
+              + ". See \"Change peer TLS\" in docs/reference/etcd.md.");
     }
     if (flags.number("max-request-bytes").orElse(0L) > RequestLimits.HIGHEST.maxBytes()) {
       warnings.add("--max-request-bytes is lowered to its maximum, 32 MiB.");

@@ -25,7 +25,7 @@ public final class RevisionOptions {
           + " In that case, restore into empty directories without --keep-revisions and --bump-revision.";
   private static final String AHEAD_OF_CLOCK =
       "Warning: the backup's revision, read as microseconds since 1970, is ahead of this machine's clock, so revisions and fencing tokens can repeat or go back in this restore and the next one."
-          + " Check the clocks before you start the nodes (docs/recovery.md).";
+          + " Check the clocks before you start the nodes (docs/operate/recovery.md).";
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;

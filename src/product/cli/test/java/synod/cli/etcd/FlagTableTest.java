@@ -14,7 +14,7 @@ import synod.cli.etcd.FlagTable.Support;
 import synod.testsupport.Repository;
 
 class FlagTableTest {
-  private static final Path DOCUMENT = Repository.path("docs/etcd-flags.md");
+  private static final Path DOCUMENT = Repository.path("docs/reference/etcd-flags.md");
 
   /** With UPDATE_DOCS=1 in the environment, this test first rewrites the document's tables. */
   @Test

@@ -47,7 +47,7 @@ class SandboxTest {
     assertThat(Sandbox.play(steps, null).lost()).isEmpty();
   }
 
-  /** An exercise in docs/course relies on the behavior that this test checks. */
+  /** An exercise in docs/learn/course.md relies on the behavior that this test checks. */
   @Test
   void oneSeedOfTheFirstHundredLosesAWriteWithoutAnyOfThreeRules() {
     assertThat(

@@ -18,13 +18,13 @@ class DifferencesDocTest {
   @ParameterizedTest
   @CsvSource({"accepted, ## What differs from etcd", "known, ### Known failures"})
   void theDocumentHasTheListedTexts(String kind, String heading) throws IOException {
-    String[] parts = Files.readString(Repository.path("docs/etcd.md")).split("\n" + heading + "\n");
+    String[] parts = Files.readString(Repository.path("docs/reference/etcd.md")).split("\n" + heading + "\n");
     String section = parts.length == 1 ? "" : parts[1].split("\n(## |### Known failures)")[0];
     List<String> documented =
         ITEM.matcher(section).results().map(item -> item.group(1).replace("\n  ", " ")).toList();
 
     assertThat(documented)
-        .as("\"%s\" in docs/etcd.md, compared with %s", heading, ListedDifference.FILE)
+        .as("\"%s\" in docs/reference/etcd.md, compared with %s", heading, ListedDifference.FILE)
         .containsExactlyInAnyOrderElementsOf(
             ListedDifference.all().stream()
                 .filter(entry -> entry.kind().equals(kind))

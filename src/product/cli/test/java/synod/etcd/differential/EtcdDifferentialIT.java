@@ -50,7 +50,7 @@ import synod.testsupport.Background;
 
 /**
  * Sends the same requests to Synod and to etcd 3.5, which run as separate processes, and compares
- * the responses field by field. docs/verification.md describes the system properties.
+ * the responses field by field. docs/internals/verification.md describes the system properties.
  */
 @Tag("etcd")
 class EtcdDifferentialIT {

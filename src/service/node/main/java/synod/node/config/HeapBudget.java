@@ -12,7 +12,7 @@ import synod.paxos.PaxosSettings;
  *
  * <p>Each budget consists of a fixed part, which is its size at the minimum heap, and a percentage
  * of any additional heap. A heap beyond 1 GiB is usually chosen to hold more keys, so the index
- * gets a larger percentage of that part. HeapBudgetTest checks that the table in docs/limits.md
+ * gets a larger percentage of that part. HeapBudgetTest checks that the table in docs/reference/limits.md
  * matches these values.
  */
 public enum HeapBudget {
@@ -21,7 +21,7 @@ public enum HeapBudget {
 
   /**
    * Log entries and messages in transit between roles, both locally and to other nodes. The section
-   * "Memory for entries" in docs/architecture.md adds up its parts.
+   * "Memory for entries" in docs/internals/architecture.md adds up its parts.
    */
   REPLICATION(32, 9, 4),
 

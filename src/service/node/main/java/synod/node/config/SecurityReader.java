@@ -157,7 +157,7 @@ final class SecurityReader {
           SECURITY,
           String.format(
               Locale.ROOT,
-              "other machines can reach %s at %s, so it needs %s; docs/security.md shows how, or %s = on lets everybody in",
+              "other machines can reach %s at %s, so it needs %s; docs/operate/security.md shows how, or %s = on lets everybody in",
               self.name(),
               reachable.get(),
               String.join(" and ", missing),

@@ -2,7 +2,7 @@ package synod.node.health;
 
 import java.util.Locale;
 
-/** A limit on the clients of a node. docs/limits.md describes each one. */
+/** A limit on the clients of a node. docs/reference/limits.md describes each one. */
 public enum Limit {
   /** The memory for the connections, streams and watches of authenticated clients. */
   OPEN(

@@ -137,7 +137,7 @@ public final class CredentialRenewal {
       if (isDue(first.time(), now) && now.isAfter(remindedAt.plus(REMIND_EVERY))) {
         remindedAt = now;
         LOG.warn(
-            "a certificate in {} {} at {}, and new connections fail from then on: renew it (docs/security.md shows how). Only a certificate of auto-TLS needs a restart, which renews it.",
+            "a certificate in {} {} at {}, and new connections fail from then on: renew it (docs/operate/security.md shows how). Only a certificate of auto-TLS needs a restart, which renews it.",
             first.file(),
             now.isAfter(first.time()) ? "expired" : "expires",
             first.time());

@@ -112,10 +112,10 @@ public final class DiskRepair {
     if (peers.isEmpty()) {
       obstacle =
           stored.isPresent()
-              ? "No other node has a copy. Restore a backup (docs/recovery.md)"
-              : "If the cluster has other members, list them and start again. Otherwise restore a backup (docs/recovery.md)";
+              ? "No other node has a copy. Restore a backup (docs/operate/recovery.md)"
+              : "If the cluster has other members, list them and start again. Otherwise restore a backup (docs/operate/recovery.md)";
     } else if (!config.joining().isAutomatic()) {
-      obstacle = "synod.auto-join is off, so the node does not repair itself (docs/recovery.md)";
+      obstacle = "synod.auto-join is off, so the node does not repair itself (docs/operate/recovery.md)";
     } else if (stored.map(NodeRecord::fork).isPresent()) {
       obstacle =
           "The data may hold writes that the cluster has lost. To give them up, move the directory aside and start again";
@@ -128,7 +128,7 @@ public final class DiskRepair {
       }
       obstacle =
           "The node repairs itself when it starts while the other members have a quorum. If they have lost their data too,"
-              + " see \"Recover from the loss of a majority\" in docs/recovery.md";
+              + " see \"Recover from the loss of a majority\" in docs/operate/recovery.md";
     }
     throw StorageRefusedException.damage(Causes.message(damage) + ". " + obstacle, damage);
   }

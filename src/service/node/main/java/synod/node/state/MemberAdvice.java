@@ -9,7 +9,7 @@ import synod.membership.StateReason;
 /** Words each {@link StateReason} for operators. The advice must hold for every launcher. */
 public final class MemberAdvice {
   private static final String LOST_MAJORITY =
-      "Start the other members. If their disks are lost too, see \"Recover from the loss of a majority\" in docs/recovery.md";
+      "Start the other members. If their disks are lost too, see \"Recover from the loss of a majority\" in docs/operate/recovery.md";
   private static final String MOVE_ASIDE =
       "stop the node, move its data directory aside and start it";
 
@@ -67,7 +67,7 @@ public final class MemberAdvice {
     } else if (reason instanceof StateReason.SilentFounders silent) {
       return String.format(
           Locale.ROOT,
-          "waiting for %1$s. A new cluster needs all of its initial members, not only a majority. Start %1$s%2$s (docs/recovery.md)",
+          "waiting for %1$s. A new cluster needs all of its initial members, not only a majority. Start %1$s%2$s (docs/operate/recovery.md)",
           String.join(", ", silent.names()),
           silent.bootstrap().map(MemberAdvice::bootstrap).orElse(""));
     } else if (reason instanceof StateReason.FounderHasOtherName other) {
@@ -178,7 +178,7 @@ public final class MemberAdvice {
           + MOVE_ASIDE
           + ". To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory";
     } else if (reason instanceof StateReason.DamageWithoutCopy found) {
-      return found.damage() + ". No other node has a copy. Restore a backup (docs/recovery.md)";
+      return found.damage() + ". No other node has a copy. Restore a backup (docs/operate/recovery.md)";
     } else if (reason instanceof StateReason.DamageNeedsOperator found) {
       return found.damage()
           + ". Automatic repairs are off. Stop the node, empty its data directory, start it, and "

@@ -71,7 +71,7 @@ class HeapBudgetTest {
   @Test
   void theDocumentedTableListsEveryBudgetWithItsSizes() throws IOException {
     String table =
-        Files.readString(Repository.path("docs/limits.md"))
+        Files.readString(Repository.path("docs/reference/limits.md"))
             .split("\n\\| Budget \\|")[1]
             .split("\n\n")[0];
     List<String> documented =

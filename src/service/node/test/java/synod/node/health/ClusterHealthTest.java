@@ -144,7 +144,7 @@ class ClusterHealthTest {
     assertThat(health().verdict()).isEqualTo(Verdict.UNAVAILABLE);
     assertThat(findings()).containsExactly("quorum null", "silent n3", "silent n4", "silent n5");
     assertThat(health().findings().get(0).action())
-        .endsWith("If they are lost permanently, see docs/recovery.md.");
+        .endsWith("If they are lost permanently, see docs/operate/recovery.md.");
     assertThat(stoppable()).isEmpty();
   }
 

@@ -215,7 +215,7 @@ class CredentialRenewalIT {
         .isBefore(Instant.now().plus(Duration.ofDays(11)));
   }
 
-  /** Runs the command of docs/security.md. */
+  /** Runs the command of docs/operate/security.md. */
   private String reissuedCa(Certificates lab, int days) throws IOException {
     Path out = directory.resolve("reissued");
     Certificates.openssl(

@@ -89,7 +89,7 @@ public final class Authorization {
           needed == Requirement.BACKUP
                   && shared.nodeApi().config().has(Role.GATEWAY)
                   && !shared.nodeApi().monitor().access().isOutdated()
-              ? ". It cannot know whether users are enabled, so a backup needs a token with the permission backup (docs/security.md)"
+              ? ". It cannot know whether users are enabled, so a backup needs a token with the permission backup (docs/operate/security.md)"
               : "";
       return new Problem(Problem.Type.UNAVAILABLE, shared.refusal() + advice);
     }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Generates docs/metrics.md from the names, types, labels and descriptions in a scrape. */
+/** Generates docs/reference/metrics.md from the names, types, labels and descriptions in a scrape. */
 final class MetricsReference {
   private static final Pattern FAMILY =
       Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\w+ (\\w+)\n(.*)");
@@ -20,7 +20,7 @@ final class MetricsReference {
       <!-- Generated in a source tree from a running node: scripts/test -Dtest=OperationsDocIT -Ddocs.update -->
 
       Every node serves these metrics at `/metrics`, in Prometheus's text format. Counters start at 0 when the process starts.
-      The [monitoring guide](monitoring.md) explains the alerts. The Prometheus client's standard `jvm_*` metrics of memory,
+      The [monitoring guide](../operate/monitoring.md) explains the alerts. The Prometheus client's standard `jvm_*` metrics of memory,
       garbage collection and threads are also available.
       """;
 

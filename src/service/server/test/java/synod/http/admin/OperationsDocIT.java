@@ -30,13 +30,13 @@ import synod.node.peer.channel.PeerTraffic;
 import synod.testsupport.Repository;
 
 /**
- * Checks that docs/metrics.md documents exactly the metrics that a node exposes. The alert rules
+ * Checks that docs/reference/metrics.md documents exactly the metrics that a node exposes. The alert rules
  * and the dashboard may use only these metrics, and every rule must have a section in
- * docs/alerts.md.
+ * docs/operate/alerts.md.
  */
 class OperationsDocIT {
-  private static final Path RUNBOOK = Repository.path("docs/alerts.md");
-  private static final Path ALERTS = Repository.path("docs/alerts.yml");
+  private static final Path RUNBOOK = Repository.path("docs/operate/alerts.md");
+  private static final Path ALERTS = Repository.path("docs/operate/alerts.yml");
   private static final Pattern METRIC =
       Pattern.compile("\\b(?:synod|etcd|grpc_server|jvm|process)_[a-z0-9_]+");
   private static final Pattern ALERT = Pattern.compile("alert: (\\w+)");
@@ -74,7 +74,7 @@ class OperationsDocIT {
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "some process metrics exist only on Linux")
   void theReferenceListsEveryMetricAndNoOther() throws IOException {
-    Path file = Repository.path("docs/metrics.md");
+    Path file = Repository.path("docs/reference/metrics.md");
     if (System.getProperty("docs.update") != null) {
       Files.writeString(file, reference.markdown());
     }
@@ -84,7 +84,7 @@ class OperationsDocIT {
   @ParameterizedTest
   @ValueSource(strings = {"monitoring.md", "alerts.md", "alerts.yml", "grafana-dashboard.json"})
   void rulesAndDashboardUseOnlyExposedMetrics(String file) throws IOException {
-    assertThat(found(METRIC, Files.readString(Repository.path("docs", file))))
+    assertThat(found(METRIC, Files.readString(Repository.path("docs/operate", file))))
         .isNotEmpty()
         .allSatisfy(name -> assertThat(reference.types).containsKey(family(name)));
   }
@@ -94,7 +94,7 @@ class OperationsDocIT {
   void aggregatesExcludeTheEtcdServersOfTheSamePrometheus(String file) throws IOException {
     Pattern aggregate =
         Pattern.compile("(?:max|min|sum|avg)(?: by \\(.*?\\) )?\\((?:rate\\()?etcd_[^\"\n]*");
-    assertThat(found(aggregate, Files.readString(Repository.path("docs", file))))
+    assertThat(found(aggregate, Files.readString(Repository.path("docs/operate", file))))
         .isNotEmpty()
         .allSatisfy(query -> assertThat(query).contains(" and on (job, instance) synod_"));
   }
@@ -113,13 +113,13 @@ class OperationsDocIT {
             rule -> {
               String anchor = rule.substring(0, rule.indexOf('\n')).toLowerCase(Locale.ROOT);
               assertThat(rule)
-                  .contains("description: ", "runbook_url: docs/alerts.md#" + anchor + "\n");
+                  .contains("description: ", "runbook_url: docs/operate/alerts.md#" + anchor + "\n");
             });
   }
 
   @Test
   void theDashboardIsJson() throws IOException {
-    byte[] dashboard = Files.readAllBytes(Repository.path("docs/grafana-dashboard.json"));
+    byte[] dashboard = Files.readAllBytes(Repository.path("docs/operate/grafana-dashboard.json"));
     assertThat(Json.mapper().readTree(dashboard).path("panels")).isNotEmpty();
   }
 

@@ -32,7 +32,7 @@ public final class NetworkFileSystems {
             Locale.ROOT,
             "data directory %s is on a network file system (%s). Every write waits for the file server,"
                 + " and replicas on one server fail together. For data that matters, use a local"
-                + " disk; see \"Shared homes and hosts\" in docs/deployment.md",
+                + " disk; see \"Shared homes and hosts\" in docs/operate/deployment.md",
             directory,
             type));
   }

@@ -116,7 +116,7 @@ public final class NativeLibrary {
       throw new StorageRefusedException(
           "RocksDB's library for this platform, "
               + resource
-              + ", is not available; add the complete jar of org.rocksdb:rocksdbjni, as docs/embedding.md describes",
+              + ", is not available; add the complete jar of org.rocksdb:rocksdbjni, as docs/develop/embedding.md describes",
           e);
     }
   }

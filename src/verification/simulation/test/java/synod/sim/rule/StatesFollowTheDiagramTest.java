@@ -22,7 +22,7 @@ class StatesFollowTheDiagramTest {
 
   @Test
   void theDiagramShowsExactlyTheTransitionsThatTheSimulatorAllows() throws IOException {
-    String page = Files.readString(Repository.path("docs", "membership.md"));
+    String page = Files.readString(Repository.path("docs/internals/membership.md"));
     int start = page.indexOf("stateDiagram");
     String diagram = page.substring(start, page.indexOf("```", start));
     Map<String, Set<Kind>> groups = new HashMap<>();

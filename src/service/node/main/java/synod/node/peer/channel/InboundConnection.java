@@ -137,7 +137,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
               + offered
               + " of the peer protocol, and the receiver "
               + ProtocolRange.SUPPORTED
-              + ". Such releases cannot form one cluster: see docs/versions.md");
+              + ". Such releases cannot form one cluster: see docs/operate/versions.md");
       return;
     } else if (kind == Frame.REPORT_SUBSCRIPTION) {
       onSubscription(context, ReportSubscription.read(reader));

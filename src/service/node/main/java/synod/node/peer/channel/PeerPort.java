@@ -182,7 +182,7 @@ public final class PeerPort {
     // member.
     String format =
         isClient
-            ? "TLS with the peer at {} failed: {}. See docs/security.md"
+            ? "TLS with the peer at {} failed: {}. See docs/operate/security.md"
             : "a connection from {} to the peer-port is closed, because TLS failed: {}";
     Consumer<String> report =
         reason -> tlsFailures.warn(format, Hosts.withPort(host, port), reason);
