@@ -39,7 +39,7 @@ groups:
         expr: increase(synod_snapshots_failed_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} can't take snapshots of its state"
+          summary: "{{ $labels.instance }} cannot take snapshots of its state"
           description: "Read the reason in the node's log. The usual cause is a full disk."
           runbook_url: docs/operate/alerts.md#synodsnapshotsfail
 

@@ -164,7 +164,7 @@ type cluster struct {
 
 func NewClusterByConfig(t testing.TB, cfg *ClusterConfig) *cluster {
 	if cfg.ClientTLS != nil || cfg.AuthToken != "" || cfg.EnableLeaseCheckpoint || cfg.WatchProgressNotifyInterval != 0 {
-		t.Skip("needs a server option that can't be set from here")
+		t.Skip("needs a server option that cannot be set from here")
 	}
 	c := &cluster{t: t, cfg: cfg}
 	for i := 0; i < cfg.Size; i++ {

@@ -22,7 +22,7 @@ class GreeterTest {
     store.put("greeter/greeting", "Ahoy").block();
     try (Greeter greeter = new Greeter(store, 0)) {
       SynodNode leader = synod.leader();
-      leader.cutOff(); // so that it can't hand over
+      leader.cutOff(); // so that it cannot hand over
       leader.stop();
       assertEquals("Ahoy", ask(greeter));
 

@@ -11,8 +11,8 @@ import synod.actorkit.PaxosTestKit;
 import synod.actorkit.PaxosTestKit.Fault;
 
 /**
- * The solutions to exercises 7 to 10 of docs/learn/course.md. Each schedule runs twice: it gets two values
- * chosen if the rule is broken, and is harmless otherwise.
+ * The solutions to exercises 7 to 10 of docs/learn/course.md. Each schedule runs twice: it gets two
+ * values chosen if the rule is broken, and is harmless otherwise.
  */
 class BrokenRulesTest {
   private static final List<String> ONE_VALUE = List.of("color=red");

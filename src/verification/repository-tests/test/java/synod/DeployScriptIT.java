@@ -227,7 +227,7 @@ class DeployScriptIT {
 
     Ended partly = deploy(withAbsent, install);
     assertThat(partly.exitCode()).isEqualTo(1);
-    assertThat(line(partly, "n4")).contains("can't be reached: ssh: ");
+    assertThat(line(partly, "n4")).contains("cannot be reached: ssh: ");
     NODES.forEach(node -> assertThat(line(partly, node)).contains("installed in "));
     assertThat(partly.said()).contains("A new machine needs all the options");
     assertThat(deploy(hosts, "install", "--verbose").exitCode()).isZero();
@@ -245,7 +245,7 @@ class DeployScriptIT {
     Ended waiting = deploy(oneOff, "start");
     assertThat(waiting.exitCode()).isOne();
     assertThat(waiting.said())
-        .containsSubsequence("can't be reached", "waits for n3", "one-off.txt bootstrap");
+        .containsSubsequence("cannot be reached", "waits for n3", "one-off.txt bootstrap");
     assertThat(deploy(oneOff, "bootstrap").said())
         .contains("formed from n1, n2", "no failure until n3");
 
@@ -353,8 +353,9 @@ class DeployScriptIT {
   }
 
   /**
-   * Recovers from the loss of a majority as described in docs/operate/recovery.md. The surviving node was
-   * not a founding member of the old cluster. Another old member keeps running, and is ignored.
+   * Recovers from the loss of a majority as described in docs/operate/recovery.md. The surviving
+   * node was not a founding member of the old cluster. Another old member keeps running, and is
+   * ignored.
    */
   private void goOnAfterTheLossOfAMajority() throws IOException {
     client(SPARE, "put", "last", "applied");

@@ -145,7 +145,7 @@ class EmbeddingIT {
               "target/classes:target/lib/*",
               "example.Reports");
       try {
-        // Read on another thread, because the timeout can't interrupt a read from a pipe.
+        // Read on another thread, because the timeout cannot interrupt a read from a pipe.
         Future<Boolean> reports =
             Background.supply(
                 () ->

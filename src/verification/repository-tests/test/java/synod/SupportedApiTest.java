@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import synod.testsupport.Repository;
 
 /**
- * Checks that docs/reference/api.md, the published Javadoc and the package comments name the same API, and
- * that this API is self-contained, returns no null and avoids common class names.
+ * Checks that docs/reference/api.md, the published Javadoc and the package comments name the same
+ * API, and that this API is self-contained, returns no null and avoids common class names.
  */
 class SupportedApiTest {
   private static final Pattern TABLE_ROW = Pattern.compile("\\| `(synod\\.[\\w.]+)` \\|");

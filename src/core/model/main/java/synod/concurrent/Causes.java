@@ -69,13 +69,13 @@ public final class Causes {
     return isUnknownHost(failure) ? Optional.of("unknown host") : Optional.empty();
   }
 
-  /** Returns why a connection could not be opened, as in "can't be reached (unknown host)". */
+  /** Returns why a connection could not be opened, as in "cannot be reached (unknown host)". */
   public static String unreachable(Throwable failure) {
     Throwable root = root(failure);
     if (root instanceof HostLookups.Unanswered) {
-      return "can't be reached (the name server does not answer)";
+      return "cannot be reached (the name server does not answer)";
     }
-    return isUnknownHost(root) ? "can't be reached (unknown host)" : "can't be reached";
+    return isUnknownHost(root) ? "cannot be reached (unknown host)" : "cannot be reached";
   }
 
   private static boolean isUnknownHost(Throwable failure) {

@@ -71,7 +71,7 @@ public final class PemFiles {
         throw new IOException(key + ": is not the key of the certificate in " + certificate);
       }
     } catch (GeneralSecurityException e) {
-      throw new IOException(key + ": can't be used: " + e.getMessage(), e);
+      throw new IOException(key + ": cannot be used: " + e.getMessage(), e);
     }
     return new OwnCertificate(certificate, chain, secret);
   }

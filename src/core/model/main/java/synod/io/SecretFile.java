@@ -59,7 +59,7 @@ public final class SecretFile {
           file + (Files.exists(file) ? ": is not a regular file" : ": no such file"));
     }
     if (!Files.isReadable(file)) {
-      throw new IOException(file + ": can't be read by this user");
+      throw new IOException(file + ": cannot be read by this user");
     }
   }
 

@@ -75,7 +75,7 @@ public record PaxosSettings(
         || maxBatchBytes < 1
         || partBytes < 1
         || bufferBytes < 1) {
-      throw new IllegalArgumentException("settings that can't work: " + this);
+      throw new IllegalArgumentException("settings that cannot work: " + this);
     }
   }
 

@@ -154,7 +154,7 @@ class HistoryFilesTest {
         "{\"event\":\"complete\",\"id\":5,\"time\":9,\"result\":\"absent\"} | isn't in flight",
         "{\"event\":\"complete\",\"id\":0,\"time\":-9,\"result\":\"absent\"} | before it began",
         "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"great\"} | unknown result",
-        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"not-found\"} | can't end as",
+        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"not-found\"} | cannot end as",
         "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"found\",\"value\":\"v\","
             + "\"modRevision\":0} | a value at revision 0",
         "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"absent\"}} | Unexpected close marker",
@@ -274,7 +274,7 @@ class HistoryFilesTest {
       long id = writer.invoke("c", "n", new Invocation.Get(KEY));
       assertThatIllegalArgumentException()
           .isThrownBy(() -> writer.complete(id, new Response.Applied(1)))
-          .withMessageContaining("can't end as");
+          .withMessageContaining("cannot end as");
       assertThatIllegalArgumentException()
           .isThrownBy(() -> writer.complete(id + 1, new Response.NotFound()));
     }

@@ -74,7 +74,7 @@ final class LeaseClients implements Extension {
         .whenComplete(
             (answer, failure) -> {
               if (failure != null) {
-                LOG.warn("Akka can't get leases from Synod now: {}", failure.getMessage());
+                LOG.warn("Akka cannot get leases from Synod now: {}", failure.getMessage());
               }
             });
     return client;
@@ -95,7 +95,7 @@ final class LeaseClients implements Extension {
     } catch (IllegalArgumentException e) {
       String names = hasIdentity ? "ca, client-certificate or client-key" : "ca";
       throw new IllegalArgumentException(
-          "akka.coordination.lease.synod." + names + " can't be used: " + e.getMessage(), e);
+          "akka.coordination.lease.synod." + names + " cannot be used: " + e.getMessage(), e);
     }
   }
 }

@@ -105,7 +105,7 @@ public final class SynodLease extends Lease {
           synod.client.Lease lease = held;
           held = null;
           if (lease == null) {
-            throw new LeaseException("can't release " + this + ", which isn't held");
+            throw new LeaseException("cannot release " + this + ", which isn't held");
           }
           return lease.revoke().thenApply(revision -> true);
         });

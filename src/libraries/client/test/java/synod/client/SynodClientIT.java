@@ -126,7 +126,7 @@ class SynodClientIT {
     ClientSettings.Builder settings = ClientSettings.builder();
 
     assertThatThrownBy(() -> settings.node("n1", "127.0.0.1:80", 1))
-        .hasMessage("the host of node n1 can't be \"127.0.0.1:80\"");
+        .hasMessage("the host of node n1 cannot be \"127.0.0.1:80\"");
     assertThat(settings.node("n1", "[::1]", 1).build().nodes().get(0).host()).isEqualTo("::1");
   }
 

@@ -221,7 +221,7 @@ public final class SynodReplica implements AutoCloseable {
      * members; see {@link SynodReplica#awaitReady}.
      *
      * @throws IllegalArgumentException if the settings are invalid; the message lists every problem
-     * @throws ReplicaStartException if an address or the data directory can't be used, or the
+     * @throws ReplicaStartException if an address or the data directory cannot be used, or the
      *     application has another version of RocksDB
      */
     public SynodReplica start() {

@@ -179,7 +179,7 @@ public final class SynodCluster implements AutoCloseable {
    * Reconnects all nodes, starts the stopped ones, and deletes data. When this method returns, all
    * nodes have applied the deletion.
    *
-   * @throws IllegalStateException if the cluster is closed, or the data can't be deleted
+   * @throws IllegalStateException if the cluster is closed, or the data cannot be deleted
    */
   public synchronized void wipe(Wipe wipe) {
     if (isClosed) {

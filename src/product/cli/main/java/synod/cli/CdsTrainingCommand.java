@@ -99,7 +99,7 @@ final class CdsTrainingCommand implements Runnable {
       }
     } catch (IOException e) {
       throw new CommandFailedException(
-          "can't create or delete a temporary directory: " + Causes.message(e), e);
+          "cannot create or delete a temporary directory: " + Causes.message(e), e);
     }
   }
 
@@ -150,7 +150,7 @@ final class CdsTrainingCommand implements Runnable {
           CancellableWaits.repeat(left, POLL, node::whyNotServing, Optional::isEmpty);
       if (reason.isPresent()) {
         throw new CommandFailedException(
-            "the rehearsal failed: %s did not serve within %d s (%s)"
+            "cannot create the class data archive, because a trial run failed: %s did not serve within %d s (%s)"
                 .formatted(node.name(), timeout.toSeconds(), reason.get()));
       }
       // Request the status, so that the classes for status reporting are loaded.
@@ -200,7 +200,9 @@ final class CdsTrainingCommand implements Runnable {
       }
     } catch (IOException e) {
       throw new CommandFailedException(
-          "the rehearsal failed: a gRPC call got no response: " + Causes.message(e), e);
+          "cannot create the class data archive, because a trial run failed: a gRPC call got no response: "
+              + Causes.message(e),
+          e);
     }
   }
 

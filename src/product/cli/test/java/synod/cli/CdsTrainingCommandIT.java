@@ -18,6 +18,7 @@ class CdsTrainingCommandIT {
 
     assertThatThrownBy(() -> CdsTrainingCommand.awaitServing(stopped.nodes(), Duration.ZERO))
         .isInstanceOf(CommandFailedException.class)
-        .hasMessage("the rehearsal failed: n1 did not serve within 0 s (doesn't answer yet)");
+        .hasMessage(
+            "cannot create the class data archive, because a trial run failed: n1 did not serve within 0 s (doesn't answer yet)");
   }
 }

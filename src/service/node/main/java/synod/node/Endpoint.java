@@ -14,7 +14,7 @@ public interface Endpoint {
   /**
    * Opens the endpoint's port, which is closed when the replica's actor system terminates.
    *
-   * @return a stage that fails with a message for the operator if the port can't be opened
+   * @return a stage that fails with a message for the operator if the port cannot be opened
    */
   CompletionStage<?> open(NodeApi nodeApi);
 }

@@ -92,7 +92,7 @@ public final class LocalWorker implements Worker {
             whenDone.accept(
                 failure == null
                     ? done
-                    : new Outcome.Unknown("the reply can't be read: " + failure)));
+                    : new Outcome.Unknown("the reply cannot be read: " + failure)));
   }
 
   private static CompletionStage<Outcome> withReads(

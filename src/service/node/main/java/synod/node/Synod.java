@@ -88,7 +88,8 @@ public final class Synod implements AutoCloseable {
       }
     } catch (RuntimeException e) {
       restarts = false;
-      LOG.error("{} can't start again for its repair: {}", config.self().name(), Causes.message(e));
+      LOG.error(
+          "{} cannot start again for its repair: {}", config.self().name(), Causes.message(e));
     }
     if (!restarts) {
       ended.complete(null);
@@ -116,8 +117,8 @@ public final class Synod implements AutoCloseable {
    * @param endpoints creates the APIs to serve in addition to the API for Java clients. It is
    *     called again when the replica restarts for a repair
    * @throws ConfigurationException if the settings are invalid; the exception lists every problem
-   * @throws StartException if an address can't be bound
-   * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
+   * @throws StartException if an address cannot be bound
+   * @throws synod.storage.file.StorageRefusedException if the data directory cannot be used
    */
   public static Synod start(String name, Config settings, Supplier<List<Endpoint>> endpoints) {
     Config config = ConfigFiles.embedded(settings);

@@ -84,7 +84,7 @@ public final class Authenticator {
       OK,
       /** There is no such user, or the password is wrong. */
       INVALID_CREDENTIALS,
-      /** The client has stopped waiting, or the token key can't be stored yet. */
+      /** The client has stopped waiting, or the token key cannot be stored yet. */
       BUSY,
       /** Authentication is not enabled. */
       NO_USERS

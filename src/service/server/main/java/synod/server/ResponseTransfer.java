@@ -306,7 +306,7 @@ final class ResponseTransfer<T> {
     } else {
       done.completeExceptionally(
           thrown instanceof StorageFailure || thrown instanceof TransientStorageFailure
-              ? new ViewLostException("this node's replica can't be read: " + thrown.getMessage())
+              ? new ViewLostException("this node's replica cannot be read: " + thrown.getMessage())
               : thrown);
     }
   }
@@ -325,7 +325,9 @@ final class ResponseTransfer<T> {
    */
   private void use(@Nullable ReadView pinned) {
     if (pinned == null) {
-      failure = new ViewLostException("this node's replica is not open");
+      failure =
+          new ViewLostException(
+              "this node cannot read its keys while its learner restarts or repairs its data. Try again, or use another node");
     } else if (stepBudget == null) {
       view = pinned;
     } else {

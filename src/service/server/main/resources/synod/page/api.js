@@ -41,7 +41,7 @@ export class Api {
     }
   }
 
-  /** Returns a successful response. Throws a Refusal for an error response, or a TypeError if the node can't be reached. */
+  /** Returns a successful response. Throws a Refusal for an error response, or a TypeError if the node cannot be reached. */
   async request(method, path, { body, headers = {}, signal, base = this.base } = {}) {
     const all = { ...headers };
     if (this.token) {

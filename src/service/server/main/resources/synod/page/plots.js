@@ -41,7 +41,7 @@ export class Plots {
     this.latency = make('latency-plot', [{ stroke: first, width: 2, points }, { stroke: second, width: 2, dash: [6, 4], points }], duration);
   }
 
-  /** Creates the plots again, because their colours and widths can't be changed. */
+  /** Creates the plots again, because their colours and widths cannot be changed. */
   rebuild() {
     this.rate?.destroy();
     this.latency?.destroy();

@@ -19,7 +19,7 @@ import synod.http.io.Problem;
 import synod.node.peer.channel.NodeLoop;
 import synod.server.net.FakeNetwork;
 
-/** Large responses share a memory budget, and slow readers can't monopolize it. */
+/** Large responses share a memory budget, and slow readers cannot monopolize it. */
 class MemoryBudgetTest {
   private static final EventLoop LOOP = new EventLoop(new NodeLoop("test"));
 

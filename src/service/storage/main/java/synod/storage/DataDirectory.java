@@ -85,7 +85,7 @@ public final class DataDirectory implements AutoCloseable {
       DurableFiles.createSharedDirectory(parent);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "synod.data-directory: " + parent + " can't be made: " + Causes.message(e), e);
+          "synod.data-directory: " + parent + " cannot be made: " + Causes.message(e), e);
     }
   }
 
@@ -130,18 +130,18 @@ public final class DataDirectory implements AutoCloseable {
         // A missing parent more likely means an unmounted disk than a new node.
         if (parent == null || !Files.isDirectory(parent)) {
           throw new StorageRefusedException(
-              "data directory " + path + " can't be created: there is no directory " + parent);
+              "data directory " + path + " cannot be created: there is no directory " + parent);
         }
         DurableFiles.createDirectory(path);
       }
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "data directory " + path + " can't be created: " + Causes.message(e), e);
+          "data directory " + path + " cannot be created: " + Causes.message(e), e);
     }
     Identity.requireSupportedFormat(path);
     if (!Files.isReadable(path) || !Files.isWritable(path)) {
       throw new StorageRefusedException(
-          "data directory " + path + " can't be read and written by this user");
+          "data directory " + path + " cannot be read and written by this user");
     }
   }
 
@@ -176,7 +176,7 @@ public final class DataDirectory implements AutoCloseable {
       createLogAndState(path);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "data directory " + path + " can't be written to: " + Causes.message(e), e);
+          "data directory " + path + " cannot be written to: " + Causes.message(e), e);
     }
     return Identity.create(path, cluster, node);
   }
@@ -278,7 +278,7 @@ public final class DataDirectory implements AutoCloseable {
       throw new StorageRefusedException(
           "the replacement of "
               + directory
-              + ", which was interrupted, can't be finished: "
+              + ", which was interrupted, cannot be finished: "
               + Causes.message(e),
           e);
     }
@@ -288,7 +288,7 @@ public final class DataDirectory implements AutoCloseable {
    * Opens the checkpoints of the state, once per process.
    *
    * @param hold how long a checkpoint is kept after its last read
-   * @throws StorageRefusedException if they can't be read
+   * @throws StorageRefusedException if they cannot be read
    */
   public Checkpoints openCheckpoints(Duration hold) {
     NativeLibrary.load(path);

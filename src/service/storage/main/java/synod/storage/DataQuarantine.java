@@ -125,7 +125,7 @@ public final class DataQuarantine {
       DurableFiles.syncDirectory(directory);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "the data in " + directory + " can't be moved aside: " + Causes.message(e), e);
+          "the data in " + directory + " cannot be moved aside: " + Causes.message(e), e);
     }
   }
 }

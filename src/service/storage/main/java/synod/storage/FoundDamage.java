@@ -39,7 +39,7 @@ final class FoundDamage {
           ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
           : Optional.empty();
     } catch (IOException e) {
-      throw new StorageRefusedException(file + " can't be read: " + Causes.message(e), e);
+      throw new StorageRefusedException(file + " cannot be read: " + Causes.message(e), e);
     }
   }
 
@@ -51,7 +51,7 @@ final class FoundDamage {
     try {
       DurableFiles.replace(file, reason);
     } catch (IOException e) {
-      LOG.warn("{} can't be written: {}", file, Causes.message(e));
+      LOG.warn("{} cannot be written: {}", file, Causes.message(e));
     }
     found.complete(reason);
   }

@@ -88,7 +88,7 @@ public final class Restore {
    * up to the size of the backup.
    *
    * @throws SnapshotException if the backup has changed since it was verified
-   * @throws StorageRefusedException if the directory contains data, is in use, or can't be written
+   * @throws StorageRefusedException if the directory contains data, is in use, or cannot be written
    */
   public static void into(StorageSettings settings, BackupFile backup, Revisions revisions) {
     settings.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
@@ -123,7 +123,7 @@ public final class Restore {
    * which must not exist and must have the same parent.
    *
    * @throws StorageRefusedException if the restore is incomplete or has another format, or if the
-   *     directory can't be written
+   *     directory cannot be written
    */
   public static void assign(Path restored, StorageSettings settings) {
     requireNoneUnfinished(restored);
@@ -137,7 +137,7 @@ public final class Restore {
       Files.delete(data.resolve(ORIGIN));
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "restored data in " + restored + " can't be used: " + Causes.message(e), e);
+          "restored data in " + restored + " cannot be used: " + Causes.message(e), e);
     }
   }
 
@@ -203,7 +203,7 @@ public final class Restore {
       throw new StorageRefusedException(
           "data directory "
               + data
-              + " can't be written to: "
+              + " cannot be written to: "
               + Causes.message(e)
               + (DiskSpace.isCauseOf(e, data) ? "; free or add disk space, and restore again" : ""),
           e);

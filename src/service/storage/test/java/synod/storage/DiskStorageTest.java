@@ -54,7 +54,7 @@ class DiskStorageTest {
     // An interrupted thread cannot sync the incomplete file.
     Thread.currentThread().interrupt();
     try {
-      assertThatThrownBy(target::close).hasMessageContaining("can't close");
+      assertThatThrownBy(target::close).hasMessageContaining("cannot close");
     } finally {
       Thread.interrupted();
     }

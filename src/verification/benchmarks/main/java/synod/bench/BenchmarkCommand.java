@@ -182,7 +182,7 @@ abstract class BenchmarkCommand<R extends MeasurementReport> implements Callable
       try {
         report.writeJson(jsonFile);
       } catch (IOException e) {
-        throw new UncheckedIOException("the results can't be written", e);
+        throw new UncheckedIOException("the results cannot be written", e);
       }
     }
   }

@@ -102,12 +102,14 @@ class PerformancePageIT {
 
   @Test
   void theRecordedResultsFillEveryCellOfThePublishedPage() throws Exception {
-    Files.copy(Repository.path("docs/reference/performance.json"), directory.resolve("performance.json"));
+    Files.copy(
+        Repository.path("docs/reference/performance.json"), directory.resolve("performance.json"));
 
     int exitCode = report();
 
     assertThat(exitCode).as(read("log")).isZero();
-    for (String document : List.of("README.md", "docs/reference/performance.md", "docs/reference/performance.svg")) {
+    for (String document :
+        List.of("README.md", "docs/reference/performance.md", "docs/reference/performance.svg")) {
       Path published = Repository.path(document);
       assertThat(read(published.getFileName().toString()))
           .as(document)

@@ -102,7 +102,7 @@ public final class DownstreamBuild {
 
   /**
    * Runs Maven, which must succeed, and returns its output. It runs online, because a foreign
-   * project needs other versions of libraries than Synod's own build. If it can't find one of
+   * project needs other versions of libraries than Synod's own build. If it cannot find one of
    * Synod's jars, run {@code mvn package -DskipTests} first.
    */
   public String maven(Path project, String... arguments) throws Exception {

@@ -9,8 +9,8 @@ import synod.paxos.ValueInspector;
 /**
  * Finds the end of an epoch among the votes that phase 1 has reported. This is the one place where
  * a leader departs from P2c, and does not propose a reported value again. P2c protects values that
- * may have been chosen, and {@code docs/learn/paxos.md} shows why the omitted values cannot have been.
- * The rule is that of "Stoppable Paxos" (Lamport, Malkhi and Zhou, 2008).
+ * may have been chosen, and {@code docs/learn/paxos.md} shows why the omitted values cannot have
+ * been. The rule is that of "Stoppable Paxos" (Lamport, Malkhi and Zhou, 2008).
  */
 final class EpochEnd {
   private EpochEnd() {}

@@ -44,7 +44,7 @@ public final class HistoryWriter implements AutoCloseable {
    * @param node the node that receives it; empty if irrelevant
    * @return the operation's id
    * @throws IllegalStateException if the writer is closed
-   * @throws UncheckedIOException if the file can't be written
+   * @throws UncheckedIOException if the file cannot be written
    */
   public synchronized long invoke(String process, String node, Invocation operation) {
     if (closed) {
@@ -70,7 +70,7 @@ public final class HistoryWriter implements AutoCloseable {
       throw new IllegalArgumentException("no operation " + id + " is in flight");
     }
     if (!outcome.fits(operation)) {
-      throw new IllegalArgumentException("'" + operation + "' can't end as '" + outcome + "'");
+      throw new IllegalArgumentException("'" + operation + "' cannot end as '" + outcome + "'");
     }
     pending.remove(id);
     if (!closed) {
@@ -88,7 +88,7 @@ public final class HistoryWriter implements AutoCloseable {
     try {
       file.write((event + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {
-      throw new UncheckedIOException("the history can't be written", failed);
+      throw new UncheckedIOException("the history cannot be written", failed);
     }
   }
 }

@@ -118,7 +118,7 @@ public final class OperationHistory {
     }
     if (!outcome.fits(entry.operation())) {
       throw new IllegalArgumentException(
-          "'" + entry.operation() + "' can't end as '" + outcome + "'");
+          "'" + entry.operation() + "' cannot end as '" + outcome + "'");
     }
     entries.set((int) id, entry.completed(outcome, time, events++));
   }

@@ -91,7 +91,7 @@ public final class Minimizer<S, O> {
     return operations.stream().filter(each -> !model.open(each.operation())).toList();
   }
 
-  /** The shortest prefix of the history that can't be linearized. */
+  /** The shortest prefix of the history that cannot be linearized. */
   private List<Interval<O>> shortestPrefix(List<Interval<O>> operations) {
     int[] ends = known(operations).stream().mapToInt(Interval::end).sorted().toArray();
     List<Interval<O>> shortest = operations;

@@ -63,7 +63,7 @@ public final class ClientSettings {
           isHost(host),
           "the host of node "
               + name
-              + " can't be \""
+              + " cannot be \""
               + host
               + "\""
               + (host.contains("_") ? ": Java's URLs allow no underscore in a host name" : ""));
@@ -387,7 +387,7 @@ public final class ClientSettings {
      * Enables TLS, without a client certificate. Reads the file now.
      *
      * @param ca a PEM file with the CA of the nodes' certificates
-     * @throws IllegalArgumentException if the file can't be used
+     * @throws IllegalArgumentException if the file cannot be used
      */
     public Builder tls(Path ca) {
       return tls(PemContexts.trusting(ca));
@@ -400,7 +400,7 @@ public final class ClientSettings {
      * @param certificate a PEM file with the client's certificate and any intermediate CAs
      * @param key a PEM file with an unencrypted key, in any format that a node accepts: {@code
      *     PRIVATE KEY}, {@code RSA PRIVATE KEY} or {@code EC PRIVATE KEY}
-     * @throws IllegalArgumentException if a file can't be used, a certificate is not valid now, or
+     * @throws IllegalArgumentException if a file cannot be used, a certificate is not valid now, or
      *     the key belongs to another certificate
      */
     public Builder tls(Path ca, Path certificate, Path key) {

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -99,7 +100,10 @@ final class SessionKeeper {
     }
     if (result instanceof Result.OutsideWindow) {
       return new Outcome.Refused(
-          Reason.INVALID, "the write didn't fit into the window of its session");
+          Reason.INVALID,
+          "the write was not applied, because an earlier write of its session, "
+              + KvLimits.SESSION_WINDOW
+              + " or more writes before it, had no answer yet. Send it again");
     }
     return written;
   }

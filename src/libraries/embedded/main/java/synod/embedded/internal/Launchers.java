@@ -120,7 +120,7 @@ public final class Launchers {
       return nested(application, jars);
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "the libraries of synod-embedded can't be unpacked into java.io.tmpdir ("
+          "the libraries of synod-embedded cannot be unpacked into java.io.tmpdir ("
               + System.getProperty("java.io.tmpdir")
               + "): "
               + Causes.message(e),

@@ -40,7 +40,7 @@ final class SharedRocksDb {
       }
       return (ClassLoader) registry.getAttribute(name, "Value");
     } catch (JMException e) {
-      throw new IllegalStateException("the MBean " + NAME + " can't be used: " + e, e);
+      throw new IllegalStateException("the MBean " + NAME + " cannot be used: " + e, e);
     }
   }
 

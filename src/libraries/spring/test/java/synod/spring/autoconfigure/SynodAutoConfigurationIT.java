@@ -132,7 +132,7 @@ class SynodAutoConfigurationIT {
 
   @Test
   void outsideATestTheDevelopmentNodeNeedsItsProperty() {
-    // The starter recognizes a test by the stack of the starting thread, so the runner can't be
+    // The starter recognizes a test by the stack of the starting thread, so the runner cannot be
     // used.
     Function<String, CompletableFuture<Void>> start =
         property ->

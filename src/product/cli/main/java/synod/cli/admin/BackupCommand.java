@@ -153,7 +153,7 @@ public final class BackupCommand extends StoreCommand {
     return new CommandFailedException(
         "no backup was made, because "
             + file
-            + " can't be written ("
+            + " cannot be written ("
             + Causes.message(cause)
             + "); free some space, or name another file",
         cause);
@@ -189,7 +189,7 @@ public final class BackupCommand extends StoreCommand {
     try {
       Files.deleteIfExists(part);
     } catch (IOException e) {
-      say(part + " can't be deleted: " + Causes.message(e));
+      say(part + " cannot be deleted: " + Causes.message(e));
     }
   }
 

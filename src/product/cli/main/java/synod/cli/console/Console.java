@@ -108,7 +108,7 @@ final class Console {
       notice(
           "the history is not saved, because "
               + historyFile
-              + " can't be written; --history names another file");
+              + " cannot be written; --history names another file");
     }
     return isUsable ? historyFile : null;
   }

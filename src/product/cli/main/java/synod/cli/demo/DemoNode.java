@@ -80,7 +80,7 @@ public final class DemoNode implements Endpoint {
         CancellableWaits.pause(INTERVAL);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("can't write " + file, e);
+      throw new UncheckedIOException("cannot write " + file, e);
     }
   }
 }

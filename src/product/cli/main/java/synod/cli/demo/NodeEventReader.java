@@ -49,7 +49,7 @@ final class NodeEventReader {
           }
         }
       } catch (IOException e) {
-        throw new CommandFailedException("can't read " + file + ": " + Causes.message(e), e);
+        throw new CommandFailedException("cannot read " + file + ": " + Causes.message(e), e);
       }
     }
   }

@@ -61,7 +61,7 @@ final class ConfigurationFile {
    *
    * @param flags receives each flag that has a value
    * @param unknown receives each key that names no flag; etcd ignores such keys too
-   * @throws CommandFailedException if the file can't be read or is malformed
+   * @throws CommandFailedException if the file cannot be read or is malformed
    */
   static void read(Path file, BiConsumer<Flag, String> flags, Consumer<String> unknown) {
     LoaderOptions options = new LoaderOptions();
@@ -79,7 +79,7 @@ final class ConfigurationFile {
           file + ":" + (e.getProblemMark().getLine() + 1) + ": " + e.getProblem(), e);
     } catch (IOException | YAMLException e) {
       throw new CommandFailedException(
-          "--config-file " + file + " can't be read: " + Causes.message(e), e);
+          "--config-file " + file + " cannot be read: " + Causes.message(e), e);
     }
   }
 

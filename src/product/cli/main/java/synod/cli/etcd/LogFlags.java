@@ -22,7 +22,7 @@ public final class LogFlags {
    * Sets the properties. Must be called before anything is logged. A flag overrides a property that
    * is already set, and a property overrides etcd's default.
    *
-   * @throws CommandFailedException if a flag is invalid, or a log file can't be written
+   * @throws CommandFailedException if a flag is invalid, or a log file cannot be written
    */
   public static void apply(EtcdFlags flags) {
     System.getProperties().putIfAbsent(FORMAT, "json");
@@ -68,7 +68,7 @@ public final class LogFlags {
       new FileOutputStream(file, true).close();
       return file;
     } catch (IOException e) {
-      throw new CommandFailedException("--log-outputs: can't write to " + Causes.message(e), e);
+      throw new CommandFailedException("--log-outputs: cannot write to " + Causes.message(e), e);
     }
   }
 }

@@ -34,7 +34,7 @@ final class SelfSignedCertificate {
    * Writes a certificate and its key to the file, unless the file already contains a certificate
    * that is not yet due for renewal.
    *
-   * @throws CommandFailedException if the certificate can't be generated
+   * @throws CommandFailedException if the certificate cannot be generated
    */
   static void provide(Path file, List<String> hosts, int years) {
     try {
@@ -52,7 +52,7 @@ final class SelfSignedCertificate {
         DurableFiles.replace(file, pem);
       }
     } catch (IOException | GeneralSecurityException e) {
-      throw new CommandFailedException(file + " can't be generated: " + Causes.message(e), e);
+      throw new CommandFailedException(file + " cannot be generated: " + Causes.message(e), e);
     }
   }
 

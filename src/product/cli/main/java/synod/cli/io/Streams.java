@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A command's input and output. These are byte streams, because stored values may be binary. Text
  * is printed in UTF-8.
  *
- * @param in the input; null if values can't be read from standard input
+ * @param in the input; null if values cannot be read from standard input
  */
 public record Streams(@Nullable InputStream in, OutputStream out, Format format) {
   /** Format of printed values. */

@@ -23,12 +23,12 @@ final class ValueFile {
    * Reads a value. Stops reading as soon as the input exceeds the maximum value size by one byte.
    *
    * @param file a path, or {@code -} for standard input
-   * @param standardInput null if values can't be read from standard input
-   * @throws CommandFailedException if the value can't be read or is too large
+   * @param standardInput null if values cannot be read from standard input
+   * @throws CommandFailedException if the value cannot be read or is too large
    */
   static byte[] read(String file, @Nullable InputStream standardInput) {
     if (file.equals(STANDARD_INPUT) && standardInput == null) {
-      throw new UsageException("values can't be read from the standard input here");
+      throw new UsageException("values cannot be read from the standard input here");
     }
     try (InputStream in =
         file.equals(STANDARD_INPUT)
@@ -43,7 +43,7 @@ final class ValueFile {
     } catch (NoSuchFileException e) {
       throw new CommandFailedException(file + ": no such file", e);
     } catch (IOException e) {
-      throw new CommandFailedException(file + ": can't be read: " + Causes.message(e), e);
+      throw new CommandFailedException(file + ": cannot be read: " + Causes.message(e), e);
     }
   }
 }

@@ -96,7 +96,7 @@ public final class LocalCluster {
    *
    * @param ports the ports of each node; the nodes are named n1, n2 and so on
    * @param settings overrides of the defaults, in the format of {@code application.conf}
-   * @throws CommandFailedException if the directory holds a cluster already or can't be written
+   * @throws CommandFailedException if the directory holds a cluster already or cannot be written
    */
   public static LocalCluster create(
       Path directory, List<Ports> ports, String settings, NodeLauncher launcher) {
@@ -155,7 +155,7 @@ public final class LocalCluster {
       DurableFiles.replace(files.cluster(), clusterConf);
     } catch (IOException e) {
       throw new CommandFailedException(
-          "can't create a cluster in " + files.directory() + ": " + Causes.message(e), e);
+          "cannot create a cluster in " + files.directory() + ": " + Causes.message(e), e);
     }
     return open(directory, launcher);
   }
@@ -182,7 +182,7 @@ public final class LocalCluster {
               Optional.of(configured.tokensFile().orElse(files.createTokens())));
     } catch (IOException e) {
       throw new CommandFailedException(
-          "can't write " + files.tokens() + ": " + Causes.message(e), e);
+          "cannot write " + files.tokens() + ": " + Causes.message(e), e);
     }
 
     return new LocalCluster(
@@ -195,7 +195,7 @@ public final class LocalCluster {
   /**
    * Restores a backup on every node. No node may have data or be running.
    *
-   * @throws synod.storage.snapshot.SnapshotException if the backup can't be used
+   * @throws synod.storage.snapshot.SnapshotException if the backup cannot be used
    * @throws synod.storage.file.StorageRefusedException if a node has data
    */
   public void restore(BackupFile backup, Revisions revisions, Consumer<String> say) {
@@ -243,7 +243,7 @@ public final class LocalCluster {
       }
     } catch (IOException e) {
       throw new CommandFailedException(
-          "can't write " + files.flag(flag) + ": " + Causes.message(e), e);
+          "cannot write " + files.flag(flag) + ": " + Causes.message(e), e);
     }
   }
 
@@ -303,7 +303,7 @@ public final class LocalCluster {
       Optional<String> why = Addresses.whyTaken(LOOPBACK, port);
       if (why.isPresent()) {
         throw new CommandFailedException(
-            ("%s can't listen on %s:%d: %s. A cluster keeps its ports, so stop the program that has"
+            ("%s cannot listen on %s:%d: %s. A cluster keeps its ports, so stop the program that has"
                     + " taken this one. For a new, empty cluster on free ports, move %s aside or"
                     + " use another --dir, and pass --free-ports")
                 .formatted(node.name(), LOOPBACK, port, why.get(), directory()));
@@ -484,7 +484,7 @@ public final class LocalCluster {
         work.run();
       }
     } catch (IOException e) {
-      throw new CommandFailedException(directory() + " can't be locked: " + Causes.message(e), e);
+      throw new CommandFailedException(directory() + " cannot be locked: " + Causes.message(e), e);
     }
   }
 

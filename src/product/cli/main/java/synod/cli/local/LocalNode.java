@@ -198,7 +198,7 @@ public final class LocalNode implements HttpNode {
       }
       return true;
     } catch (IOException e) {
-      throw new CommandFailedException(name() + " can't be started: " + Causes.message(e), e);
+      throw new CommandFailedException(name() + " cannot be started: " + Causes.message(e), e);
     }
   }
 
@@ -255,7 +255,7 @@ public final class LocalNode implements HttpNode {
       List<String> all = new String(tail, StandardCharsets.UTF_8).lines().toList();
       return all.subList(Math.max(0, all.size() - lines), all.size());
     } catch (IOException e) {
-      return List.of("(" + log() + " can't be read: " + Causes.message(e) + ")");
+      return List.of("(" + log() + " cannot be read: " + Causes.message(e) + ")");
     }
   }
 
@@ -385,7 +385,7 @@ public final class LocalNode implements HttpNode {
       }
       return http;
     } catch (IOException e) {
-      throw new CommandFailedException("can't connect to the nodes: " + Causes.message(e), e);
+      throw new CommandFailedException("cannot connect to the nodes: " + Causes.message(e), e);
     }
   }
 

@@ -119,7 +119,7 @@ public final class NewClusterOptions implements AutoCloseable {
           .ifPresent(
               why -> {
                 throw new CommandFailedException(
-                    "%s: port %d can't be used: %s. Name another port, or leave the option out"
+                    "%s: port %d cannot be used: %s. Name another port, or leave the option out"
                         .formatted(option, port, why));
               });
     }
@@ -178,7 +178,7 @@ public final class NewClusterOptions implements AutoCloseable {
     try {
       claim.close();
     } catch (IOException e) {
-      throw new CommandFailedException("can't release a port: " + Causes.message(e), e);
+      throw new CommandFailedException("cannot release a port: " + Causes.message(e), e);
     }
   }
 }

@@ -57,7 +57,7 @@ record StartedProcess(long pid, String startTime) {
   /**
    * Reads a file written by {@link #write}. Returns empty if the file doesn't exist.
    *
-   * @throws IOException if it can't be read or isn't a pid file
+   * @throws IOException if it cannot be read or isn't a pid file
    */
   static Optional<StartedProcess> read(Path file) throws IOException {
     if (!Files.exists(file)) {
@@ -149,7 +149,7 @@ record StartedProcess(long pid, String startTime) {
     try {
       if (kill.waitFor() != 0 && isAlive()) {
         throw new IOException(
-            "process " + pid + " can't be sent SIG" + signal + ": " + said.strip());
+            "process " + pid + " cannot be sent SIG" + signal + ": " + said.strip());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -48,7 +48,7 @@ class ConfigOptions {
   }
 
   /**
-   * @throws synod.node.config.ConfigurationException if the configuration can't be read
+   * @throws synod.node.config.ConfigurationException if the configuration cannot be read
    */
   Config load() {
     if (data != null) {

@@ -220,7 +220,7 @@ final class EtcdSettings {
     }
   }
 
-  /** Fails if a client URL can't be bound. The node checks its peer URL when it starts. */
+  /** Fails if a client URL cannot be bound. The node checks its peer URL when it starts. */
   void checkClientPorts() {
     listeners.forEach(
         (each, flag) ->

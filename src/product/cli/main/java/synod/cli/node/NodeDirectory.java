@@ -31,7 +31,7 @@ final class NodeDirectory {
       }
       return nodes.get(0);
     } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be read: " + Causes.message(e), e);
+      throw new CommandFailedException(directory + " cannot be read: " + Causes.message(e), e);
     }
   }
 

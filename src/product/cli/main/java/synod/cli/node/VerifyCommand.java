@@ -13,7 +13,7 @@ import synod.storage.backup.BackupFile;
     mixinStandardHelpOptions = true,
     description = {
       "Check that a backup can be restored.",
-      "Reads the checksum and every record, and writes nothing. The exit code is 1 if the file can't be used."
+      "Reads the checksum and every record, and writes nothing. The exit code is 1 if the file cannot be used."
     })
 public final class VerifyCommand implements Runnable {
   @Spec private CommandSpec spec;

@@ -18,7 +18,7 @@ import synod.server.QueryString;
 
 /**
  * Serves the live page's scripts and styles and one {@code /data} resource on a free loopback port.
- * The Content-Security-Policy allows no other connection, so the page can't reach a cluster.
+ * The Content-Security-Policy allows no other connection, so the page cannot reach a cluster.
  */
 public final class PageServer implements AutoCloseable {
   private static final String LOOPBACK = "127.0.0.1";

@@ -26,7 +26,7 @@ import synod.concurrent.Causes;
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:all are linearizable",
-      "1:a history is not linearizable, is undecided or can't be read",
+      "1:a history is not linearizable, is undecided or cannot be read",
       "2:wrong command line"
     })
 public final class CheckHistoryCommand implements AddedCommand {
@@ -56,7 +56,7 @@ public final class CheckHistoryCommand implements AddedCommand {
     } catch (NoSuchFileException e) {
       err.println("synod: there is no file " + file);
     } catch (IOException e) {
-      err.println("synod: " + file + " can't be read: " + Causes.message(e));
+      err.println("synod: " + file + " cannot be read: " + Causes.message(e));
     }
     return false;
   }

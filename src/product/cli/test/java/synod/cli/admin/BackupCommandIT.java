@@ -176,7 +176,7 @@ class BackupCommandIT {
     assertThat(runAt(node.address() + "," + node.address())).isEqualTo(1);
 
     assertThat(err.toString())
-        .contains("no backup was made", file + " can't be written")
+        .contains("no backup was made", file + " cannot be written")
         .doesNotContain("Exception");
     assertThat(node.received).hasSize(1);
   }

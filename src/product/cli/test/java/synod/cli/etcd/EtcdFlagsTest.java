@@ -72,9 +72,9 @@ class EtcdFlagsTest {
         "--auto-tls=maybe | --auto-tls: maybe must be true or false",
         "--discovery-srv a.lab | --discovery-srv is not supported. List the members in",
         "--proxy on | --proxy is not supported",
-        "--config-file none.yml | none.yml can't be read",
+        "--config-file none.yml | none.yml cannot be read",
         "--log-level loud | --log-level: loud must be one of info, debug",
-        "--log-outputs none/log | --log-outputs: can't write to none"
+        "--log-outputs none/log | --log-outputs: cannot write to none"
       })
   void badFlagsAreExplained(String arguments, String message) {
     assertThatThrownBy(() -> LogFlags.properties(flags(arguments)))

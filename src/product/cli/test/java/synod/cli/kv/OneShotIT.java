@@ -584,7 +584,7 @@ class OneShotIT {
         .allMatch(line -> line.length() <= Table.WIDTH)
         .anyMatch(line -> line.matches(".* acceptor down +n2 at 4.n2 +9 +8 +7 +6 +akka"))
         .anyMatch(line -> line.endsWith(": the acceptor is back in 120 ms"))
-        .anyMatch(line -> line.contains("can't be reached"));
+        .anyMatch(line -> line.contains("cannot be reached"));
 
     assertThat(runAsIs("status", "--http", away)).isEqualTo(1);
     assertThat(complaint())

@@ -56,7 +56,7 @@ class NewClusterOptionsIT {
       assertThat(unasked.choosePorts(warnings::add).get(0).client()).isNotEqualTo(usual.client());
       assertThat(warnings).last().asString().contains("README", "belong to something else");
       assertThatThrownBy(() -> asked.choosePorts(warnings::add))
-          .hasMessageContaining("--client-port: port " + usual.client() + " can't be used");
+          .hasMessageContaining("--client-port: port " + usual.client() + " cannot be used");
     }
   }
 

@@ -86,7 +86,7 @@ class SecureLocalClusterIT {
     Files.delete(ca);
     assertThat(run("status")).isEqualTo(1);
     assertThat(err.toString().strip())
-        .isEqualTo("synod: can't connect to the nodes: " + ca + ": no such file");
+        .isEqualTo("synod: cannot connect to the nodes: " + ca + ": no such file");
     assertThat(run("stop")).as(err.toString()).isZero();
   }
 }

@@ -53,7 +53,7 @@ class TwoUsersIT {
   @Test
   void theSecondClusterDoesNotStartOnTheStrengthOfTheFirst() {
     assertThatThrownBy(() -> second.start(TIMEOUT, line -> {}))
-        .hasMessageContaining("n1 can't listen on 127.0.0.1:");
+        .hasMessageContaining("n1 cannot listen on 127.0.0.1:");
     assertThat(second.node("n1").whyNotServingItself()).isPresent();
     assertThat(first.node("n1").whyNotServingItself()).isEmpty();
   }

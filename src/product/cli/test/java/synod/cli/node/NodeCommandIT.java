@@ -70,14 +70,14 @@ class NodeCommandIT {
       assertThat(err.toString().lines())
           .singleElement()
           .asString()
-          .contains("n1 can't listen on 127.0.0.1:" + stranger.getLocalPort())
+          .contains("n1 cannot listen on 127.0.0.1:" + stranger.getLocalPort())
           .contains("client-port");
     }
     err.getBuffer().setLength(0);
     try (ServerSocket stranger = new ServerSocket(ports.peer(), 1, loopback())) {
       assertThat(run("n1")).isEqualTo(1);
       assertThat(err.toString())
-          .contains("n1 can't listen on 127.0.0.1:" + stranger.getLocalPort())
+          .contains("n1 cannot listen on 127.0.0.1:" + stranger.getLocalPort())
           .contains("peer-port");
     }
   }

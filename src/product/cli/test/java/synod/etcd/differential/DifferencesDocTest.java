@@ -18,7 +18,8 @@ class DifferencesDocTest {
   @ParameterizedTest
   @CsvSource({"accepted, ## What differs from etcd", "known, ### Known failures"})
   void theDocumentHasTheListedTexts(String kind, String heading) throws IOException {
-    String[] parts = Files.readString(Repository.path("docs/reference/etcd.md")).split("\n" + heading + "\n");
+    String[] parts =
+        Files.readString(Repository.path("docs/reference/etcd.md")).split("\n" + heading + "\n");
     String section = parts.length == 1 ? "" : parts[1].split("\n(## |### Known failures)")[0];
     List<String> documented =
         ITEM.matcher(section).results().map(item -> item.group(1).replace("\n  ", " ")).toList();

@@ -104,7 +104,7 @@ public final class Addresses {
   }
 
   /**
-   * Fails if an address can't be bound. A host name that does not resolve yet passes the check.
+   * Fails if an address cannot be bound. A host name that does not resolve yet passes the check.
    *
    * @param source where the operator has set the address
    */
@@ -113,7 +113,7 @@ public final class Addresses {
     if (why.isPresent()) {
       throw new StartException(
           node
-              + " can't listen on "
+              + " cannot listen on "
               + Hosts.withPort(host, port)
               + ", "
               + source
@@ -133,7 +133,7 @@ public final class Addresses {
     if (!Poll.until(DNS_TIMEOUT, DNS_POLL, () -> isKnown(self.host()))) {
       throw new StartException(
           self.name()
-              + " can't listen on "
+              + " cannot listen on "
               + self.host()
               + ": the host name does not resolve; "
               + setting

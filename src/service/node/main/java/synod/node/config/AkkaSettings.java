@@ -113,7 +113,7 @@ public final class AkkaSettings {
     Optional<String> taken = Addresses.whyTaken(host, port);
     if (taken.isPresent()) {
       LOG.warn(
-          "Akka can't listen on {}, its akka-port, and uses a free port instead: {}",
+          "Akka cannot listen on {}, its akka-port, and uses a free port instead: {}",
           Hosts.withPort(host, port),
           taken.get());
       changed.put(CANONICAL + ".port", 0);

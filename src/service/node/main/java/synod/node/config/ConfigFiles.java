@@ -25,7 +25,7 @@ import synod.storage.file.ExternalFiles;
  *
  * @param configFile null for none
  * @param clusterFile null for none
- * @param settings values by path, in configuration file syntax; a value that can't be parsed is
+ * @param settings values by path, in configuration file syntax; a value that cannot be parsed is
  *     treated as a string
  * @param home the directory of the source tree or package, whose files users edit; null to ignore
  *     them
@@ -85,7 +85,7 @@ public record ConfigFiles(
   /**
    * Reads the files and returns the resolved configuration, including the libraries' defaults.
    *
-   * @throws ConfigurationException if a file is missing or can't be parsed; the message names the
+   * @throws ConfigurationException if a file is missing or cannot be parsed; the message names the
    *     file and line
    */
   public Config load() {
@@ -145,8 +145,8 @@ public record ConfigFiles(
    * Loads only the cluster settings, for tools that start no node. Skipping the other settings and
    * the libraries' defaults makes this fast.
    *
-   * @throws ConfigurationException if the file is missing or can't be parsed; the message names the
-   *     file and line
+   * @throws ConfigurationException if the file is missing or cannot be parsed; the message names
+   *     the file and line
    */
   public Config loadCluster() {
     try {
@@ -205,7 +205,8 @@ public record ConfigFiles(
         file,
         () -> {
           if (!Files.isReadable(file) || Files.isDirectory(file)) {
-            throw new ConfigurationException(List.of(file + ": no such file, or it can't be read"));
+            throw new ConfigurationException(
+                List.of(file + ": no such file, or it cannot be read"));
           }
           return ConfigFactory.parseFile(file.toFile(), RequiredIncludes.OPTIONS);
         });

@@ -115,7 +115,8 @@ public final class DiskRepair {
               ? "No other node has a copy. Restore a backup (docs/operate/recovery.md)"
               : "If the cluster has other members, list them and start again. Otherwise restore a backup (docs/operate/recovery.md)";
     } else if (!config.joining().isAutomatic()) {
-      obstacle = "synod.auto-join is off, so the node does not repair itself (docs/operate/recovery.md)";
+      obstacle =
+          "synod.auto-join is off, so the node does not repair itself (docs/operate/recovery.md)";
     } else if (stored.map(NodeRecord::fork).isPresent()) {
       obstacle =
           "The data may hold writes that the cluster has lost. To give them up, move the directory aside and start again";

@@ -68,7 +68,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   /**
    * Opens the peer port and starts connecting to the other nodes.
    *
-   * @throws synod.node.config.StartException if the port can't be bound
+   * @throws synod.node.config.StartException if the port cannot be bound
    */
   public static ChannelTransport open(NodeContext node, LocalRoles roles, NodeLoop loop) {
     ChannelTransport transport = new ChannelTransport(node, roles, loop);
@@ -80,7 +80,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     } catch (IOException e) {
       String address = Hosts.withPort(at.host(), at.peerPort());
       throw new StartException(
-          at.name() + " can't listen on " + address + ": " + Causes.message(e), e);
+          at.name() + " cannot listen on " + address + ": " + Causes.message(e), e);
     }
     transport.connectTo(node.membership().get());
     return transport;
@@ -196,7 +196,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     try {
       actor.tell(ActorMessageCodec.decode(message));
     } catch (CodecException e) {
-      LOG.warn("a message from {} can't be decoded and is dropped: {}", from, e.toString());
+      LOG.warn("a message from {} cannot be decoded and is dropped: {}", from, e.toString());
     }
   }
 

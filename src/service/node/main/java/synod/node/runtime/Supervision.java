@@ -24,7 +24,7 @@ public final class Supervision {
 
   /**
    * Resumes the actor after a failure, so that only the failed message is lost. Use this for actors
-   * whose state can't be rebuilt by a restart, and stays valid if a message is handled only in
+   * whose state cannot be rebuilt by a restart, and stays valid if a message is handled only in
    * part.
    */
   public static <T> Behavior<T> resuming(Behavior<T> actor) {

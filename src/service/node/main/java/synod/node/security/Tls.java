@@ -169,7 +169,7 @@ public final class Tls implements PeerTls {
   /**
    * Creates a context for a client that trusts only the CAs in this file and has no certificate.
    *
-   * @throws IOException if the file can't be used; the message names it and says why
+   * @throws IOException if the file cannot be used; the message names it and says why
    */
   public static SSLContext trusting(Path ca) throws IOException {
     return context(null, CredentialFiles.cas(ca));
@@ -178,7 +178,7 @@ public final class Tls implements PeerTls {
   /**
    * Like {@link #trusting(Path)}, for a client that may have a certificate.
    *
-   * @throws IOException if a file can't be used; the message names it and says why
+   * @throws IOException if a file cannot be used; the message names it and says why
    */
   public static SSLContext trusting(Path ca, Optional<Identity> identity) throws IOException {
     if (identity.isEmpty()) {

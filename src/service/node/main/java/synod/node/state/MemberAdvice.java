@@ -178,7 +178,8 @@ public final class MemberAdvice {
           + MOVE_ASIDE
           + ". To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory";
     } else if (reason instanceof StateReason.DamageWithoutCopy found) {
-      return found.damage() + ". No other node has a copy. Restore a backup (docs/operate/recovery.md)";
+      return found.damage()
+          + ". No other node has a copy. Restore a backup (docs/operate/recovery.md)";
     } else if (reason instanceof StateReason.DamageNeedsOperator found) {
       return found.damage()
           + ". Automatic repairs are off. Stop the node, empty its data directory, start it, and "

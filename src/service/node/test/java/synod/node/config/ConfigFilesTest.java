@@ -101,7 +101,7 @@ class ConfigFilesTest {
         .hasMessageContaining(file + ": no such file");
     assertThatThrownBy(() -> new ConfigFiles(null, directory, Map.of()).load())
         .isInstanceOf(ConfigurationException.class)
-        .hasMessageContaining(directory + ": no such file, or it can't be read");
+        .hasMessageContaining(directory + ": no such file, or it cannot be read");
   }
 
   @Test

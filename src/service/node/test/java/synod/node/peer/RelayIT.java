@@ -126,7 +126,7 @@ class RelayIT {
     public byte[] report() {
       reports.incrementAndGet();
       if (failures.getAndDecrement() > 0) {
-        throw new IllegalStateException("can't be shown");
+        throw new IllegalStateException("cannot be shown");
       }
       return new byte[0];
     }

@@ -246,9 +246,9 @@ class TlsIT {
       closed = Path.of("/proc/sys/vm/drop_caches");
     }
 
-    refused(closed, lab.key("n1"), lab.ca(), closed, "can't be read by this user");
-    refused(lab.certificate("n1"), lab.key("n1"), closed, closed, "can't be read by this user");
-    refused(lab.certificate("n1"), closed, lab.ca(), closed, "can't be read by this user");
+    refused(closed, lab.key("n1"), lab.ca(), closed, "cannot be read by this user");
+    refused(lab.certificate("n1"), lab.key("n1"), closed, closed, "cannot be read by this user");
+    refused(lab.certificate("n1"), closed, lab.ca(), closed, "cannot be read by this user");
   }
 
   @Test

@@ -121,7 +121,7 @@ public final class MaintenanceService {
    */
   public CompletionStage<AlarmResponse> alarm(AlarmRequest request, RpcResponder<?> call) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
-      throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
+      throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms cannot be activated manually");
     }
     if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED) {
       throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, "unknown action of an alarm request");

@@ -60,7 +60,7 @@ final class ProtobufSlices implements Slices<byte[]> {
     if (message.length() > MAX_MESSAGE_BYTES) {
       throw EtcdError.of(
           EtcdError.Code.RESOURCE_EXHAUSTED,
-          "a gRPC message can't have " + message.length() + " bytes; use a limit or RangeStream");
+          "a gRPC message cannot have " + message.length() + " bytes; use a limit or RangeStream");
     }
     // Closing tokens take no bytes, so add them even to a full slice. This avoids an empty last
     // slice.

@@ -56,7 +56,7 @@ public final class LeaderHandler {
                   .collect(Collectors.joining(", ")));
     }
     if (!node.get().roles().contains(Role.PROPOSER)) {
-      throw Problem.invalid("query parameter node: " + name + " runs no proposer and can't lead");
+      throw Problem.invalid("query parameter node: " + name + " runs no proposer and cannot lead");
     }
     return name;
   }
@@ -68,7 +68,7 @@ public final class LeaderHandler {
       case NO_LEADER ->
           throw new Problem(
               Problem.Type.UNAVAILABLE,
-              "this node has no contact with a leader, so leadership can't be transferred");
+              "this node has no contact with a leader, so leadership cannot be transferred");
       case NOT_IN_TIME ->
           throw new Problem(
               Problem.Type.OUTCOME_UNKNOWN,
@@ -84,6 +84,6 @@ public final class LeaderHandler {
 
   /** Suggests why a leadership transfer failed. */
   private String hint(String node) {
-    return nodeApi.monitor().reachability().up().contains(node) ? "" : ", it can't be reached";
+    return nodeApi.monitor().reachability().up().contains(node) ? "" : ", it cannot be reached";
   }
 }

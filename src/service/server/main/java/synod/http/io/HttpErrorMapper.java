@@ -54,7 +54,7 @@ public final class HttpErrorMapper {
             Problem.Type.COMPACTED,
             "revision "
                 + revision
-                + " can't be read any more; the oldest one is "
+                + " cannot be read any more; the oldest one is "
                 + unreadable.oldest())
         .with("oldest", unreadable.oldest())
         .with("revision", unreadable.revision());

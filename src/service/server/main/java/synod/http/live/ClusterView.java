@@ -219,7 +219,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     } catch (CodecException e) {
       if (unreadable.add(from)) {
         LOG.warn(
-            "the event report from {} can't be read, so the live page omits it; the store isn't affected: {}",
+            "the event report from {} cannot be read, so the live page omits it; the store isn't affected: {}",
             from,
             e.getMessage());
       }

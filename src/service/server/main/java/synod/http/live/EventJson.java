@@ -26,7 +26,8 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 /**
- * Converts a node's events to the JSON format of {@code /v1/events}; docs/reference/http.md lists the fields.
+ * Converts a node's events to the JSON format of {@code /v1/events}; docs/reference/http.md lists
+ * the fields.
  */
 final class EventJson {
   /** Maximum number of commands shown per log entry. */

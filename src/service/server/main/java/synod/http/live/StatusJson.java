@@ -28,7 +28,7 @@ import synod.storage.file.DiskUse;
 /**
  * A snapshot of a node's status and configuration, in JSON.
  *
- * @param notReady why linearizable requests can't be served now; null if they can
+ * @param notReady why linearizable requests cannot be served now; null if they can
  * @param outage whether that reason is that the node hears no leader with a quorum
  * @param leader the last known leader; null if none
  * @param promised the local acceptor's promise; null if none

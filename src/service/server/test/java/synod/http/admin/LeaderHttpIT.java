@@ -45,7 +45,7 @@ class LeaderHttpIT {
     assertThat(late.problem()).isEqualTo("outcome-unknown");
     assertThat(late.detail())
         .isEqualTo(
-            "n1 did not take over within 700 ms, it can't be reached; the last known leader is n2");
+            "n1 did not take over within 700 ms, it cannot be reached; the last known leader is n2");
 
     Answer leaderless = move(Result.NO_LEADER, "?node=n1");
     assertThat(leaderless.status()).isEqualTo(503);
@@ -59,7 +59,7 @@ class LeaderHttpIT {
       value = {
         "''           | query parameter node is missing: it names the new leader",
         "?node=n9     | query parameter node: no node is named n9; nodes that may lead are n1",
-        "?node=n2     | query parameter node: n2 runs no proposer and can't lead",
+        "?node=n2     | query parameter node: n2 runs no proposer and cannot lead",
         "?node=n1&x=1 | unknown query parameter x; known here are [node, timeout]",
         "?node=n1&timeout=0 | query parameter timeout must",
       })

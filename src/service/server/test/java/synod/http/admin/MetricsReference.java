@@ -7,7 +7,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Generates docs/reference/metrics.md from the names, types, labels and descriptions in a scrape. */
+/**
+ * Generates docs/reference/metrics.md from the names, types, labels and descriptions in a scrape.
+ */
 final class MetricsReference {
   private static final Pattern FAMILY =
       Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\w+ (\\w+)\n(.*)");

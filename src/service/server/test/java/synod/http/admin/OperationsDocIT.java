@@ -30,8 +30,8 @@ import synod.node.peer.channel.PeerTraffic;
 import synod.testsupport.Repository;
 
 /**
- * Checks that docs/reference/metrics.md documents exactly the metrics that a node exposes. The alert rules
- * and the dashboard may use only these metrics, and every rule must have a section in
+ * Checks that docs/reference/metrics.md documents exactly the metrics that a node exposes. The
+ * alert rules and the dashboard may use only these metrics, and every rule must have a section in
  * docs/operate/alerts.md.
  */
 class OperationsDocIT {
@@ -113,7 +113,8 @@ class OperationsDocIT {
             rule -> {
               String anchor = rule.substring(0, rule.indexOf('\n')).toLowerCase(Locale.ROOT);
               assertThat(rule)
-                  .contains("description: ", "runbook_url: docs/operate/alerts.md#" + anchor + "\n");
+                  .contains(
+                      "description: ", "runbook_url: docs/operate/alerts.md#" + anchor + "\n");
             });
   }
 

@@ -22,7 +22,9 @@ import synod.client.SynodClient;
 import synod.http.OneNode;
 import synod.http.io.Json;
 
-/** Tests what "Watching changes" in docs/reference/http.md promises, on a real single-node cluster. */
+/**
+ * Tests what "Watching changes" in docs/reference/http.md promises, on a real single-node cluster.
+ */
 @Timeout(60)
 class HistoryHttpIT {
   private static OneNode node;

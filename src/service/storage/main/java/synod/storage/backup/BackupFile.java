@@ -146,7 +146,7 @@ public final class BackupFile {
   }
 
   private SnapshotException unusable(String reason, @Nullable Exception cause) {
-    return new SnapshotException("backup " + file + " can't be used: " + reason, cause);
+    return new SnapshotException("backup " + file + " cannot be used: " + reason, cause);
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class EtcdDirectory {
   /**
    * Reads and checks the database of a directory that has {@link #restoredMembers}. Blocks.
    *
-   * @throws SnapshotException if the database can't be used
+   * @throws SnapshotException if the database cannot be used
    */
   public static BackupFile verifyDatabase(Path directory) {
     return BackupFile.verifyDatabase(directory.resolve(MEMBER).resolve("snap").resolve("db"));

@@ -156,7 +156,7 @@ public final class AcknowledgedMark implements AutoCloseable {
       file.seek(0);
       file.write(buffer.array());
     } catch (IOException e) {
-      throw new StorageFailure("can't write " + database.resolve(FILE), e);
+      throw new StorageFailure("cannot write " + database.resolve(FILE), e);
     }
   }
 
@@ -165,7 +165,7 @@ public final class AcknowledgedMark implements AutoCloseable {
     try {
       file.getFD().sync();
     } catch (IOException e) {
-      throw new StorageFailure("can't sync " + database.resolve(FILE), e);
+      throw new StorageFailure("cannot sync " + database.resolve(FILE), e);
     }
   }
 
@@ -174,7 +174,7 @@ public final class AcknowledgedMark implements AutoCloseable {
     try {
       file.close();
     } catch (IOException e) {
-      throw new StorageFailure("can't close " + database.resolve(FILE), e);
+      throw new StorageFailure("cannot close " + database.resolve(FILE), e);
     }
   }
 }

@@ -41,7 +41,7 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * @throws StorageRefusedException if the directory is locked already, or can't be locked
+   * @throws StorageRefusedException if the directory is locked already, or cannot be locked
    */
   public static DirectoryLock acquire(Path path) {
     synchronized (HELD) {
@@ -55,7 +55,7 @@ public final class DirectoryLock implements AutoCloseable {
         return lock;
       } catch (IOException e) {
         throw new StorageRefusedException(
-            "data directory " + path + " can't be locked: " + Causes.message(e), e);
+            "data directory " + path + " cannot be locked: " + Causes.message(e), e);
       }
     }
   }
@@ -123,7 +123,7 @@ public final class DirectoryLock implements AutoCloseable {
         try {
           channel.close();
         } catch (IOException e) {
-          throw new StorageFailure("can't unlock data directory " + directory, e);
+          throw new StorageFailure("cannot unlock data directory " + directory, e);
         }
       }
     }

@@ -28,7 +28,7 @@ public final class DirectorySize {
    * links is counted once, in the subdirectory whose name sorts last. Files that checkpoints share
    * with the state therefore count toward the state. Blocks.
    *
-   * @throws StorageFailure if the directory can't be read
+   * @throws StorageFailure if the directory cannot be read
    */
   public static SortedMap<String, Long> byPart(Path directory) {
     SortedMap<String, Long> bytes = new TreeMap<>(Map.of(OTHER, 0L));
@@ -61,7 +61,7 @@ public final class DirectorySize {
             });
       }
     } catch (IOException e) {
-      throw new StorageFailure("can't find out how much " + directory + " holds", e);
+      throw new StorageFailure("cannot find out how much " + directory + " holds", e);
     }
     return bytes;
   }

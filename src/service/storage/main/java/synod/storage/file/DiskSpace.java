@@ -42,7 +42,7 @@ public final class DiskSpace {
       return new DiskSpace(directory, () -> usableBytes(directory), lowBytes);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "data directory " + directory + ": its file system can't be asked for free space", e);
+          "data directory " + directory + ": its file system cannot be asked for free space", e);
     }
   }
 
@@ -56,14 +56,14 @@ public final class DiskSpace {
    * Measures free space and the directory's size. Listing thousands of files is expensive, so the
    * size is reused for one further call per GiB.
    *
-   * @throws StorageFailure if they can't be measured
+   * @throws StorageFailure if they cannot be measured
    */
   public DiskUse measure() {
     long free;
     try {
       free = usable.bytes();
     } catch (IOException e) {
-      throw new StorageFailure("can't find out how much space is free", e);
+      throw new StorageFailure("cannot find out how much space is free", e);
     }
     low = isLow(free, lowBytes, low);
     nearlyFull = isNearlyFull(free, lowBytes, nearlyFull);

@@ -34,7 +34,7 @@ public final class StorageRefusedException extends RuntimeException {
   /** Reports a failed read, which is damage if its cause is. */
   public static StorageRefusedException unreadable(String what, Throwable cause) {
     return new StorageRefusedException(
-        what + " can't be read: " + Causes.message(cause), cause, StorageFailure.isDamage(cause));
+        what + " cannot be read: " + Causes.message(cause), cause, StorageFailure.isDamage(cause));
   }
 
   /** Whether stored data is corrupt or missing, so that only a copy from elsewhere can help. */

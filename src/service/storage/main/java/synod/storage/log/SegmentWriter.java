@@ -155,7 +155,7 @@ final class SegmentWriter implements Closeable {
    * Appends a frame, which is durable and visible to reads on return.
    *
    * @return false if it does not fit, in which case nothing is written
-   * @throws TransientStorageFailure if the file can't grow; the log is unchanged in that case
+   * @throws TransientStorageFailure if the file cannot grow; the log is unchanged in that case
    */
   boolean append(List<DurableRecord> records) throws IOException {
     List<byte[]> pieces = RecordCodec.encode(records);
@@ -174,7 +174,7 @@ final class SegmentWriter implements Closeable {
       channel.truncate(offset);
       allocated = offset;
       throw new TransientStorageFailure(
-          "can't extend " + segment.file() + ": " + Causes.message(e), e);
+          "cannot extend " + segment.file() + ": " + Causes.message(e), e);
     }
     channel.force(false);
     segment.add(index, offset, records);

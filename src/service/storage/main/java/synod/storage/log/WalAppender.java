@@ -18,7 +18,7 @@ import synod.paxos.learner.ChosenRange;
  *
  * <p>Invariant: a record refers to an accepted entry only if that entry was queued before the
  * record, with a ballot at least as high as the chosen entry's ballot. The log keeps a prefix of
- * the queued writes, so a crash can lose chosen records, but can't leave a record that refers to
+ * the queued writes, so a crash can lose chosen records, but cannot leave a record that refers to
  * the wrong value.
  *
  * <p>This object belongs to the process, not to a role, so it is unaffected when a role stops.

@@ -149,7 +149,7 @@ final class Database implements AutoCloseable {
     if (e instanceof StorageRefusedException refused) {
       return refused;
     }
-    String message = "database " + directory + " can't be opened: " + Causes.message(e);
+    String message = "database " + directory + " cannot be opened: " + Causes.message(e);
     return StorageFailure.isDamage(e)
         ? StorageRefusedException.damage(message, e)
         : new StorageRefusedException(message, e);
@@ -272,7 +272,7 @@ final class Database implements AutoCloseable {
   boolean hasFailed() {
     if (failure != null && !(failure instanceof TransientStorageFailure)) {
       throw new StorageFailure(
-          "can't write " + handle.directory + ": a write failed before", failure);
+          "cannot write " + handle.directory + ": a write failed before", failure);
     }
     return failure != null;
   }
@@ -285,15 +285,15 @@ final class Database implements AutoCloseable {
   /** Throws the exception with which a write would fail at once. Does not block. */
   void requireWritable() {
     if (handle.isClosed()) {
-      throw new StorageFailure("can't write " + handle.directory + ": it is closed", null);
+      throw new StorageFailure("cannot write " + handle.directory + ": it is closed", null);
     }
     if (flushes == null) {
-      throw new StorageFailure("can't write " + handle.directory + ": it is read-only", null);
+      throw new StorageFailure("cannot write " + handle.directory + ": it is read-only", null);
     }
 
     if (hasFailed()) {
       throw new TransientStorageFailure(
-          "can't write " + handle.directory + " before it is reopened", failure);
+          "cannot write " + handle.directory + " before it is reopened", failure);
     }
   }
 

@@ -99,11 +99,11 @@ final class DatabaseHandle implements AutoCloseable {
     use.readLock().lock();
     try {
       if (closed) {
-        throw new StorageFailure("can't " + action + " " + directory + ": it is closed", null);
+        throw new StorageFailure("cannot " + action + " " + directory + ": it is closed", null);
       }
       return call.run();
     } catch (RocksDBException e) {
-      String message = "can't " + action + " " + directory + ": " + e.getMessage();
+      String message = "cannot " + action + " " + directory + ": " + e.getMessage();
       if (StorageFailure.isDamage(e)) {
         options.onDamage.accept(message);
       }

@@ -81,7 +81,7 @@ final class Flushes {
   /** Creates the exception for a failure whose cause appears only in RocksDB's info log. */
   TransientStorageFailure failed() {
     return new TransientStorageFailure(
-        "can't write " + handle.directory + ": a flush or compaction has failed; see the file LOG",
+        "cannot write " + handle.directory + ": a flush or compaction has failed; see the file LOG",
         null);
   }
 

@@ -56,7 +56,7 @@ public final class NativeLibrary {
    * Loads the library, unless this process has already loaded it. If necessary, first creates the
    * directory and unpacks the library into it.
    *
-   * @throws StorageRefusedException if the library can't be unpacked into the directory or loaded
+   * @throws StorageRefusedException if the library cannot be unpacked into the directory or loaded
    *     from it, or if the application has supplied another version of RocksDB
    */
   public static void loadFrom(Path directory) {
@@ -96,10 +96,10 @@ public final class NativeLibrary {
       }
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "RocksDB's library can't be unpacked into " + directory + ": " + Causes.message(e), e);
+          "RocksDB's library cannot be unpacked into " + directory + ": " + Causes.message(e), e);
     } catch (UnsatisfiedLinkError e) {
       throw new StorageRefusedException(
-          "RocksDB's library can't be run from "
+          "RocksDB's library cannot be run from "
               + directory
               + "; if that disk is mounted noexec, set synod.storage.library-directory to a directory on another one ("
               + e.getMessage()
@@ -163,7 +163,7 @@ public final class NativeLibrary {
     } catch (IOException e) {
       Log.of(NativeLibrary.class)
           .warn(
-              "the files *.tmp in {} are not needed, but can't be deleted: {}",
+              "the files *.tmp in {} are not needed, but cannot be deleted: {}",
               directory,
               Causes.message(e));
     }

@@ -82,7 +82,7 @@ public final class IncomingSnapshot implements AutoCloseable {
    * Returns the number of bytes stored for a snapshot, which is the offset at which to resume.
    * Deletes any other snapshot.
    *
-   * @throws SnapshotException if the stored part can't be read
+   * @throws SnapshotException if the stored part cannot be read
    */
   public long writtenBytes(Snapshot wanted) {
     if (!wanted.equals(snapshot)) {
@@ -286,7 +286,7 @@ public final class IncomingSnapshot implements AutoCloseable {
       swap.replace(path().resolve(Checkpoints.STATE));
       discard();
     } catch (IOException e) {
-      throw TransientStorageFailure.or("can't install " + whole, e);
+      throw TransientStorageFailure.or("cannot install " + whole, e);
     }
   }
 
@@ -318,7 +318,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     } catch (NoSuchFileException | SnapshotException e) {
       return Optional.empty(); // Nothing can be resumed without an intact header.
     } catch (IOException e) {
-      throw TransientStorageFailure.or("can't read the incoming snapshot in " + directory, e);
+      throw TransientStorageFailure.or("cannot read the incoming snapshot in " + directory, e);
     }
   }
 
@@ -329,7 +329,7 @@ public final class IncomingSnapshot implements AutoCloseable {
       forget();
       DurableFiles.deleteTree(path);
     } catch (IOException e) {
-      throw TransientStorageFailure.or("can't delete the incoming snapshot in " + directory, e);
+      throw TransientStorageFailure.or("cannot delete the incoming snapshot in " + directory, e);
     }
   }
 
@@ -353,7 +353,7 @@ public final class IncomingSnapshot implements AutoCloseable {
       work.run();
     } catch (IOException | SnapshotException e) {
       SnapshotException failure =
-          new SnapshotException("can't " + what + ": " + Causes.message(e), e);
+          new SnapshotException("cannot " + what + ": " + Causes.message(e), e);
       try {
         discard();
       } catch (StorageFailure | TransientStorageFailure second) {
@@ -377,7 +377,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     try {
       closeFile();
     } catch (IOException e) {
-      throw new StorageFailure("can't close the incoming snapshot in " + directory, e);
+      throw new StorageFailure("cannot close the incoming snapshot in " + directory, e);
     }
   }
 }

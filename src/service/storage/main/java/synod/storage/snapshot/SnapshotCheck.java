@@ -26,8 +26,8 @@ final class SnapshotCheck {
    * Reads all files, and changes none. Blocks.
    *
    * @param state the directory with the files
-   * @throws SnapshotException if they are damaged or can't be read; {@link StorageFailure#isDamage}
-   *     distinguishes these cases
+   * @throws SnapshotException if they are damaged or cannot be read; {@link
+   *     StorageFailure#isDamage} distinguishes these cases
    */
   static void verify(SnapshotHeader header, Path state) {
     try {
@@ -38,7 +38,7 @@ final class SnapshotCheck {
         verifyState(opened, header.slot());
       }
     } catch (IOException e) {
-      throw new SnapshotException("its files can't be read: " + Causes.message(e), e);
+      throw new SnapshotException("its files cannot be read: " + Causes.message(e), e);
     } catch (StorageRefusedException
         | StorageFailure
         | TransientStorageFailure

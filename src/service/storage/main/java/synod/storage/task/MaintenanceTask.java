@@ -4,8 +4,8 @@ import java.util.Locale;
 
 /**
  * A background task whose failures do not stop the node. To add one, add a constant, report each
- * attempt to {@link TaskFailures}, and describe the task in {@code docs/operate/alerts.md}. A failed task
- * must be retried even in an idle store, because only a success clears its failures.
+ * attempt to {@link TaskFailures}, and describe the task in {@code docs/operate/alerts.md}. A
+ * failed task must be retried even in an idle store, because only a success clears its failures.
  */
 public enum MaintenanceTask {
   SNAPSHOT(

@@ -52,7 +52,7 @@ public final class PendingDeletions {
         }
         paths.remove();
       } catch (IOException e) {
-        problem = path + " can't be deleted: " + Causes.message(e);
+        problem = path + " cannot be deleted: " + Causes.message(e);
       }
     }
     if (problem == null) {

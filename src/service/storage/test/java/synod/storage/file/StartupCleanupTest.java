@@ -40,7 +40,7 @@ class StartupCleanupTest {
 
   @Test
   void aFailureToCloseNeitherReplacesTheCauseNorLeavesAnythingOpen() {
-    IOException second = new IOException("can't close");
+    IOException second = new IOException("cannot close");
     List<String> closed = new ArrayList<>();
     AutoCloseable broken =
         () -> {

@@ -67,7 +67,7 @@ class NativeLibraryIT {
             directory.toString());
 
     assertThat(said)
-        .startsWith("RocksDB's library can't be run from " + directory + "; if that disk is")
+        .startsWith("RocksDB's library cannot be run from " + directory + "; if that disk is")
         .contains("noexec", "synod.storage.library-directory")
         .hasLineCount(1);
   }

@@ -58,7 +58,7 @@ public final class DelayRelay implements AutoCloseable {
       return target;
     } catch (IOException e) {
       throw new CommandFailedException(
-          "the relay can't listen on port " + advertised + ": " + Causes.message(e), e);
+          "the relay cannot listen on port " + advertised + ": " + Causes.message(e), e);
     }
   }
 
@@ -127,7 +127,7 @@ public final class DelayRelay implements AutoCloseable {
         listener.close();
       }
     } catch (IOException e) {
-      throw new CommandFailedException("the relay can't be closed: " + Causes.message(e), e);
+      throw new CommandFailedException("the relay cannot be closed: " + Causes.message(e), e);
     }
   }
 }

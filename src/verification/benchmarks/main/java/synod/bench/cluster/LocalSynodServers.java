@@ -92,7 +92,7 @@ public class LocalSynodServers implements Servers {
       Files.writeString(files.cluster(), members);
       Files.writeString(files.settings(), LISTEN, StandardOpenOption.APPEND);
     } catch (IOException e) {
-      throw new CommandFailedException("the cluster can't be configured: " + Causes.message(e), e);
+      throw new CommandFailedException("the cluster cannot be configured: " + Causes.message(e), e);
     }
     return LocalCluster.open(
         cluster.directory(), new NodeLauncher(launcher.mainClass(), launcher.jvmFlags(), wrappers));

@@ -41,7 +41,7 @@ public record Machine(
           Files.getFileStore(directory).type(),
           medianSyncNanos(directory) / 1e3);
     } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be used: " + Causes.message(e), e);
+      throw new CommandFailedException(directory + " cannot be used: " + Causes.message(e), e);
     }
   }
 

@@ -48,7 +48,7 @@ public final class RunDirectory {
       return new RunDirectory(directory.toAbsolutePath(), err);
     } catch (IOException e) {
       throw new CommandFailedException(
-          "can't create a directory for the servers: " + Causes.message(e), e);
+          "cannot create a directory for the servers: " + Causes.message(e), e);
     }
   }
 

@@ -77,7 +77,7 @@ public final class Security {
   }
 
   private static CommandFailedException unusable(IOException e) {
-    return new CommandFailedException("the certificates can't be used: " + Causes.message(e), e);
+    return new CommandFailedException("the certificates cannot be used: " + Causes.message(e), e);
   }
 
   /**

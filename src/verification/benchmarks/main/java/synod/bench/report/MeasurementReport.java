@@ -100,7 +100,7 @@ public abstract class MeasurementReport {
     return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%,." + decimals + "f", value);
   }
 
-  /** Writes null for NaN and infinity, which JSON can't represent. */
+  /** Writes null for NaN and infinity, which JSON cannot represent. */
   private static final class FiniteOrNull extends JsonSerializer<Double> {
     @Override
     public void serialize(Double value, JsonGenerator json, SerializerProvider provider)

@@ -13,7 +13,7 @@ import synod.paxos.InvariantViolation;
 
 /**
  * The known states of one role and the transitions between them. Each transition is computed once
- * by the core and then cached. A core can't be copied, so a state is restored by replaying its
+ * by the core and then cached. A core cannot be copied, so a state is restored by replaying its
  * inputs on a new instance of the role.
  */
 public final class RoleTransitionCache {

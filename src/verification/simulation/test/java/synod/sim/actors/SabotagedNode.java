@@ -83,7 +83,7 @@ final class SabotagedNode extends ClassLoader {
             classes.toString(),
             file.toString());
     if (result != 0) {
-      throw new IllegalStateException(className + " can't be compiled with the bug");
+      throw new IllegalStateException(className + " cannot be compiled with the bug");
     }
   }
 

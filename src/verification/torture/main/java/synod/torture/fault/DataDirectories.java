@@ -31,7 +31,7 @@ final class DataDirectories {
   /** Deletes the contents of a directory, which may be a mount point. */
   static void empty(Path directory) {
     Shell.files(
-        directory + " can't be emptied",
+        directory + " cannot be emptied",
         () -> {
           for (Path file : list(directory)) {
             DurableFiles.deleteTree(file);
@@ -40,7 +40,7 @@ final class DataDirectories {
   }
 
   static void delete(Path directory) {
-    Shell.files(directory + " can't be deleted", () -> DurableFiles.deleteTree(directory));
+    Shell.files(directory + " cannot be deleted", () -> DurableFiles.deleteTree(directory));
   }
 
   /** Copies a running node's directory at one instant, like a snapshot of its volume. */
@@ -66,7 +66,7 @@ final class DataDirectories {
   /** Flips one bit in the records of the last frame of a stopped node's log. */
   static void damageLastFrame(Path directory) {
     Shell.files(
-        "the log in " + directory + " can't be damaged",
+        "the log in " + directory + " cannot be damaged",
         () -> {
           List<Path> newestFirst =
               list(directory.resolve(DataDirectory.ACCEPTOR)).stream()

@@ -58,7 +58,7 @@ final class DropFaults {
     for (LocalNode node : fault.nodesExcept(victim)) {
       drop(mute ? victim : node, mute ? node : victim, 1);
     }
-    return apply(name(victim) + (mute ? " can't send" : " can't receive"));
+    return apply(name(victim) + (mute ? " cannot send" : " cannot receive"));
   }
 
   /** Ring partition: each node can reach only its two neighbors. */

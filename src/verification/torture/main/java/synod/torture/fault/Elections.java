@@ -33,7 +33,7 @@ final class Elections {
         positions.merge(log, (long) complete.length(), Long::sum);
         complete.lines().filter(line -> line.contains(WON)).forEach(won::add);
       } catch (IOException e) {
-        throw new CommandFailedException(log + " can't be read: " + Causes.message(e), e);
+        throw new CommandFailedException(log + " cannot be read: " + Causes.message(e), e);
       }
     }
     return won;

@@ -70,7 +70,7 @@ public final class Nemesis {
   public void run(long endNanos) {
     electionsAtStart = elections.readNew(lab.logs()).size();
     if (electionsAtStart == 0) {
-      problems.add("elections can't be counted, because no log shows the first one");
+      problems.add("elections cannot be counted, because no log shows the first one");
     }
     lab.nodes().forEach(diskIds::requireUnchanged);
     while (System.nanoTime() - endNanos < 0 || events.size() < kinds) {

@@ -30,13 +30,13 @@ public final class Clocks {
    * Creates the clocks, all showing the correct time.
    *
    * @param directory the directory for the files that set the clocks
-   * @throws CommandFailedException with the reason why clocks can't be set
+   * @throws CommandFailedException with the reason why clocks cannot be set
    */
   Clocks(Path directory, List<String> nodes) {
     String absent = "libfaketime is not installed (Debian: apt install libfaketime)";
     this.library = find().orElseThrow(() -> new CommandFailedException(absent));
     this.directory = directory;
-    Shell.files(directory + " can't be created", () -> Files.createDirectories(directory));
+    Shell.files(directory + " cannot be created", () -> Files.createDirectories(directory));
     nodes.forEach(node -> set(node, 0));
     requireUnchangedWaits();
   }
@@ -73,7 +73,7 @@ public final class Clocks {
   public void set(String node, long secondsAhead) {
     String offset = (secondsAhead < 0 ? "" : "+") + secondsAhead + "\n";
     Shell.files(
-        "the clock of " + node + " can't be set",
+        "the clock of " + node + " cannot be set",
         () -> DurableFiles.replace(directory.resolve(node), offset));
     ahead.put(node, secondsAhead);
   }

@@ -51,7 +51,7 @@ public final class CpuLimits implements AutoCloseable {
           Integer.toString(percent * PERCENT_MICROS));
       Files.writeString(group.resolve(PROCESSES), Long.toString(pid));
     } catch (IOException e) {
-      throw new CommandFailedException("CPU time can't be limited: " + Causes.message(e), e);
+      throw new CommandFailedException("CPU time cannot be limited: " + Causes.message(e), e);
     }
   }
 
@@ -63,7 +63,7 @@ public final class CpuLimits implements AutoCloseable {
           .mapToLong(line -> Long.parseLong(line.substring(THROTTLED.length())))
           .sum();
     } catch (IOException e) {
-      throw new CommandFailedException("CPU statistics can't be read: " + Causes.message(e), e);
+      throw new CommandFailedException("CPU statistics cannot be read: " + Causes.message(e), e);
     }
   }
 
@@ -82,7 +82,7 @@ public final class CpuLimits implements AutoCloseable {
         limited.remove(pid);
       }
     } catch (IOException e) {
-      throw new CommandFailedException("a CPU limit can't be removed: " + Causes.message(e), e);
+      throw new CommandFailedException("a CPU limit cannot be removed: " + Causes.message(e), e);
     }
   }
 

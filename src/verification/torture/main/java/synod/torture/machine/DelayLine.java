@@ -62,10 +62,10 @@ public final class DelayLine {
       output = process.inputReader();
       String line = output.readLine();
       if (!"ready".equals(line)) {
-        throw new CommandFailedException("packets can't be delayed: " + line);
+        throw new CommandFailedException("packets cannot be delayed: " + line);
       }
     } catch (IOException e) {
-      throw new CommandFailedException("packets can't be delayed: " + Causes.message(e), e);
+      throw new CommandFailedException("packets cannot be delayed: " + Causes.message(e), e);
     }
   }
 

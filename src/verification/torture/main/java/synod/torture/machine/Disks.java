@@ -61,7 +61,7 @@ public final class Disks implements AutoCloseable {
    * @throws CommandFailedException with the reason for a failure
    */
   void mount(String node, Path directory) {
-    Shell.files(directory + " can't be created", () -> Files.createDirectories(directory));
+    Shell.files(directory + " cannot be created", () -> Files.createDirectories(directory));
     if (ext4) {
       loops.put(node, new LoopDisk(directory, bytes));
     } else {
@@ -134,7 +134,7 @@ public final class Disks implements AutoCloseable {
     } catch (IOException e) {
       if (left > 0) {
         throw new CommandFailedException(
-            "the disk of " + node + " can't be filled: " + Causes.message(e), e);
+            "the disk of " + node + " cannot be filled: " + Causes.message(e), e);
       }
       // Ignore the write error, because the goal is to fill the disk.
     }
@@ -142,7 +142,7 @@ public final class Disks implements AutoCloseable {
 
   public void free(String node) {
     Path filler = directory(node).resolve(FILLER);
-    Shell.files("the disk of " + node + " can't be freed", () -> Files.deleteIfExists(filler));
+    Shell.files("the disk of " + node + " cannot be freed", () -> Files.deleteIfExists(filler));
   }
 
   /** Copies the disks' contents to a directory that remains after the disks are removed. */

@@ -59,6 +59,6 @@ final class HostNames {
         addresses.entrySet().stream()
             .map(entry -> entry.getValue() + " " + entry.getKey() + "\n")
             .collect(Collectors.joining());
-    Shell.files(file + " can't be written", () -> DurableFiles.replace(file, lines));
+    Shell.files(file + " cannot be written", () -> DurableFiles.replace(file, lines));
   }
 }

@@ -177,7 +177,7 @@ public final class Lab implements AutoCloseable {
             Optional::isEmpty);
     if (failure.isPresent()) {
       throw new CommandFailedException(
-          names + " can't be removed: " + Causes.message(failure.get()), failure.get());
+          names + " cannot be removed: " + Causes.message(failure.get()), failure.get());
     }
     list(staying.stream().map(LocalNode::config).toList());
   }
@@ -190,7 +190,7 @@ public final class Lab implements AutoCloseable {
     Path kept = directory.resolve("former").resolve(node.name());
     configure(kept, nodes().stream().map(LocalNode::config).toList());
     Shell.files(
-        "the files of " + node.name() + " can't be kept",
+        "the files of " + node.name() + " cannot be kept",
         () -> Files.createSymbolicLink(kept.resolve("data"), node.dataDirectory().getParent()));
     return LocalCluster.open(kept, launcher()).node(node.name());
   }
@@ -205,14 +205,14 @@ public final class Lab implements AutoCloseable {
     Path home = directory.resolve("twins").resolve(++twins + "-" + node.name());
     Member twin = member(node.name(), Ports.free(1).get(0));
     configure(home, Stream.concat(peers.stream().map(LocalNode::config), Stream.of(twin)).toList());
-    Shell.files(home + " can't be written", () -> Files.createDirectories(home.resolve("data")));
+    Shell.files(home + " cannot be written", () -> Files.createDirectories(home.resolve("data")));
     return LocalCluster.open(home, launcher()).node(node.name());
   }
 
   /** Creates another cluster directory with this cluster's settings. */
   private void configure(Path home, List<Member> members) {
     Shell.files(
-        home + " can't be written",
+        home + " cannot be written",
         () -> {
           Files.createDirectories(home.resolve("run"));
           Files.copy(

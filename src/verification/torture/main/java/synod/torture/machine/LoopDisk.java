@@ -59,7 +59,7 @@ final class LoopDisk {
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
     } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be prepared: " + Causes.message(e), e);
+      throw new CommandFailedException(directory + " cannot be prepared: " + Causes.message(e), e);
     }
     try {
       Shell.run("perl", "-e", "1");
@@ -101,7 +101,7 @@ final class LoopDisk {
 
   /** Unmounts and deletes the disk. */
   void remove() {
-    Shell.files(directory + " can't be removed", janitor.getOutputStream()::close);
+    Shell.files(directory + " cannot be removed", janitor.getOutputStream()::close);
     janitor.onExit().join();
   }
 }

@@ -23,7 +23,7 @@ final class MemberEdits {
   static void write(Path directory, List<Member> nodes) {
     Path file = new LocalFiles(directory).cluster();
     Shell.files(
-        file + " can't be written", () -> DurableFiles.replace(file, ClusterFile.text(nodes)));
+        file + " cannot be written", () -> DurableFiles.replace(file, ClusterFile.text(nodes)));
   }
 
   /**

@@ -211,7 +211,7 @@ public final class Network implements AutoCloseable {
       return false;
     } catch (IOException e) {
       throw new CommandFailedException(
-          "can't connect to " + address(node) + ": " + Causes.message(e), e);
+          "cannot connect to " + address(node) + ": " + Causes.message(e), e);
     }
   }
 

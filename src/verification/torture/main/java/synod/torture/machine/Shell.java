@@ -89,7 +89,7 @@ public final class Shell {
       }
       return output;
     } catch (IOException e) {
-      throw new CommandFailedException(quoted + " can't be run: " + Causes.message(e), e);
+      throw new CommandFailedException(quoted + " cannot be run: " + Causes.message(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailedException("interrupted", e);

@@ -40,7 +40,7 @@ final class MixedCluster {
   /** Nodes drop a message that they cannot decode, so only their logs may show the problem. */
   private static final Pattern FAULT =
       Pattern.compile(
-          " ERROR |\"level\":\"error\"|can't be decoded|Failed to deserialize|refuses this node");
+          " ERROR |\"level\":\"error\"|cannot be decoded|Failed to deserialize|refuses this node");
 
   /** With etcd's flags, the lines are JSON. */
   private static final Pattern WARNING = Pattern.compile(" WARN |\"level\":\"warn\"");

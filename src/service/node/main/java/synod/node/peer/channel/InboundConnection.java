@@ -201,7 +201,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       channels.local().receive(from, incarnation, message.role(), message.message());
     } catch (CodecException e) {
       LOG.warn(
-          "a message from {} can't be decoded and is dropped as if it were lost: {}",
+          "a message from {} cannot be decoded and is dropped as if it were lost: {}",
           from,
           e.getMessage());
     }

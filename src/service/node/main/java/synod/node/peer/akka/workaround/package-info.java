@@ -3,8 +3,8 @@
  * from Akka, {@code BoundedJacksonSerializer} limits the memory that a message can claim, {@code
  * AkkaSockets} releases stalled sockets, and {@code RemotingExecutors} avoids thread switches.
  *
- * <p>Each class relies on undocumented behavior, which {@code docs/reference/dependencies.md} lists. Only the
- * parent package uses these classes.
+ * <p>Each class relies on undocumented behavior, which {@code docs/reference/dependencies.md}
+ * lists. Only the parent package uses these classes.
  *
  * <p>Internal API: may change in any release.
  */
