@@ -42,7 +42,7 @@ import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.LossReason;
 
-/** The examples from docs/develop/java.md, in order. */
+/** A tour of the client, which includes the examples from docs/develop/java.md. */
 public final class Tour {
   /**
    * @param addresses HTTP addresses of nodes, as in 127.0.0.1:8081

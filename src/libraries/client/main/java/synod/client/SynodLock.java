@@ -38,7 +38,8 @@ import synod.client.exception.RefusedException;
  * how to guard against it.
  *
  * <p>If a thread ends without unlocking, the lock stays held, as a {@link
- * java.util.concurrent.locks.ReentrantLock} does, and the client logs a warning.
+ * java.util.concurrent.locks.ReentrantLock} does, and the client logs a warning. To free the lock,
+ * delete the key that the warning names, or close the client.
  *
  * <p>Only the {@code Async} methods wait without blocking a thread. A call that times out, is
  * interrupted or throws withdraws its request in the background, and releases the lock if it was
@@ -47,6 +48,10 @@ import synod.client.exception.RefusedException;
  * for lack of permission. Calls that do not wait also throw it if the store is unavailable. During
  * an outage, {@link #tryLock()} and any call with a timeout of zero can therefore take the client's
  * request timeout.
+ *
+ * <p>A wait can itself fail, for example when hundreds of tasks block in the common {@code
+ * ForkJoinPool}. The call then throws the pool's {@code RejectedExecutionException}. Run many
+ * blocking tasks on an executor of their own.
  *
  * <p>Without contention, acquiring and releasing take one round trip each, plus one to grant a
  * lease if the client has no spare lease. Thread-safe.

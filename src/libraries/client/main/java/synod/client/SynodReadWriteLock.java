@@ -12,6 +12,10 @@ import java.util.concurrent.locks.ReadWriteLock;
  * tokens of all later holders. Concurrent readers have different tokens, so compare a reader's
  * token only with the highest token of a writer.
  *
+ * <p>To take a read lock that your thread already holds, use {@code withLock} or {@code lock()}. A
+ * second {@code acquire()} can deadlock: it queues after any waiting writer, and that writer waits
+ * for your first read lock.
+ *
  * <p>A writer can downgrade to a reader without letting another writer in: it locks the read lock
  * and then unlocks the write lock, or passes its ownership to {@link #downgrade}. A reader cannot
  * upgrade. A thread that has locked or acquired one lock gets an {@link IllegalStateException}

@@ -63,7 +63,8 @@ public final class SynodReplica implements AutoCloseable {
 
   /**
    * Returns a new client that calls this replica directly, without the network. The client is
-   * closed by its {@code close} method or when the replica stops.
+   * closed by its {@code close} method or when the replica stops. It has no queue, so the node's
+   * {@code synod.limits.max-requests-in-flight} limits its unfinished operations.
    */
   public SynodClient client() {
     return node.client();

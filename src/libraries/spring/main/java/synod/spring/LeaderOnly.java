@@ -24,6 +24,16 @@ import java.lang.annotation.Target;
  * recorded, is repeated by the next leader, so the method should be idempotent. A run that throws
  * an exception is not repeated. An initial delay applies only to the job's very first run.
  *
+ * <p>After a late run, {@code fixedRate} and {@code cron} keep their original times, and {@code
+ * fixedDelay} counts from the end of the last run, on whichever instance that was. A changed
+ * schedule counts from the last run. A difference between the instances' clocks shifts the first
+ * run of a new leader.
+ *
+ * <p>Each run costs one write to the key {@code spring/jobs/ELECTION/JOB}, and no further run
+ * starts until that write succeeds. The key of a removed job remains until you delete it. A method
+ * with several {@code @Scheduled} annotations has one job for each, and editing one of them starts
+ * a new job. A schedule with only an initial delay and a prototype bean with a job are refused.
+ *
  * <p>The method may have one parameter: a {@code long} for the fencing token, or an {@link
  * synod.client.Ownership}. It must return {@code void} and must not be {@code @Async}, because its
  * work must end when it returns. Otherwise, the application fails to start.

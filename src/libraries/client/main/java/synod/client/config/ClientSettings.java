@@ -348,6 +348,12 @@ public final class ClientSettings {
     /**
      * Adds seed nodes and enables discovery of the other nodes.
      *
+     * <p>If a name has several addresses, the client moves on to the next address when one fails,
+     * and TLS verifies the name at every address. If a lookup fails or is late, the client uses the
+     * name's last known addresses. A discovered address that leads to another cluster counts as
+     * unreachable. The client accepts a new cluster ID, as after a restore, only at an address that
+     * you gave it.
+     *
      * @param value a node's client port as {@code HOST:PORT}, {@code http://HOST:PORT} or {@code
      *     https://HOST:PORT}, or several of these separated by commas. Without {@link
      *     #tls(SSLContext)}, {@code https} trusts the JVM's default CAs
