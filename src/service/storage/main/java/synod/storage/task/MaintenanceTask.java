@@ -6,6 +6,9 @@ import java.util.Locale;
  * A background task whose failures do not stop the node. To add one, add a constant, report each
  * attempt to {@link TaskFailures}, and describe the task in {@code docs/operate/alerts.md}. A
  * failed task must be retried even in an idle store, because only a success clears its failures.
+ *
+ * <p>A snapshot is retried after five election timeouts, a compaction after about a second, a scrub
+ * when the learner has restarted, and the other tasks within about 10 s.
  */
 public enum MaintenanceTask {
   SNAPSHOT(
