@@ -12,8 +12,8 @@ import synod.paxos.PaxosSettings;
  *
  * <p>Each budget consists of a fixed part, which is its size at the minimum heap, and a percentage
  * of any additional heap. A heap beyond 1 GiB is usually chosen to hold more keys, so the index
- * gets a larger percentage of that part. HeapBudgetTest checks that the table in
- * docs/reference/limits.md matches these values.
+ * gets a larger percentage of that part. The budgets assume three members and requests of the
+ * default size.
  */
 public enum HeapBudget {
   /** The baseline memory of an idle node. */

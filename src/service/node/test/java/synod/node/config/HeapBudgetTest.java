@@ -2,17 +2,11 @@ package synod.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.Locale;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.RequestLimits;
 import synod.paxos.PaxosSettings;
 import synod.store.mvcc.MvccWriter;
-import synod.testsupport.Repository;
 
 class HeapBudgetTest {
   @Test
@@ -66,28 +60,5 @@ class HeapBudgetTest {
 
   private static long sumOfBudgets(long heap) {
     return Stream.of(HeapBudget.values()).mapToLong(budget -> budget.of(heap)).sum();
-  }
-
-  @Test
-  void theDocumentedTableListsEveryBudgetWithItsSizes() throws IOException {
-    String table =
-        Files.readString(Repository.path("docs/reference/limits.md"))
-            .split("\n\\| Budget \\|")[1]
-            .split("\n\n")[0];
-    List<String> documented =
-        table.lines().skip(2).map(row -> row.replaceFirst("^(\\|[^|]*\\|)[^|]*\\|", "$1")).toList();
-
-    assertThat(documented)
-        .containsExactlyElementsOf(
-            Stream.of(HeapBudget.values()).map(HeapBudgetTest::row).toList());
-  }
-
-  /** Returns a budget's table row, without its description. */
-  private static String row(HeapBudget budget) {
-    StringBuilder row = new StringBuilder("| ");
-    row.append(budget.name().toLowerCase(Locale.ROOT).replace('_', ' ')).append(" |");
-    LongStream.of(HeapBudget.MINIMUM_USABLE, 1L << 30, 4L << 30)
-        .forEach(heap -> row.append(' ').append(budget.of(heap) >> 20).append(" |"));
-    return row.toString();
   }
 }

@@ -26,8 +26,19 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 /**
- * Converts a node's events to the JSON format of {@code /v1/events}; docs/reference/http.md lists
- * the fields.
+ * Converts a node's events to the JSON format of {@code /v1/events}. The main kinds are:
+ *
+ * <ul>
+ *   <li>Elections, with their ballot: leader-missed, prepare, elected, stepped-down and follows.
+ *   <li>The progress of a slot, sampled above about 60 slots per second: promised, accepted,
+ *       rejected, chosen, applied and commands.
+ *   <li>The lifecycle of a role: role-stopped, role-up, role-failed and role-failed-permanently.
+ *   <li>Changes of the cluster: formed, members, repaired and version-raised.
+ *   <li>Alarms: space, quota and state-differs.
+ * </ul>
+ *
+ * <p>A stream starts with hello, followed by recent elections and failures. Nodes that run with
+ * {@code --verbose} add the events of the last 40 slots with writes.
  */
 final class EventJson {
   /** Maximum number of commands shown per log entry. */
