@@ -26,6 +26,9 @@ import synod.model.internal.Principal;
  * the cluster ID, because a cluster restored from a backup has the same key as the original
  * cluster. A token expires one TTL after it was issued or last used on this node. Confined to the
  * event loop.
+ *
+ * <p>No library for tokens is used, because only Synod reads them, and each use extends their life.
+ * The JDK computes their signatures.
  */
 public final class UserTokens {
   private static final int VERSION = 1;

@@ -16,6 +16,9 @@ import synod.model.internal.RequestLimits;
  * Encodes the messages between a client and a gateway: lists of requests and lists of replies.
  * Malformed input causes a {@link CodecException} and no other exception. The store's limits are
  * checked by the gateway, not here.
+ *
+ * <p>The Java client has a protocol of its own, because it sends batches in a session, so that a
+ * repeated write is applied once. etcd's protocol has no such sessions.
  */
 public final class ClientCodec {
   /**

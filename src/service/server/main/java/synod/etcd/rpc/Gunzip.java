@@ -17,6 +17,8 @@ import java.util.zip.Inflater;
  * {@code GZIPInputStream}, Java 17 cannot begin a full garbage collection, and an allocation that
  * needs one fails after three attempts. A client could use input that is slow to decompress to end
  * the node with an {@link OutOfMemoryError}, although most of the heap is garbage.
+ *
+ * <p>The JDK's decoder also overflows the stack on 100,000 empty gzip members.
  */
 final class Gunzip {
   /** The first three bytes of a member, which include its compression method. */
