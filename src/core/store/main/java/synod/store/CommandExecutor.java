@@ -25,6 +25,14 @@ import synod.store.mvcc.TransactionPath;
  * Executes new commands (not retries) for the {@link KvStateMachine}, after checking their sender's
  * permissions. Revisions work as in etcd: each command that changes keys creates the next revision.
  * A failed condition or the deletion of a missing key creates no revision.
+ *
+ * <p>Every replica executes a command, so its effect must depend only on the log and the state. It
+ * must not depend on a node's settings or clock. To refuse a command, return a result before you
+ * change anything. Do not throw an exception, because that stops every replica.
+ *
+ * <p>The limits on requests, batches and the log count only the bytes of the request. A command
+ * that enlarges a value must therefore limit the value's size by a constant, such as {@code
+ * RequestLimits.DEFAULT_BYTES}.
  */
 final class CommandExecutor implements Command.Visitor<Result> {
   private final ChecksummedStore records;

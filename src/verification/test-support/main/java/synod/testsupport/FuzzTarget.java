@@ -13,6 +13,18 @@ import java.util.concurrent.TimeUnit;
  * input, the parser may throw only its declared exception, its memory allocation and its CPU time
  * must be linear in the input's length, and it must get by with a small stack.
  *
+ * <p>To add a target:
+ *
+ * <ol>
+ *   <li>Add a {@code FuzzTarget} to the {@code ...FuzzTargets} class in the parser's package. These
+ *       classes are all in {@code src/service/server/test}. If the class is new, register it in
+ *       {@code Corpus}.
+ *   <li>Add valid inputs to {@code src/service/server/test/fuzz/NAME.txt}, percent-encoded and one
+ *       per line.
+ *   <li>Run {@code scripts/dev/fuzz NAME}. Add any failing input to the file, and reproduce it with
+ *       {@code scripts/test -Dtest=CorpusTest}.
+ * </ol>
+ *
  * @param refusal the exception with which the parser rejects an input
  * @param bytesPerInputByte maximum bytes allocated per input byte, including garbage
  * @param fixedBytes additional allocation that is allowed for any input

@@ -44,6 +44,18 @@ import synod.membership.NodeRecord;
  * report NODE...                  print the latest report
  * messages NODE NODE              print the messages that may pass from the first node to the second
  * </pre>
+ *
+ * <p>Every change of the membership protocol needs a transcript:
+ *
+ * <ol>
+ *   <li>Add a file below {@code src/core/membership/test/transcripts}. Write only the commands, and
+ *       comments that say what must happen.
+ *   <li>Record the output with {@code scripts/test -Dtest='Transcript*' -Drewrite=true}. This
+ *       rewrites all transcripts, and the quotation in docs/internals/membership.md. Do the same
+ *       after an intended change of behavior.
+ *   <li>Read every changed line in {@code git diff} against the comments and that page, because a
+ *       recording accepts any behavior.
+ * </ol>
  */
 final class Transcript {
   private static final String TIMEOUT = "3s";

@@ -5,6 +5,31 @@ import java.util.Optional;
 /**
  * The table of all {@linkplain Command commands}, with the properties that do not depend on a
  * command's fields. Quotas, logs and metrics read this table instead of listing commands.
+ *
+ * <p>To add a command:
+ *
+ * <ol>
+ *   <li>Declare its kind here, with the next code, a new {@link FormatVersion} and its effect. An
+ *       older replica would stop at the unknown command, so gateways refuse it until the cluster
+ *       has this format. A new cluster starts at format version 1, so run {@code synod finalize}
+ *       before you try the command.
+ *   <li>Declare its record in {@link Command}, with a method in {@code Visitor} and a case in
+ *       {@code accept}. A command that keeps something other than keys in memory, as {@code
+ *       GrantLease} does, must also count it in {@code Admission}. No test checks this.
+ *   <li>Implement it in the four files that no longer compile: {@code KvLimits}, {@code
+ *       AccessCheck}, {@code KvCommandCodec} and {@code CommandExecutor}. In each of them, {@code
+ *       put} is the example to follow. A new kind of {@link Result} also needs an encoding in
+ *       {@code ResultCodec} and a meaning in {@code WriteResult}.
+ *   <li>Declare it in {@code SynodClient} as a {@code default} method that throws {@code
+ *       UnsupportedOperationException}, because a released interface gains no abstract methods.
+ *       Override it as {@code delete} is overridden.
+ *   <li>Test its effect in {@code KvStateMachineTest}, and add it to the store's random tests in
+ *       {@code Script} and {@code Model}. {@code EveryCommandTest} and {@code
+ *       EveryClientMethodTest} find the new command by themselves.
+ * </ol>
+ *
+ * <p>If you change an existing command, keep its old behavior until the cluster's version is
+ * raised.
  */
 public enum CommandKind {
   // A new command takes the code after the highest one.

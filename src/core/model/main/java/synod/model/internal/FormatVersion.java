@@ -8,6 +8,12 @@ import synod.bytes.CodecException;
  * the replicated state. It starts at {@link #INITIAL} and is raised by {@link Command.RaiseVersion}
  * when an operator finalizes an upgrade. A replica stops when it encounters an unsupported version
  * or command, because skipping it would make the replicas diverge.
+ *
+ * <p>For a new layout, raise {@code LATEST} in this class, give the layout a new version byte, and
+ * write it only once the replica has that format. Keep reading the old layout. Replicas compare
+ * their bytes, so all of them must switch at the same slot. Raise {@code Identity.FORMAT} or
+ * RocksDB's table format only together with the cluster's format. If a backup needs a format above
+ * 1, the backup must record that format, and {@code StateBuilder} must restore it.
  */
 public final class FormatVersion {
   /** The version of a new or restored cluster, whose founders may run different releases. */

@@ -35,7 +35,26 @@ import synod.cli.member.MemberCommand;
 import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 
-/** Registers the commands that use a running cluster. */
+/**
+ * Registers the commands that use a running cluster.
+ *
+ * <p>A command such as {@code delete} must work both in a shell and in the console, with the same
+ * options and errors. To add a command:
+ *
+ * <ol>
+ *   <li>Extend {@code StoreCommand}, or {@code WriteCommand} if the command changes a key. Print
+ *       through {@code streams()} and support {@code --json}. {@code DeleteCommand} is an example.
+ *       Read an HTTP answer into the server's record with {@code HttpAnswer.expect}, and print its
+ *       {@code json()} for {@code --json}.
+ *   <li>Register the class here, which also adds it to the console.
+ *   <li>Add tests to {@code OneShotIT}.
+ *   <li>Regenerate docs/reference/commands.md with {@code scripts/test -Dtest=CommandsDocTest
+ *       -Drewrite=true}.
+ * </ol>
+ *
+ * <p>Register commands that do not contact a cluster in {@code Main}. The demo, the sandbox and the
+ * benchmarks implement {@code AddedCommand} instead.
+ */
 public final class StoreCommands {
   /** The command classes. Each is either a {@link StoreCommand} or a group of such commands. */
   private static final List<Class<?>> COMMANDS =
