@@ -16,6 +16,10 @@ import synod.paxos.Snapshot;
  * Fetches one snapshot from a peer's learner. The number of parts that are requested but not yet
  * written is limited, so that data does not arrive faster than the disk can store it. Lost parts
  * are requested again.
+ *
+ * <p>If the download fails, the learner pauses and then asks the next peer. A partial download
+ * stays on disk so that it can be resumed, until another download begins or the replica reaches the
+ * snapshot's slot.
  */
 final class SnapshotTransfer {
   /** Maximum number of parts that have been requested but are not yet written. */

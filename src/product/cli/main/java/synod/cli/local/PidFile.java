@@ -14,6 +14,9 @@ import synod.storage.file.ExternalFiles;
 /**
  * The pid file of a local cluster's node, as that node sees it. A node runs only while the file
  * exists, so there is never a node that commands cannot find.
+ *
+ * <p>A node waits until its launcher has written the file, and exits if the launcher dies first.
+ * With a lock that the node takes, no command could find it while its JVM starts.
  */
 public final class PidFile {
   /** The environment variable in which a node gets the file's path. */

@@ -20,8 +20,8 @@ public enum HeapBudget {
   NODE(17, 0),
 
   /**
-   * Log entries and messages in transit between roles, both locally and to other nodes. The section
-   * "Memory for entries" in docs/internals/architecture.md adds up its parts.
+   * Log entries and messages in transit between roles, both locally and to other nodes. {@link
+   * #bufferBytes} adds up its parts.
    */
   REPLICATION(32, 9, 4),
 
@@ -131,6 +131,37 @@ public enum HeapBudget {
    * The {@link PaxosSettings#bufferBytes} of a node with this heap, from which the other limits
    * within {@link #REPLICATION} follow. It has room for at least three entries of the default size,
    * so that a full pipeline loses none.
+   *
+   * <p>The following holders of entries are limited. The number in parentheses says how many
+   * entries of 1.5 MiB, the default maximum, fit with the smallest heap. Each of them takes 2 MiB
+   * of the heap.
+   *
+   * <ul>
+   *   <li>The gateway's batches in flight (1): 2/5 of the smallest member's buffer size, and at
+   *       most 4 MiB. When the limit is reached, writes wait in the gateway.
+   *   <li>The leader's queue and pipeline (1 per member): the batches of all gateways; 16 MiB for
+   *       the queue, and 3 MiB or 64 slots for the pipeline. When the limit is reached, the gateway
+   *       retries.
+   *   <li>The acceptor's pending writes and waiting messages (3): the buffer size. When the limit
+   *       is reached, the leader retries if it needs the vote.
+   *   <li>The learner's values that it cannot apply yet (3): the buffer size. When the limit is
+   *       reached, the learner fetches them again.
+   *   <li>The learner's current work and waiting messages (3): the buffer size. When the limit is
+   *       reached, the learner fetches them again.
+   *   <li>Applied values that are not yet recorded in the log (1): half of the buffer size. When
+   *       the limit is reached, the learner pauses.
+   *   <li>The copies for applying an entry (2): one entry at a time.
+   * </ul>
+   *
+   * <p>Roles that hold the same entry share its memory, so the list shows the worst case. It adds
+   * up to 32 MiB for the leader of three members, if both its disk and its state machine are
+   * behind. A follower has no leader's queue, but may hold two more entries while it catches up.
+   * Reading the log for a peer briefly takes up to 8 MiB more, and serving a snapshot takes 2 MiB.
+   * The queues of the peer channel are outside the heap.
+   *
+   * <p>A blocked role also keeps messages without values, such as heartbeats. It keeps one of them
+   * for each KiB of the buffer size, so that large values cannot displace them. Completions, such
+   * as {@code Written}, are never dropped.
    */
   public static int bufferBytes(long heap) {
     long budget = REPLICATION.of(Math.max(heap, MINIMUM_USABLE));

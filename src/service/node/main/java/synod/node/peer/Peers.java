@@ -11,7 +11,13 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
-/** Sends messages from this node's roles to the roles of all nodes. Thread-safe. */
+/**
+ * Sends messages from this node's roles to the roles of all nodes. Thread-safe.
+ *
+ * <p>Only messages of up to 64 KiB go through Akka. Akka's queues are on the heap, and they limit
+ * the number of messages but not their size. While any member has less than about 1 GiB of heap,
+ * that limit therefore falls to between 2.5 and 8 KiB.
+ */
 public final class Peers {
   private final NodeContext node;
   private final LocalRoles roles;

@@ -12,6 +12,9 @@ import synod.server.MemoryPools;
  * Decides when a client has stalled for so long that it loses its exchange. A {@link RequestBody}
  * and a {@link Response} each measure only their own direction. Confined to the event loop, except
  * for {@link #unsent}.
+ *
+ * <p>The two directions have their own clocks, because pending work does not show whether the node
+ * or the client causes a delay. An HTTP handler is also pending while it waits for the body.
  */
 final class StallDetector {
   /** Time after which a client that has stalled loses the memory that other clients need. */

@@ -35,6 +35,13 @@ import synod.torture.machine.Shell;
  * Ages three nodes and an {@link Application}. The run has seven periods, and each process must end
  * every period with the {@link Footprint} that it had after the first. Only one member is ever
  * restarted, because a restart would hide a leak.
+ *
+ * <p>The cluster has mutual TLS, users, and automatic compaction that keeps two days of the week.
+ * The client overwrites 50 keys, and keeps one lock, one watch and one cache throughout. Every ten
+ * minutes, it abandons a lease and adds a tiny permanent key, which keeps old tables from becoming
+ * empty. Short-lived clients come and go. One member is restarted twice, and a backup is taken and
+ * verified. At the end, that member is emptied and must be repaired. The other two members never
+ * restart.
  */
 @Command(name = "scripts/dev/age")
 public final class AgeCheck implements Callable<Integer> {

@@ -14,6 +14,8 @@ import synod.node.state.NodeHealth.Nomination;
  * <p>A delayed report can still cause a second cluster. That is harmless, because the {@link
  * RoleDirectory} also reaches nodes outside its cluster. All maps contain the members that answer
  * and use Akka, including this node.
+ *
+ * <p>Akka's own way to found a cluster is not used, because it needs its first seed to be up.
  */
 final class AkkaFounderElection {
   /** The rank of a node that is not among its own seed nodes. */

@@ -3,6 +3,25 @@
  * cluster. Other packages use only {@link synod.node.peer.akka.AkkaTransport}. Two more classes are
  * public, because Akka creates them by their names in {@code actor-system.conf}.
  *
+ * <p>A message reaches a remote role as follows:
+ *
+ * <ol>
+ *   <li>{@code AkkaClusterActor} joins the Akka cluster through the seed nodes.
+ *   <li>{@code RoleDirectory} finds the other nodes' directories through the Receptionist, and
+ *       keeps asking them for their role actors. Each answer confirms a route. A directory that the
+ *       Receptionist does not list within 10 s is asked at its address.
+ *   <li>{@code AkkaRoutes.tell} sends the message to the role's {@code ActorRef}, and {@code
+ *       akka-serialization-jackson} encodes it as CBOR. {@code PaxosJacksonModule} describes the
+ *       records to Jackson. The receiver logs and drops a message that is malformed or lacks a
+ *       field.
+ *   <li>On the other node, {@code AkkaRoutes.checkingSenders} identifies the sender by the ticket
+ *       in the message. A ticket is a number that the two nodes have exchanged when they opened
+ *       their peer channel.
+ * </ol>
+ *
+ * <p>The subpackage {@code workaround} holds four workarounds, which you can skip on a first
+ * reading.
+ *
  * <p>Internal API: may change in any release.
  */
 package synod.node.peer.akka;

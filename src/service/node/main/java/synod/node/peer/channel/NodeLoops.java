@@ -8,6 +8,25 @@ import java.util.stream.Stream;
  * The two event loops of a node. Clients have their own loop, so that no work for a client can
  * delay a heartbeat or a vote. Thread-safe.
  *
+ * <p>Besides these loops, the log's thread and the pools for storage and reads, a node has the
+ * following threads, whose number is in parentheses:
+ *
+ * <ul>
+ *   <li>{@code synod-tls} (at most 1): TLS handshakes of clients, with addresses taking turns.
+ *   <li>{@code watchdog-NAME} (2): logging what one of the loops is doing when a turn runs long
+ *       ({@code EventLoopWatchdog}).
+ *   <li>{@code snapshots-NODE} (1): creating, verifying and receiving snapshots.
+ *   <li>{@code synod-reclaimer} (at most 1): freeing the disk space of compacted history, and
+ *       joining small tables.
+ *   <li>{@code synod-cluster-file-NODE}, {@code synod-credentials-NODE}, {@code synod-backup-NODE}
+ *       (1 for each task): work on files outside the data directory ({@code FileTasks}).
+ *   <li>{@code synod.selector-dispatcher} (1): receiving messages through Akka. The roles' loop
+ *       sends them ({@code RemotingExecutors}).
+ *   <li>{@code synod.remoting-dispatcher} (2): the remaining work of Akka's remoting.
+ *   <li>{@code akka.actor.default-dispatcher} (2 to 16): Akka's cluster, and other non-blocking
+ *       work.
+ * </ul>
+ *
  * @param roles runs the Paxos roles and the connections to other nodes
  * @param clients serves all client connections
  */
