@@ -31,6 +31,8 @@ public final class Browser implements AutoCloseable {
   /** Margin of the page around its sections, in pixels. */
   private static final long MARGIN = 8;
 
+  private static final String SECTION = "return document.getElementById('%s').closest('section').getBoundingClientRect()";
+
   private final ChromeDriverService service;
   private final ChromeDriver driver;
 
@@ -122,6 +124,11 @@ public final class Browser implements AutoCloseable {
                 Map.of("name", "prefers-reduced-motion", "value", "reduce"))));
   }
 
+  /** Undoes the preferences of {@link #colours}, so that the page animates its messages. */
+  public void allowMotion() {
+    driver.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of()));
+  }
+
   /** Moves the mouse to an empty corner. */
   public void leave() {
     driver.executeCdpCommand(
@@ -176,10 +183,15 @@ public final class Browser implements AutoCloseable {
    * {@code last}. The window must be at least as tall as the page.
    */
   public void screenshot(Path file, String first, String last) {
-    String edge = "return document.getElementById('%s').closest('section').getBoundingClientRect()";
-    long top = edge(edge.formatted(first) + ".top");
-    long bottom = edge(edge.formatted(last) + ".bottom");
+    long top = edge(SECTION.formatted(first) + ".top");
+    long bottom = edge(SECTION.formatted(last) + ".bottom");
     capture(file, Math.max(0, top - MARGIN), bottom + MARGIN);
+  }
+
+  /** Takes a screenshot of a fixed height, from the section that contains {@code first}. */
+  public void screenshot(Path file, String first, long height) {
+    long top = Math.max(0, edge(SECTION.formatted(first) + ".top") - MARGIN);
+    capture(file, top, top + height);
   }
 
   /** Takes a screenshot of the whole page, provided that the window is tall enough. */

@@ -44,6 +44,9 @@ public final class Screenshots {
   /** Duration of the workload that fills the charts before the page is opened. */
   private static final Duration LOAD = Duration.ofSeconds(120);
 
+  /** How long the moving picture shows each state of the cluster. */
+  private static final Duration SCENE = Duration.ofSeconds(5);
+
   private static final int MOST_DUELS = 20;
 
   private final Browser browser;
@@ -60,6 +63,7 @@ public final class Screenshots {
     Path work = Path.of(arguments[0]);
     Path pictures = Files.createDirectories(Path.of(arguments[1]));
     try (Browser browser = new Browser(work.resolve("profile"), 1280, 900)) {
+      with(browser, work.resolve("film"), "", pictures, Screenshots::film);
       with(browser, work.resolve("busy"), "", pictures, Screenshots::overview);
       with(browser, work.resolve("usual"), "", pictures, Screenshots::walk);
       with(browser, work.resolve("duel"), DUEL, pictures, Screenshots::duel);
@@ -95,6 +99,36 @@ public final class Screenshots {
     }
   }
 
+  /** Records the README's moving picture, in which writes go on while roles fail and return. */
+  private void film() throws Exception {
+    String leader = leader();
+    List<String> followers = names().stream().filter(name -> !name.equals(leader)).toList();
+    open(followers.get(0));
+    view("Cluster");
+    show(1000, "light");
+    // A small window is drawn faster. Its scroll bar and the next section would be in the picture.
+    browser.size(1000, 700);
+    browser.driver().executeScript("document.documentElement.style.overflow = document.getElementById('player').style.visibility = 'hidden'");
+    browser.allowMotion();
+    browser.driver().findElement(By.cssSelector(".keep-writing input")).click();
+    browser.leave();
+    browser.await("document.querySelectorAll('.slot[data-state=applied]').length >= 4", TIMEOUT);
+
+    Film film = new Film(browser, "summary", cluster.directory());
+    film.record("all 5 acceptors are up", SCENE, TIMEOUT);
+    stop(followers.get(1), "acceptor", "2m");
+    stop(followers.get(3), "acceptor", "2m");
+    film.record("2 of 5 acceptors are down", SCENE, TIMEOUT);
+    stop(leader, "proposer", "2m");
+    film.record("(?!" + leader + ")n. leads", SCENE, TIMEOUT);
+    order(leader, "restart", "{\"role\":\"proposer\"}");
+    for (String node : List.of(followers.get(1), followers.get(3))) {
+      order(node, "restart", "{\"role\":\"acceptor\"}");
+    }
+    film.record("all 5 acceptors are up", SCENE, TIMEOUT);
+    film.save(pictures.resolve("failures.gif"));
+  }
+
   private void overview() throws Exception {
     String follower = follower();
     String leader = leader();
@@ -115,7 +149,6 @@ public final class Screenshots {
       stop(follower, "acceptor", "60s");
       browser.await("summary", "1 of 5 acceptors is down", TIMEOUT);
       browser.await("document.querySelectorAll('.slot .down').length >= 5", TIMEOUT);
-      take("cluster", "summary", "summary", 1000, "light");
       take("page", "summary", "rate-plot", 1280, "light");
       take("page-narrow", "picture", "player", 390, "dark");
       view("Members");
