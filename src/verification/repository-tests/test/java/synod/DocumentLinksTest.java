@@ -29,6 +29,8 @@ class DocumentLinksTest {
   private static final Pattern CODE = Pattern.compile("`[^`\n]*`");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s#]*)(?:#([^)\\s]*))?\\)");
 
+  private static final Pattern IMAGE = Pattern.compile("<img src=\"([^\":]+)\"");
+
   /** Matches a method name that is linked to its source file. */
   private static final Pattern METHOD =
       Pattern.compile("\\[`(\\w+)\\.(?!java`)(\\w+)`\\]\\(([^)]*/(\\w+)\\.java)\\)");
@@ -69,6 +71,7 @@ class DocumentLinksTest {
         assertThat(anchors(file)).as("headings of %s", file).contains(link.group(2));
       }
     }
+    IMAGE.matcher(text).results().forEach(image -> assertThat(document.resolveSibling(image.group(1))).exists());
   }
 
   /** Messages, help texts, alerts, scripts, comments and the site name documents by their paths. */
