@@ -153,6 +153,10 @@ public enum HeapBudget {
    *   <li>The copies for applying an entry (2): one entry at a time.
    * </ul>
    *
+   * <p>A holder that is empty always takes one entry, even if that entry exceeds its limit. A
+   * holder that is full may drop a value. For Paxos, that is the same as a lost message, so safety
+   * does not depend on the limits.
+   *
    * <p>Roles that hold the same entry share its memory, so the list shows the worst case. It adds
    * up to 32 MiB for the leader of three members, if both its disk and its state machine are
    * behind. A follower has no leader's queue, but may hold two more entries while it catches up.
