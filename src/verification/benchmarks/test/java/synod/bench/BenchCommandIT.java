@@ -1,10 +1,12 @@
 package synod.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -13,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +24,7 @@ import picocli.CommandLine;
 import synod.bench.cluster.EtcdServers;
 import synod.cli.io.Failures;
 import synod.testsupport.PackagedNodes;
+import synod.testsupport.Repository;
 
 /**
  * Runs short benchmarks on real processes. Checks that all metrics are measured and reported, but
@@ -164,10 +169,40 @@ class BenchCommandIT {
     assertThat(json().at("/options/--round-trip").asText()).isEqualTo("50ms");
     // The latencies of the steady loads include unfinished requests, which may be younger.
     assertThat(json().path("rounds"))
-        .hasSize(6)
+        .hasSize(9)
         .filteredOn(round -> !round.path("operation").asText().contains("steady"))
         .allMatch(round -> round.path("p50Micros").asDouble() >= 50_000);
     assertThat(leftBehind()).isEmpty();
+  }
+
+  /** The script is needed because the delay must be set up before the JVM starts. */
+  @Test
+  @Tag("nightly")
+  @EnabledOnOs(OS.LINUX)
+  void slowSyncsDelayThePutsButNotTheGets() throws Exception {
+    String arguments =
+        "network --targets=grpc --round-trip=1ms --sync=200ms --rounds=1 --seconds=0.3 --warm-up=0 --json=r.json --dir=.";
+    ProcessBuilder script = new ProcessBuilder(Repository.path("scripts/bench").toString());
+    script.command().addAll(List.of(arguments.split(" ")));
+    script.environment().put("SYNOD_BUILD", "never");
+    File log = directory.resolve("log").toFile();
+    script.directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log);
+
+    assertThat(script.start().waitFor()).as(() -> contentOf(log)).isZero();
+
+    assertThat(medianMicros("1ms, sync 200ms put at follower")).isGreaterThanOrEqualTo(200_000);
+    assertThat(medianMicros("1ms, sync 200ms get at leader")).isLessThan(200_000);
+  }
+
+  private double medianMicros(String operation) throws Exception {
+    return json()
+        .path("rounds")
+        .valueStream()
+        .filter(round -> round.path("operation").asText().equals(operation))
+        .findFirst()
+        .orElseThrow()
+        .path("p50Micros")
+        .asDouble();
   }
 
   @Test
@@ -203,6 +238,8 @@ class BenchCommandIT {
         "network --round-trip=20 | with a unit",
         "network --round-trip=1s | at most 200ms",
         "network --round-trip=2ms,2ms | twice",
+        "network --sync=1s | at most 200ms",
+        "network --sync=5ms | only scripts/bench",
         "network --nodes=1 | --nodes",
         "--nodes=0 | --nodes",
         "--rounds=0 | --rounds",

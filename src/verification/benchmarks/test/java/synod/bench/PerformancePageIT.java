@@ -39,9 +39,10 @@ class PerformancePageIT {
          {"target": "synod", "operation": "get", "perSecond": 9000},
          {"target": "etcd", "operation": "get", "perSecond": 6000}]},
        "network-3": {"build": "a", "shortfalls": [], "rounds": [
-         {"target": "grpc", "operation": "20ms steady put", "p50Micros": 21000, "compilerPercent": 5},
-         {"target": "akka", "operation": "20ms steady put", "p50Micros": 35000, "compilerPercent": 30},
-         {"target": "etcd", "operation": "20ms steady put", "p50Micros": 22000}]},
+         {"target": "grpc", "operation": "20ms put at follower", "p50Micros": 21000, "compilerPercent": 5},
+         {"target": "akka", "operation": "20ms put at follower", "p50Micros": 35000, "compilerPercent": 30},
+         {"target": "etcd", "operation": "20ms put at follower", "p50Micros": 22000},
+         {"target": "etcd", "operation": "2ms, sync 20ms put at leader", "p50Micros": 43000}]},
        "partition": {"build": "a", "shortfalls": ["iptables is not installed"], "rounds": []},
        "failover": {"build": "a", "shortfalls": ["etcd has no leader"]}}
       """;
@@ -89,14 +90,15 @@ class PerformancePageIT {
             "**The part `fleet` is incomplete:** it was not run",
             "The results are of Synod 1 and etcd 3.5, with one build",
             "| GET 10 KB ×16, Java client | 9,000 (6,000) | 1.50 (",
-            "| 400 PUTs per second | - / - (-) | 21.0 / **35.0** (22.0) |",
+            "| PUT ×1 at a follower | - / - (-) | 21.0 / **35.0** (22.0) |",
+            "| PUT ×1 | - / - (-) | - / - (-) | - / - (43.0) |",
             "**Synod was not yet warm** for 1 of its 2 figures with 3 nodes",
             "**The part `network-5` is incomplete:** it was not run",
             "## Tuning");
     assertThat(read("README.md"))
         .contains(
             "| PUTs of 100 B per second, 64 at a time | 7,200 | **8,000** | 4,000 |",
-            "| GETs of 100 B per second, 64 at a time | 700 | 3,000 | **6,000** |");
+            "20 ms from the others, ms | 35.0 | **21.0** | 22.0 |");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
 

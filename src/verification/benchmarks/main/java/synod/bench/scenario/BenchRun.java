@@ -105,7 +105,7 @@ public record BenchRun(
         progress.accept("warm-up of " + target.name() + ", pass " + pass);
         for (Load load : loads) {
           Duration window = cold.remove(load) ? full : check;
-          if (measure(target, load, window).get(Figure.JIT) > WARM_COMPILER_PERCENT) {
+          if (!isWarm(measure(target, load, window))) {
             cold.add(load);
           }
         }
@@ -113,6 +113,12 @@ public record BenchRun(
     } catch (LostException e) {
       remove(target, "in the warm-up: " + e.getMessage());
     }
+  }
+
+  /** Whether the compilers were quiet during a measurement, or their share is unknown. */
+  static boolean isWarm(Map<Figure, Double> figures) {
+    double percent = figures.get(Figure.JIT);
+    return Double.isNaN(percent) || percent <= WARM_COMPILER_PERCENT;
   }
 
   /** Measures every workload once on every target. */

@@ -13,6 +13,7 @@ import synod.bench.cluster.EtcdDriver;
 import synod.bench.cluster.Retry;
 import synod.bench.cluster.Servers;
 import synod.bench.cluster.Servers.Member;
+import synod.bench.cluster.SyncDelay;
 import synod.bench.cluster.Target;
 import synod.bench.load.Load;
 import synod.bench.load.OperationKind;
@@ -24,12 +25,25 @@ import synod.cli.io.CancellableWaits;
 import synod.text.Durations;
 
 /**
- * Measures one cluster whose nodes reach each other through a {@link DelayRelay}. The round trip
- * changes while the cluster runs, so that one start and one warm-up serve all round trips.
+ * Measures one cluster whose nodes reach each other through a {@link DelayRelay}. The delays change
+ * while the cluster runs, so that one start and one warm-up serve all of them.
  */
 public final class NetworkRun {
   private static final int STEADY_RATE = 400;
   private static final int WARM_UP_IN_FLIGHT = 8;
+
+  /**
+   * The conditions of one measurement.
+   *
+   * @param sync how much longer each sync of each node takes
+   */
+  public record Delays(Duration roundTrip, Duration sync) {
+    private static final Delays NONE = new Delays(Duration.ZERO, Duration.ZERO);
+
+    private String label() {
+      return Durations.text(roundTrip) + (sync.isZero() ? "" : ", sync " + Durations.text(sync));
+    }
+  }
 
   private enum At {
     LEADER,
@@ -38,8 +52,8 @@ public final class NetworkRun {
 
   private record Case(
       String name, At node, OperationKind kind, int outstanding, int rate, Workload workload) {
-    Load load(Duration roundTrip) {
-      return new Load(Durations.text(roundTrip) + " " + name, kind, outstanding, rate);
+    Load load(Delays delays) {
+      return new Load(delays.label() + " " + name, kind, outstanding, rate);
     }
   }
 
@@ -53,7 +67,10 @@ public final class NetworkRun {
           new Case("get at follower", At.FOLLOWER, GET, 1, 0, small),
           new Case("steady get at leader", At.LEADER, GET, STEADY_RATE, STEADY_RATE, small),
           new Case("steady get at follower", At.FOLLOWER, GET, STEADY_RATE, STEADY_RATE, small),
-          new Case("steady put", At.LEADER, PUT, STEADY_RATE, STEADY_RATE, small),
+          new Case("put at leader", At.LEADER, PUT, 1, 0, small),
+          new Case("put at follower", At.FOLLOWER, PUT, 1, 0, small),
+          new Case("steady put at leader", At.LEADER, PUT, STEADY_RATE, STEADY_RATE, small),
+          new Case("steady put at follower", At.FOLLOWER, PUT, STEADY_RATE, STEADY_RATE, small),
           new Case("large put", At.LEADER, PUT, 16, 0, large));
 
   private final Map<String, Target> clients = new HashMap<>();
@@ -67,25 +84,35 @@ public final class NetworkRun {
     this.relay = relay;
   }
 
-  /** Starts the servers, runs all rounds, and leaves the servers running. */
+  /**
+   * Starts the servers, runs all rounds, and leaves the servers running.
+   *
+   * @param passes the maximum number of times that each step of the warm-up is repeated
+   */
   public void play(
-      List<Duration> roundTrips, Rounds rounds, BenchReport report, Consumer<String> progress)
+      List<Delays> all, Rounds rounds, int passes, BenchReport report, Consumer<String> progress)
       throws InterruptedException {
+    boolean warmsUp = !rounds.warmUp().isZero();
     try {
+      apply(Delays.NONE);
       servers.start();
       report.addVersion(servers.version());
       WorkloadRunner.fill(client(At.LEADER), small);
-      if (!rounds.warmUp().isZero()) {
-        progress.accept(name + ": warm-up");
-        warmUp(rounds.warmUpOf(name));
+      boolean isWarm = !warmsUp;
+      for (int pass = 1; pass <= passes && !isWarm; pass++) {
+        progress.accept(name + ": warm-up, pass " + pass);
+        isWarm = runAtFullSpeed(rounds.warmUpOf(name));
       }
       for (Case each : cases) {
         progress.accept(name + ": " + each.name());
+        // Delays and idle time lead the nodes into code that the full speed has not reached.
+        isWarm = !warmsUp;
+        for (int pass = 1; pass <= passes && !isWarm; pass++) {
+          isWarm = BenchRun.isWarm(measure(each, all.get(0), rounds.window()));
+        }
         for (int round = 1; round <= rounds.count(); round++) {
-          for (Duration roundTrip : roundTrips) {
-            relay.setRoundTrip(roundTrip);
-            Load load = each.load(roundTrip);
-            report.add(load, name, measure(each, load, rounds.window()));
+          for (Delays delays : all) {
+            report.add(each.load(delays), name, measure(each, delays, rounds.window()));
           }
         }
       }
@@ -94,14 +121,32 @@ public final class NetworkRun {
     }
   }
 
-  /** Runs at full speed and without a delay, because a JVM compiles a method after many calls. */
-  private void warmUp(Duration time) throws InterruptedException {
+  /**
+   * Runs all cases without pauses, because a JVM compiles a method only after many calls.
+   *
+   * @return whether the compilers were quiet in every case
+   */
+  private boolean runAtFullSpeed(Duration time) throws InterruptedException {
+    boolean isWarm = true;
     // In reverse order, the background work of the large puts ends before the first measurement.
     for (int i = cases.size() - 1; i >= 0; i--) {
       Case each = cases.get(i);
-      int inFlight = Math.min(each.outstanding(), WARM_UP_IN_FLIGHT);
-      measure(each, new Load(each.name(), each.kind(), inFlight, 0), time.dividedBy(cases.size()));
+      Load load =
+          new Load(each.name(), each.kind(), Math.min(each.outstanding(), WARM_UP_IN_FLIGHT), 0);
+      isWarm &= BenchRun.isWarm(measure(each, load, time.dividedBy(cases.size())));
     }
+    return isWarm;
+  }
+
+  private void apply(Delays delays) {
+    relay.setRoundTrip(delays.roundTrip());
+    SyncDelay.set(delays.sync());
+  }
+
+  private Map<Figure, Double> measure(Case what, Delays delays, Duration window)
+      throws InterruptedException {
+    apply(delays);
+    return measure(what, what.load(delays), window);
   }
 
   private Map<Figure, Double> measure(Case what, Load load, Duration window)
