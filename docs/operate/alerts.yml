@@ -1,4 +1,4 @@
-# Prometheus rules for the conditions that etcd's standard rules don't cover; load both. docs/operate/monitoring.md says what to do about each alert.
+# Prometheus rules for the conditions that etcd's standard rules don't cover; load both. docs/operate/alerts.md says what to do about each alert.
 groups:
   - name: synod
     rules:

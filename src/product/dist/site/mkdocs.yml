@@ -18,6 +18,7 @@ nav:
   - Sandbox: play/sandbox.html
   - Learn Paxos:
       - docs/learn/tutorial.md
+      - docs/learn/page.md
       - docs/learn/paxos.md
       - docs/learn/simulations.md
       - docs/learn/course.md
@@ -34,10 +35,11 @@ nav:
       - docs/operate/security.md
       - docs/operate/capacity.md
       - docs/operate/monitoring.md
+      - docs/operate/alerts.md
       - docs/operate/operations.md
       - docs/operate/recovery.md
       - docs/operate/versions.md
-  - References:
+  - Reference:
       - docs/reference/guarantees.md
       - docs/reference/limits.md
       - docs/reference/performance.md
@@ -46,15 +48,13 @@ nav:
       - docs/reference/api.md
       - javadoc/README.md
       - docs/reference/etcd.md
-      - docs/learn/page.md
       - Settings: source/application.conf.md
       - docs/reference/etcd-flags.md
-      - docs/operate/alerts.md
       - docs/reference/metrics.md
       - docs/reference/faq.md
       - CHANGELOG.md
       - docs/reference/dependencies.md
-  - Design:
+  - Internals:
       - docs/internals/architecture.md
       - docs/internals/membership.md
       - docs/internals/verification.md
