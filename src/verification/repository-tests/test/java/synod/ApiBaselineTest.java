@@ -45,13 +45,6 @@ class ApiBaselineTest {
     assertThat(declarations)
         .contains(
             "synod.embedded.SynodReplica: boolean awaitReady(Duration) throws InterruptedException");
-    if (!Files.exists(BASELINES)) {
-      assertThat(Repository.path("pom.xml"))
-          .content()
-          .as("only a major version that has had no release may lack a baseline")
-          .containsPattern("(?m)^  <version>\\d+\\.0\\.0-SNAPSHOT<");
-      return;
-    }
     try (Stream<Path> files = Files.list(BASELINES)) {
       assertThat(files)
           .isNotEmpty()

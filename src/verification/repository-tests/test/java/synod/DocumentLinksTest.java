@@ -71,7 +71,10 @@ class DocumentLinksTest {
         assertThat(anchors(file)).as("headings of %s", file).contains(link.group(2));
       }
     }
-    IMAGE.matcher(text).results().forEach(image -> assertThat(document.resolveSibling(image.group(1))).exists());
+    IMAGE
+        .matcher(text)
+        .results()
+        .forEach(image -> assertThat(document.resolveSibling(image.group(1))).exists());
   }
 
   /** Messages, help texts, alerts, scripts, comments and the site name documents by their paths. */

@@ -31,7 +31,8 @@ public final class Browser implements AutoCloseable {
   /** Margin of the page around its sections, in pixels. */
   private static final long MARGIN = 8;
 
-  private static final String SECTION = "return document.getElementById('%s').closest('section').getBoundingClientRect()";
+  private static final String SECTION =
+      "return document.getElementById('%s').closest('section').getBoundingClientRect()";
 
   private final ChromeDriverService service;
   private final ChromeDriver driver;

@@ -11,6 +11,7 @@ import java.util.Locale;
 /** Records one section of a page as an animated GIF that plays at the real speed. Needs FFmpeg. */
 final class Film {
   private static final long BYTES_MAX = 2_000_000;
+
   /** All frames need the same size, although the section grows with its text. */
   private static final int HEIGHT = 563;
 

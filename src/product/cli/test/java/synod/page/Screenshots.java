@@ -108,7 +108,10 @@ public final class Screenshots {
     show(1000, "light");
     // A small window is drawn faster. Its scroll bar and the next section would be in the picture.
     browser.size(1000, 700);
-    browser.driver().executeScript("document.documentElement.style.overflow = document.getElementById('player').style.visibility = 'hidden'");
+    browser
+        .driver()
+        .executeScript(
+            "document.documentElement.style.overflow = document.getElementById('player').style.visibility = 'hidden'");
     browser.allowMotion();
     browser.driver().findElement(By.cssSelector(".keep-writing input")).click();
     browser.leave();
