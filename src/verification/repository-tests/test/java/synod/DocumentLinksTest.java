@@ -40,7 +40,7 @@ class DocumentLinksTest {
   /** Matches a document's path from the root, with the heading before it or the anchor after it. */
   private static final Pattern MENTION =
       Pattern.compile(
-          "(?:\"([^\"\\\\\n]+)\\\\?\" in )?(?<![\\w/.-])(docs/[\\w/.-]*\\w)(?:#([\\w-]+))?");
+          "(?:\"([A-Z][^\"\\\\\n]+)\\\\?\" in )?(?<![\\w/.-])(docs/[\\w/.-]*\\w)(?:#([\\w-]+))?");
 
   static List<Path> documents() throws IOException {
     try (Stream<Path> top = Files.list(Repository.ROOT);
