@@ -82,7 +82,8 @@ record StartedProcess(long pid, String startTime) {
    * the main thread has exited. A zombie process is not considered alive.
    */
   boolean isAlive() {
-    return handle().isPresent() && !hasEnded(stat(pid));
+    // In the other order, a zombie that is reaped between the two checks would pass both.
+    return !hasEnded(stat(pid)) && handle().isPresent();
   }
 
   /**

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,28 @@ class StartedProcessIT {
       }
     } finally {
       process.destroyForcibly().waitFor();
+    }
+  }
+
+  @RepeatedTest(50)
+  void aDeadProcessStaysDeadWhileItIsReaped() throws Exception {
+    // The shell reaps its child only when its input ends.
+    Process parent = new ProcessBuilder("sh", "-c", "sleep 60 & echo $!; read line; wait").start();
+    try {
+      long pid = Long.parseLong(parent.inputReader().readLine());
+      StartedProcess child = StartedProcess.of(ProcessHandle.of(pid).orElseThrow());
+      child.kill();
+      while (child.isAlive()) {
+        Thread.onSpinWait();
+      }
+
+      parent.getOutputStream().close();
+
+      while (parent.isAlive()) {
+        assertThat(child.isAlive()).isFalse();
+      }
+    } finally {
+      parent.destroyForcibly().waitFor();
     }
   }
 
