@@ -90,15 +90,14 @@ class PerformancePageIT {
             "**The part `fleet` is incomplete:** it was not run",
             "The results are of Synod 1 and etcd 3.5, with one build",
             "| GET 10 KB ×16, Java client | 9,000 (6,000) | 1.50 (",
-            "| PUT ×1 at a follower | - / - (-) | 21.0 / **35.0** (22.0) |",
+            "| PUT ×1 at a follower | - / - (-) | 21.0 / **35.0**† (22.0) |",
             "| PUT ×1 | - / - (-) | - / - (-) | - / - (43.0) |",
-            "**Synod was not yet warm** for 1 of its 2 figures with 3 nodes",
             "**The part `network-5` is incomplete:** it was not run",
             "## Tuning");
     assertThat(read("README.md"))
         .contains(
             "| PUTs of 100 B per second, 64 at a time | 7,200 | **8,000** | 4,000 |",
-            "20 ms from the others, ms | 35.0 | **21.0** | 22.0 |");
+            "20 ms between nodes, ms | 35.0 | **21.0** | 22.0 |");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
 
