@@ -320,7 +320,10 @@ public final class PaxosTestKit implements AutoCloseable {
     return votes.in(slot);
   }
 
-  /** Returns the value that a node's learner has applied for a key, without asking other nodes. */
+  /**
+   * Returns the value that a node's learner has applied for a key, without asking other nodes. A
+   * follower can lack a write that has already ended, unless you have called {@link #await}.
+   */
   public Optional<String> valueAt(String node, String key) {
     try (ReadView view = node(node).replica()) {
       return text(view.read(new Query.Get(key.getBytes(UTF_8))));
