@@ -37,7 +37,7 @@ import synod.torture.machine.Lab;
       "  vanish           one machine or all vanish without closing connections; the nodes return at new addresses under their host names",
       "  rolling-restart  SIGTERM of one node after the other, each started again before the next",
       "  pause            SIGSTOP of the leader for longer than every timeout, then SIGCONT",
-      "  cpu              limits the leader to 10 to 25 %% of a core, or every node to 20 to 50 %% (control groups)",
+      "  cpu              limits the leader to at most 25 %% of a core, or every node to at most 50 %% (control groups)",
       "  partition        majority from minority, one-way, a ring, or the leader from clients only (iptables)",
       "  loss             5 to 30 %% of the packets between all nodes (iptables)",
       "  bandwidth        limits all nodes to 250 to 1500 kbit/s, so that packets queue (tc tbf)",

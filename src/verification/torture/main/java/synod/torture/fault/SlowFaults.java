@@ -87,16 +87,16 @@ final class SlowFaults {
 
   /** Limits the leader to at most a quarter of a core, or each node to at most half a core. */
   static Effect starve(Injection fault, CpuLimits limits, boolean all) {
-    int percent = all ? fault.random().nextInt(20, 51) : fault.random().nextInt(10, 26);
+    int drawn = all ? fault.random().nextInt(20, 51) : fault.random().nextInt(10, 26);
     List<LocalNode> victims =
         all ? fault.lab().nodes() : List.of(fault.awaitLeader().orElse(fault.anyNode()));
     List<Long> pids = victims.stream().flatMap(node -> node.pid().stream().boxed()).toList();
     try (limits) {
-      pids.forEach(pid -> limits.limit(pid, percent));
+      int percent = limits.throttle(pids, drawn);
       fault.hold(
           "%d %% of a core for %s".formatted(percent, Injection.names(victims)), duration(fault));
       String write = fault.requireWrite(fault.lab().nodes(), WRITE_TIMEOUT);
-      long throttled = pids.stream().mapToLong(limits::throttled).sum();
+      long throttled = limits.throttled(pids);
       return new Effect(
           throttled > 0, "throttled in %d periods of 100 ms, %s".formatted(throttled, write));
     }

@@ -3,11 +3,13 @@ package synod.torture.machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import synod.cli.io.CommandFailedException;
 import synod.concurrent.Causes;
+import synod.concurrent.Poll;
 
 /**
  * Limits the CPU time of running processes as a container runtime does, with one control group
@@ -20,6 +22,9 @@ public final class CpuLimits implements AutoCloseable {
 
   /** One percent of the kernel's default CPU quota period of 100 ms. */
   private static final int PERCENT_MICROS = 1_000;
+
+  /** How long a limit may throttle nothing before it is halved. */
+  private static final Duration TRIAL = Duration.ofSeconds(1);
 
   private final boolean isVersion1 = Files.exists(VERSION_1.resolve("cpu.cfs_quota_us"));
   private final Path root = isVersion1 ? VERSION_1 : Path.of("/sys/fs/cgroup");
@@ -41,10 +46,27 @@ public final class CpuLimits implements AutoCloseable {
     }
   }
 
-  /** Limits a process to a percentage of one core. */
-  public synchronized void limit(long pid, int percent) {
+  /**
+   * Limits each process to a percentage of one core. On a fast machine, they may all need less than
+   * that, so the limit is halved until it throttles one of them, or has reached one percent.
+   *
+   * @return the percentage that is in effect
+   */
+  public int throttle(List<Long> pids, int percent) {
+    pids.forEach(pid -> limit(pid, percent));
+    return percent == 1 || Poll.until(TRIAL, () -> throttled(pids) > 0)
+        ? percent
+        : throttle(pids, percent / 2);
+  }
+
+  /** Returns the number of 100 ms periods in which each process was throttled, summed up. */
+  public long throttled(List<Long> pids) {
+    return pids.stream().mapToLong(this::throttledPeriods).sum();
+  }
+
+  private synchronized void limit(long pid, int percent) {
     try {
-      Path group = Files.createDirectory(group(pid));
+      Path group = Files.createDirectories(group(pid));
       limited.add(pid);
       Files.writeString(
           group.resolve(isVersion1 ? "cpu.cfs_quota_us" : "cpu.max"),
@@ -55,8 +77,7 @@ public final class CpuLimits implements AutoCloseable {
     }
   }
 
-  /** Returns the number of 100 ms periods in which a process was throttled by its CPU limit. */
-  public synchronized long throttled(long pid) {
+  private synchronized long throttledPeriods(long pid) {
     try {
       return Files.readAllLines(group(pid).resolve("cpu.stat")).stream()
           .filter(line -> line.startsWith(THROTTLED))
