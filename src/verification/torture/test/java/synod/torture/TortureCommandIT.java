@@ -1,15 +1,19 @@
 package synod.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
 import java.io.PrintWriter;
+import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,8 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import synod.cli.io.Failures;
+import synod.concurrent.Poll;
 import synod.testsupport.PackagedNodes;
 import synod.torture.machine.FaultKind;
+import synod.torture.machine.Lab;
 import synod.torture.machine.Shell;
 
 /**
@@ -100,6 +106,41 @@ class TortureCommandIT {
             "compactions",
             "lease ends");
     assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain(directory.toString());
+  }
+
+  @Tag("nightly")
+  @Test
+  void aDiskIsKeptFullAlthoughFilesAreReleased() throws Exception {
+    PackagedNodes.use();
+    Path run = directory.resolve("run");
+    Path result = directory.resolve("result.json");
+    // With this seed, the only fault makes all three disks nearly full.
+    String[] options = {
+      "--nodes=3",
+      "--seed=3",
+      "--duration=1s",
+      "--faults=disk-full",
+      "--dir=" + run,
+      "--json=" + result
+    };
+    CompletableFuture<Integer> exitCode =
+        CompletableFuture.supplyAsync(
+            () -> command(new PrintWriter(System.err, true)).execute(options));
+
+    File filler = run.resolve("cluster/data/n1/filler").toFile();
+    while (!filler.exists() || filler.getUsableSpace() > Lab.LOW_SPACE_BYTES * 3 / 4) {
+      assumeFalse(exitCode.isDone(), "no disk was filled");
+      Poll.pause(1);
+    }
+    // Space comes back before the node has measured it, as it does when a snapshot is replaced.
+    try (RandomAccessFile file = new RandomAccessFile(filler, "rw")) {
+      file.setLength(file.length() - Lab.LOW_SPACE_BYTES);
+    }
+
+    assertThat(exitCode.get()).isZero();
+    assertThat(
+            new ObjectMapper().readTree(result.toFile()).path("faults").findValuesAsText("fault"))
+        .containsExactly("disk-full: three nearly");
   }
 
   /**

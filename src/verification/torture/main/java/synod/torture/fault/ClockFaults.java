@@ -62,7 +62,7 @@ record ClockFaults(Lab lab, Clocks clocks) {
         millis,
         () ->
             victims.forEach(
-                node -> seen.compute(node, (same, old) -> secondsAhead(node).orElse(null))));
+                node -> secondsAhead(node).ifPresent(seconds -> seen.put(node, seconds))));
     before.forEach((node, seconds) -> clocks.set(node.name(), seconds));
     boolean haveJumped =
         jumps.entrySet().stream()

@@ -40,8 +40,8 @@ record DiskFaults(Lab lab, Disks disks) {
 
   private static final Pattern FULL_DISK = Pattern.compile("the disk is (nearly )?full");
 
-  /** Maximum time to wait for a node with a full disk to either start or fail. */
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+  /** Maximum time to wait for a node with a full disk to either report it or fail. */
+  private static final Duration REACTION_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * Cuts the power of several machines at once: their processes die, and their disks lose all data
@@ -93,21 +93,30 @@ record DiskFaults(Lab lab, Disks disks) {
       victims.stream().filter(this::warnsAfterRestart).forEach(refusing::add);
     }
     Set<LocalNode> failed = new HashSet<>();
-    fault.hold(
-        Injection.names(victims),
-        millis,
-        () -> victims.forEach(node -> observe(node, refusing, failed)));
-    for (LocalNode node : victims) {
-      Poll.until(START_TIMEOUT, () -> observe(node, refusing, failed) || refusing.contains(node));
-    }
+    Runnable watch =
+        () -> {
+          for (LocalNode node : victims) {
+            // A node releases old snapshots and logs, which could lift its disk above the limit.
+            disks.fill(node.name(), LEFT_BYTES);
+            observe(node, refusing, failed);
+          }
+        };
+    fault.hold(Injection.names(victims), millis, watch);
+    boolean allAffected =
+        Poll.until(
+            REACTION_TIMEOUT,
+            () -> {
+              watch.run();
+              return victims.stream()
+                  .allMatch(node -> refusing.contains(node) || failed.contains(node));
+            });
     victims.forEach(node -> disks.free(node.name()));
     if (depth != Depth.NEARLY) {
       restart(failed);
     }
     String restarts = "; stopped permanently and had to be restarted: " + Injection.names(failed);
     return new Effect(
-        victims.stream().allMatch(node -> refusing.contains(node) || failed.contains(node)),
-        refusing.size() + " refused new values" + (failed.isEmpty() ? "" : restarts));
+        allAffected, refusing.size() + " refused new values" + (failed.isEmpty() ? "" : restarts));
   }
 
   /**
@@ -118,7 +127,7 @@ record DiskFaults(Lab lab, Disks disks) {
     node.kill();
     long before = warnings(node);
     lab.start(node);
-    Poll.until(START_TIMEOUT, () -> !node.isAlive() || warnings(node) > before);
+    Poll.until(REACTION_TIMEOUT, () -> !node.isAlive() || warnings(node) > before);
     return warnings(node) > before;
   }
 
@@ -137,12 +146,12 @@ record DiskFaults(Lab lab, Disks disks) {
 
   /**
    * Adds the node to {@code refusing} if it is low on disk space, and to {@code failed} if it has
-   * exited or fails its liveness check. Returns whether the node reported its status or has exited.
+   * exited or fails its liveness check.
    */
-  private boolean observe(LocalNode node, Set<LocalNode> refusing, Set<LocalNode> failed) {
+  private void observe(LocalNode node, Set<LocalNode> refusing, Set<LocalNode> failed) {
     if (!node.isAlive()) {
       failed.add(node);
-      return true;
+      return;
     }
     try {
       StatusJson status = NodeStatuses.status(node, lab.http());
@@ -152,9 +161,8 @@ record DiskFaults(Lab lab, Disks disks) {
       if (!status.live()) {
         failed.add(node);
       }
-      return true;
     } catch (IOException e) {
-      return false;
+      // A node that is starting or waits for room does not serve its status.
     }
   }
 }
