@@ -201,7 +201,14 @@ public final class KvService {
         .thenApply(EtcdErrorMapper::answer)
         .thenCompose(
             now -> {
-              if (request.getRevision() <= compacted(now)) {
+              // The values that the latest revision has replaced normally remain for its events.
+              // While puts are refused, there may be no later revision whose compaction could free
+              // them.
+              boolean freesAll =
+                  request.getRevision() == now.revision()
+                      && !resources.nodeApi().monitor().admission().overQuota().isEmpty();
+              long firstKept = request.getRevision() + (freesAll ? 1 : 0);
+              if (firstKept <= compacted(now)) {
                 throw EtcdError.COMPACTED;
               }
               if (request.getRevision() > now.revision()) {
@@ -213,14 +220,7 @@ public final class KvService {
                 // Nothing to compact: there are no changes before the first revision.
                 return CompletableFuture.completedFuture(done);
               }
-              // The values that the latest revision has replaced normally remain for its events.
-              // While
-              // puts are refused, there may be no later revision whose compaction could free them.
-              boolean freesAll =
-                  request.getRevision() == now.revision()
-                      && !resources.nodeApi().monitor().admission().overQuota().isEmpty();
-              long last = freesAll ? request.getRevision() : request.getRevision() - 1;
-              return write(new Command.Compact(last), call, Result.Compacted.class)
+              return write(new Command.Compact(firstKept - 1), call, Result.Compacted.class)
                   .thenApply(compacted -> done);
             });
   }

@@ -113,7 +113,7 @@ class SpaceReclaimWaiterIT {
       post("kv/deleterange", "{'key':'AA==','range_end':'AA=='}");
       long revision = status().at("/header/revision").asLong();
       if (!compactsItself) {
-        post("kv/compaction", "{'physical':true,'revision':" + revision + "}");
+        compactCurrentRevision();
       }
 
       ServerFixture.await(
@@ -124,5 +124,34 @@ class SpaceReclaimWaiterIT {
     } finally {
       node.close();
     }
+  }
+
+  @Test
+  void aSecondDeletionAndCompactionFreeWhatTheFirstHaveLeft(@TempDir Path directory)
+      throws Exception {
+    node =
+        new OneNode(
+            directory, "synod.storage.quota = 1 MiB, synod.history.compact-when-full = off");
+    try {
+      int key = 1000;
+      while (putHundredKeys(key)) {
+        key += 100;
+      }
+      assertThat(compactCurrentRevision().statusCode()).isEqualTo(200);
+      assertThat(compactCurrentRevision().body()).contains("has been compacted");
+      assertThat(status().path("errors").toString()).contains("NOSPACE");
+
+      post("kv/deleterange", "{'key':'AA==','range_end':'AA=='}");
+
+      assertThat(compactCurrentRevision().statusCode()).isEqualTo(200);
+      assertThat(status().path("dbSize").asLong()).isLessThan(QUOTA / 4);
+    } finally {
+      node.close();
+    }
+  }
+
+  private HttpResponse<String> compactCurrentRevision() throws Exception {
+    long revision = status().at("/header/revision").asLong();
+    return post("kv/compaction", "{'physical':true,'revision':" + revision + "}");
   }
 }
