@@ -192,6 +192,12 @@ final class EtcdChecker {
               ? LongStream.of(revoke.getID())
               : operations.stream().mapToLong(op -> op.getRequestPut().getLease()),
           call);
+    } else if (call.request() instanceof CompactionRequest compaction
+        && call.error().endsWith(COMPACTED)) {
+      findings.require(
+          knowledge.mayBeCompacted(compaction.getRevision() - 1, call.start()),
+          "a revision is called compacted without a compaction",
+          call);
     } else if (findings.require(
         transaction != null && (call.error().endsWith(COMPACTED) || call.error().endsWith(FUTURE)),
         "a valid request is refused",

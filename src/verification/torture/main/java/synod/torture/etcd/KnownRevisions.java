@@ -39,7 +39,11 @@ final class KnownRevisions {
   void learn(Observation call) {
     seen.raise(call.revision(), call.end());
     if (call.request() instanceof CompactionRequest compaction) {
-      compactionsSent.raise(compaction.getRevision(), call.start());
+      // While puts are refused, compacting the current revision discards that revision too. A
+      // client cannot see whether they are refused at that moment. See docs/reference/etcd.md.
+      boolean mayBeCurrent =
+          call.hasUnknownOutcome() || call.revision() == compaction.getRevision();
+      compactionsSent.raise(compaction.getRevision() + (mayBeCurrent ? 1 : 0), call.start());
       if (!call.failed()) {
         compactionsDone.raise(compaction.getRevision(), call.end());
       }

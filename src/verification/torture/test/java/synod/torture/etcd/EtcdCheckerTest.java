@@ -143,6 +143,7 @@ class EtcdCheckerTest {
           future revision is read; past; revision:2; revision:6; future revision is read
           existing revision is called future; future; revision:6; revision:4; called future
           future revision is compacted; compact; revision:4; revision:9; future revision is compacted
+          first compaction is refused; compact; | 8; | OUT_OF_RANGE: required revision has been compacted; called compacted without
           valid request is refused; dropped; DEADLINE_EXCEEDED; INVALID_ARGUMENT: no; valid request is refused
           grant has a shorter TTL; grant2; | 8 ID:8 TTL:60; | 8 ID:8 TTL:6; grant differs
           keys expire before the renewed TTL; reference#2; 1 15; 1 13; no request or lease explains
@@ -189,6 +190,23 @@ class EtcdCheckerTest {
     assertThat(String.join("\n", findings.problems()))
         .contains("a serializable read is older", "lacks prev_kv", "is called compacted");
     assertThat(directory.resolve("history").toFile().length()).isLessThan(10_000);
+  }
+
+  @Test
+  void onlyACompactionOfTheCurrentRevisionMayDiscardThatRevision() throws Exception {
+    String history =
+        CORRECT
+            + """
+            latest | 35 36 | Compaction | revision:%1$d | 10
+            same | 37 38 | Range | key:'t/a' revision:%1$d | OUT_OF_RANGE: required revision has been compacted
+            next | 39 40 | Compaction | revision:%2$d | OUT_OF_RANGE: required revision has been compacted
+            """;
+
+    assertThat(check(history.formatted(10, 11)).problems()).isEmpty();
+    assertThat(check(history.formatted(9, 10)).problems())
+        .singleElement()
+        .asString()
+        .contains("called compacted without a compaction (2 times)");
   }
 
   @Test
