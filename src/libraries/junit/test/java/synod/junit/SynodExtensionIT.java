@@ -188,8 +188,7 @@ class SynodExtensionIT {
       long lease = done(etcd.getLeaseClient().grant(60)).getID();
       done(etcd.getKVClient().put(KEY, KEY, PutOption.builder().withLeaseId(lease).build()));
       // More keys than one page holds. A write's timeout includes its time in the client's queue,
-      // so
-      // submitting all at once would test the speed of the machine.
+      // so submitting all at once would test the speed of the machine.
       for (int first = 0; first < 2500; first += 100) {
         IntStream.range(first, first + 100)
             .mapToObj(i -> cluster.client().put("order/" + i, "chair").toCompletableFuture())
