@@ -40,7 +40,8 @@ public sealed interface DurableRecord {
    *
    * @param votesToo whether the acceptor's entries below the slot may also be deleted, although
    *     they are not {@link Trimmed}. Deleting them is safe if the acceptor may not vote in its
-   *     node's current epoch, because later epochs decide only later slots.
+   *     node's current epoch, because later epochs decide only later slots, and the acceptor then
+   *     stays silent in the earlier ones.
    */
   record ChosenTrimmed(long below, boolean votesToo) implements DurableRecord {}
 

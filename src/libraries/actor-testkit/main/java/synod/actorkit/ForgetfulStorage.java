@@ -60,6 +60,11 @@ final class ForgetfulStorage extends MemoryStorage {
     }
 
     @Override
+    public long discardedBelow() {
+      return log.discardedBelow();
+    }
+
+    @Override
     public long lastSlot() {
       return votes(1).stream().mapToLong(Entry::slot).max().orElse(0);
     }

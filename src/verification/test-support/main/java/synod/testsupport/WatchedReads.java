@@ -30,6 +30,11 @@ public final class WatchedReads implements AcceptorLog {
   }
 
   @Override
+  public long discardedBelow() {
+    return log.discardedBelow();
+  }
+
+  @Override
   public long lastSlot() {
     return log.lastSlot();
   }

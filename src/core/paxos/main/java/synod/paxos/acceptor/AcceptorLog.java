@@ -22,6 +22,13 @@ public interface AcceptorLog {
   long trimmedBelow();
 
   /**
+   * The slot below which the node's learner may have deleted entries since the log was opened, or 1
+   * if it has deleted none: see {@link DurableRecord.ChosenTrimmed#votesToo()}. It can rise at any
+   * time, and rises before the entries disappear.
+   */
+  long discardedBelow();
+
+  /**
    * The highest slot that has an accepted entry, including entries trimmed since the acceptor
    * started; 0 if there is none.
    */

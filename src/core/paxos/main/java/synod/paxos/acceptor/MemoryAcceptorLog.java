@@ -23,6 +23,7 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
   private Ballot promised = Ballot.NONE;
   private long round;
   private long trimmedBelow = 1;
+  private long discardedBelow = 1;
 
   /** Makes the records of one write durable. */
   public void write(List<DurableRecord> records) {
@@ -34,7 +35,8 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
       } else if (record instanceof DurableRecord.Trimmed trimmed) {
         trimmedBelow = trimmed.below();
       } else if (record instanceof DurableRecord.ChosenTrimmed trimmed && trimmed.votesToo()) {
-        entries.headMap(trimmed.below()).clear();
+        discardedBelow = Math.max(discardedBelow, trimmed.below());
+        entries.headMap(discardedBelow).clear();
       } else if (record instanceof DurableRecord.Learned value) {
         learned.put(value.slot(), value.value());
       } else if (record instanceof DurableRecord.Round used) {
@@ -57,6 +59,7 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
     copy.promised = promised;
     copy.round = round;
     copy.trimmedBelow = trimmedBelow;
+    copy.discardedBelow = discardedBelow;
     return copy;
   }
 
@@ -73,6 +76,11 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
   @Override
   public long trimmedBelow() {
     return trimmedBelow;
+  }
+
+  @Override
+  public long discardedBelow() {
+    return discardedBelow;
   }
 
   @Override

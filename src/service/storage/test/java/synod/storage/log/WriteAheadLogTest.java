@@ -145,6 +145,23 @@ class WriteAheadLogTest {
   }
 
   @Test
+  void votesThatTheLearnerDiscardsAreReportedApartFromTheTrimPoint() {
+    write(new Promised(LOW));
+    for (long slot = 1; slot <= 20; slot++) {
+      write(new Accepted(entry(slot, LOW, 1 << 20)));
+    }
+    write(new DurableRecord.ChosenTrimmed(19, false));
+    assertThat(wal.discardedBelow()).isEqualTo(1);
+    assertThat(wal.entry(1)).isPresent();
+
+    write(new DurableRecord.ChosenTrimmed(20, true));
+
+    assertThat(wal.entry(1)).isEmpty();
+    assertThat(wal.discardedBelow()).isEqualTo(20);
+    assertThat(wal.trimmedBelow()).isEqualTo(1);
+  }
+
+  @Test
   void aTrimmedFileThatCannotBeDeletedDoesNotPreventTheStart() throws IOException {
     write(new Promised(LOW));
     for (long slot = 1; slot <= 40; slot++) {
