@@ -50,7 +50,10 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
     learned.headMap(chosen.from()).clear();
   }
 
-  /** Returns a copy of the log's current contents. */
+  /**
+   * Returns a copy of the log's current contents, as a new process would open them. Its {@link
+   * #discardedBelow} therefore starts again at 1.
+   */
   public MemoryAcceptorLog copy() {
     MemoryAcceptorLog copy = new MemoryAcceptorLog();
     copy.entries.putAll(entries);
@@ -59,7 +62,6 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
     copy.promised = promised;
     copy.round = round;
     copy.trimmedBelow = trimmedBelow;
-    copy.discardedBelow = discardedBelow;
     return copy;
   }
 
