@@ -103,6 +103,10 @@ class SelfRepairClusterIT {
       var rest =
           cluster.members("n3").nodes().stream().filter(it -> !it.name().equals("n5")).toList();
       assertThat(cluster.change("n3", rest).status()).isEqualTo(ChangeResult.Status.DONE);
+      TestCluster.await(
+          () -> cluster.health("n3").notices().toString().contains("n5 is not a member"),
+          "the file is out of date");
+      assertThat(cluster.health("n3").notices()).asString().doesNotContain("start over");
       long epoch = cluster.members("n3").listedSince();
       TestCluster.delete(cluster.dataDirectory("n5"));
       cluster.start("n5");

@@ -127,10 +127,14 @@ final class MembershipLogger {
             + String.join(", ", found)
             + ".";
     String action =
-        "Start any new node, change the members with \"synod member\", or correct the file."
-            + " To start over from the file and lose all keys, stop all nodes and delete their data directories, such as "
-            + node.config().dataDirectory()
-            + ".";
+        "Start any new node, change the members with \"synod member\", or correct the file.";
+    // After a change of members, the file is merely out of date, and nobody wants to lose the keys.
+    if (members.listedSince() == 0) {
+      action +=
+          " To start over from the file and lose all keys, stop all nodes and delete their data directories, such as "
+              + node.config().dataDirectory()
+              + ".";
+    }
     fileNotice.publish(
         found.isEmpty()
             ? Optional.empty()
