@@ -19,7 +19,7 @@
 {{- end }}
 {{- range until (int .Values.replicas) }}
 {{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name .) }}
-{{- fail (printf "a restore needs empty volumes, but the claim %s exists. Delete the data claims of all members, or choose another release name" .metadata.name) }}
+{{- fail (printf "a restore needs empty volumes, but the claim %s exists. Choose another release name, or check the backup with \"synod verify\" and then delete the data claims of all members, which loses all writes after the backup" .metadata.name) }}
 {{- end }}
 {{- end }}
 {{- end }}

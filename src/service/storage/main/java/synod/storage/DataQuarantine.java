@@ -44,10 +44,10 @@ public final class DataQuarantine {
     return free(directory).isPresent()
         ? Optional.empty()
         : Optional.of(
-            "This disk has been repaired before, and probably keeps failing. Replace it, or delete the directories "
+            "This disk has been repaired before, and probably keeps failing. Replace it, or move the directories "
                 + directory.resolve(PREFIX)
                 + "*"
-                + " to allow another repair");
+                + " elsewhere to allow another repair");
   }
 
   private static Optional<Path> free(Path directory) {

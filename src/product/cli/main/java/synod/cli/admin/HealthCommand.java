@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -70,7 +71,14 @@ public final class HealthCommand extends StoreCommand {
    *
    * @param json the same view as the node sent it
    */
-  private record Report(HealthJson health, JsonNode json) {}
+  private record Report(HealthJson health, JsonNode json) {
+    /** Whether the two reports are known to describe different clusters. */
+    boolean contradicts(Report other) {
+      String own = health.clusterId();
+      String theirs = other.health.clusterId();
+      return own != null && theirs != null && !own.equals(theirs);
+    }
+  }
 
   @Override
   public int run() {
@@ -91,7 +99,13 @@ public final class HealthCommand extends StoreCommand {
     if (stopping != null) {
       return canStop(best, stopping);
     }
-    Map<Finding, JsonNode> notices = notices(best, reports);
+    Map<Boolean, List<Report>> byCluster =
+        reports.stream().collect(Collectors.partitioningBy(report -> report.contradicts(best)));
+    Map<Finding, JsonNode> notices = notices(best, byCluster.getOrDefault(false, List.of()));
+    for (Report foreign : byCluster.getOrDefault(true, List.of())) {
+      Finding notice = leftOut(foreign.health(), best.health());
+      notices.put(notice, JsonOutput.tree(notice));
+    }
     ObjectNode json = best.json().deepCopy();
     json.putArray("notices").addAll(notices.values());
     print(json, ProgramName.CURRENT.adapt(text(best.health(), notices.keySet())));
@@ -138,6 +152,15 @@ public final class HealthCommand extends StoreCommand {
       }
     }
     return notices;
+  }
+
+  private static Finding leftOut(HealthJson foreign, HealthJson shown) {
+    return new Finding(
+        "other_cluster",
+        foreign.node(),
+        "This report describes cluster %s. %s answers for cluster %s, which is %s."
+            .formatted(shown.clusterId(), foreign.node(), foreign.clusterId(), foreign.verdict()),
+        "Keep the data of both, and see \"Nodes of two clusters\" in docs/operate/recovery.md.");
   }
 
   private int canStop(Report report, String name) {

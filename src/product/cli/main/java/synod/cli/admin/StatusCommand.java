@@ -17,6 +17,7 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;
 import synod.cli.io.Table;
+import synod.cli.remote.AnsweringClusters;
 import synod.cli.remote.CurrentMembers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.StoreCommand;
@@ -59,9 +60,14 @@ public final class StatusCommand extends StoreCommand {
   private static String text(List<NodeAnswer<StatusJson>> answers) {
     Map<String, List<String>> details = new LinkedHashMap<>();
     answers.forEach(answer -> details.put(answer.node().name(), details(answer)));
-    List<String> lines = new ArrayList<>(List.of(table(answers)));
+    AnsweringClusters clusters = new AnsweringClusters(answers);
+    List<String> lines = new ArrayList<>(List.of(table(answers, clusters)));
     lines.addAll(StateNames.explanations(details));
-    tolerance(answers).ifPresent(lines::add);
+    if (clusters.areSeveral()) {
+      lines.add("The nodes belong to " + clusters.describe() + ". " + AnsweringClusters.ADVICE);
+    } else {
+      tolerance(answers).ifPresent(lines::add);
+    }
     return ProgramName.CURRENT.adapt(String.join(System.lineSeparator(), lines));
   }
 
@@ -174,19 +180,25 @@ public final class StatusCommand extends StoreCommand {
     return json;
   }
 
-  private static String table(List<NodeAnswer<StatusJson>> answers) {
+  private static String table(List<NodeAnswer<StatusJson>> answers, AnsweringClusters clusters) {
     List<List<String>> lines = new ArrayList<>(List.of(HEADINGS));
-    answers.forEach(answer -> lines.add(cells(answer)));
+    answers.forEach(answer -> lines.add(cells(answer, clusters)));
     return Table.render(lines);
   }
 
-  private static List<String> cells(NodeAnswer<StatusJson> answer) {
+  private static List<String> cells(NodeAnswer<StatusJson> answer, AnsweringClusters clusters) {
     String name = answer.node().name();
     if (!answer.isOk()) {
       return List.of(
           name, "-", StateNames.withoutStatus(answer.refusal()), "-", "-", "-", "-", "-", "-");
     }
     StatusJson status = answer.body().orElseThrow();
+    if (clusters.isForeign(answer)) {
+      // Its leader and its slots cannot be compared with those of the other rows.
+      String state =
+          AnsweringClusters.isFenced(status) ? StateNames.of(status) : ClusterHealth.FOREIGN;
+      return List.of(name, "-", state, "-", "-", "-", "-", "-", "-");
+    }
     return List.of(
         name,
         kind(status),

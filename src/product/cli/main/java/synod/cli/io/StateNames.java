@@ -34,8 +34,7 @@ public final class StateNames {
   private static final Set<String> SETTLED = Set.of("voting", "replicating");
 
   /** The checks whose findings say why a member does not vote or serve. */
-  private static final Set<String> SERVICE_CHECKS =
-      Set.of("not_ready", "failed", "foreign", "data_lost");
+  private static final Set<String> SERVICE_CHECKS = Set.of("not_ready", "failed", "data_lost");
 
   private StateNames() {}
 

@@ -94,7 +94,7 @@ public final class EditedFiles {
       Path kept = own.directory().resolve(file.getFileName());
       if (file.toFile().lastModified() > kept.toFile().lastModified()) {
         say.accept(
-            "%s has changed, but this cluster keeps %s. Edit that file, or start over without the data: stop the cluster, and delete %s"
+            "%s has changed, but this cluster keeps %s. Edit that file, or start over as an empty cluster: stop this one, and use another --dir than %s"
                 .formatted(file, kept, own.directory()));
       }
     }

@@ -5,6 +5,8 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import synod.cli.io.StateNames;
 import synod.cli.io.Table;
+import synod.cli.remote.CurrentMembers;
+import synod.cli.remote.HttpNodes;
 import synod.cli.remote.StoreCommand;
 import synod.http.live.HealthJson;
 
@@ -14,12 +16,13 @@ import synod.http.live.HealthJson;
 final class ListMembers extends StoreCommand {
   @Override
   public int run() {
-    MemberList members = MemberList.read(access().nodes(), timeout());
+    HttpNodes nodes = CurrentMembers.ofOneCluster(access(), this::say);
+    MemberList members = MemberList.read(nodes, timeout());
     if (wantsJson()) {
       return print(members.json(), "");
     }
     // The list says who has the right to vote, but not whose acceptor is running.
-    HealthJson health = ask("GET", "/v1/health").expect(HealthJson.class);
+    HealthJson health = nodes.sendAny("GET", "/v1/health", timeout()).expect(HealthJson.class);
     List<List<String>> lines = new ArrayList<>();
     lines.add(List.of("NODE", "HOST", "PEER PORT", "CLIENT PORT", "KIND", "HAS VOTE", "STATE"));
     for (MemberEntry member : members.all()) {

@@ -11,6 +11,8 @@ import synod.cli.io.DurationConverter;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.UsageException;
+import synod.cli.remote.CurrentMembers;
+import synod.cli.remote.HttpNodes;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.http.admin.MembersHandler.MembersJson;
@@ -51,12 +53,22 @@ abstract class MemberChange extends StoreCommand {
   /** The most recently printed reason for waiting. */
   private String said = "";
 
+  private @Nullable HttpNodes nodes;
+
   final boolean hasQuorumSizes() {
     return phase1 != null || phase2 != null;
   }
 
   final MemberList members() {
-    return MemberList.read(access().nodes(), timeout());
+    return MemberList.read(nodes(), timeout());
+  }
+
+  /** A change that is derived from the list of one cluster must not reach another cluster. */
+  private HttpNodes nodes() {
+    if (nodes == null) {
+      nodes = CurrentMembers.ofOneCluster(access(), this::say);
+    }
+    return nodes;
   }
 
   /**
@@ -104,8 +116,7 @@ abstract class MemberChange extends StoreCommand {
   }
 
   private HttpAnswer put(MembersJson body) {
-    return access()
-        .nodes()
+    return nodes()
         .askAny(
             true,
             MemberList.TARGET,

@@ -6,7 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
+import synod.client.exception.RefusedException;
 import synod.http.live.StatusJson;
 import synod.http.live.StatusJson.NodeJson;
 import synod.model.Reason;
@@ -42,30 +44,72 @@ public final class CurrentMembers {
     if (!access.isWholeCluster()) {
       return given.stream().map(node -> new Target(node, Optional.empty())).toList();
     }
-    return members(access, ask(access, given, TIMEOUT), timeout).stream()
-        .map(
-            answer ->
-                new Target(
-                    answer.node(),
-                    given.contains(answer.node())
-                        ? Optional.empty()
-                        : Optional.ofNullable(answer.problem())))
-        .toList();
+    List<NodeAnswer<StatusJson>> listed = ask(access, given, TIMEOUT);
+    AnsweringClusters clusters = new AnsweringClusters(listed);
+    List<Target> targets = new ArrayList<>();
+    for (NodeAnswer<StatusJson> member : members(access, listed, timeout)) {
+      HttpAddress node = member.node();
+      if (clusters.isForeign(member)) {
+        targets.add(new Target(node, Optional.of(notOfCluster(node))));
+      } else {
+        targets.add(
+            new Target(
+                node,
+                given.contains(node) ? Optional.empty() : Optional.ofNullable(member.problem())));
+      }
+    }
+    return targets;
+  }
+
+  /**
+   * Returns the selected nodes without those of another cluster, for a command whose requests must
+   * all reach the same cluster.
+   *
+   * @param say receives a warning if nodes are left out
+   * @throws RefusedException if the nodes belong to several clusters that serve
+   */
+  public static HttpNodes ofOneCluster(ClusterAccess access, Consumer<String> say) {
+    HttpNodes nodes = access.nodes();
+    if (nodes.addresses().size() == 1) {
+      return nodes;
+    }
+    List<NodeAnswer<StatusJson>> listed = ask(access, nodes.addresses(), TIMEOUT);
+    AnsweringClusters clusters = new AnsweringClusters(listed);
+    if (!clusters.areSeveral()) {
+      return nodes;
+    }
+    String found = "the nodes belong to " + clusters.describe();
+    if (clusters.areRivals()) {
+      throw new RefusedException(
+          Reason.INVALID, found + ". Name the nodes of one cluster with --http");
+    }
+    List<HttpAddress> own =
+        listed.stream()
+            .filter(answer -> answer.isOk() && !clusters.isForeign(answer))
+            .map(NodeAnswer::node)
+            .toList();
+    say.accept(found + ". This command uses only " + HttpAddress.names(own) + ".");
+    return nodes.at(own);
   }
 
   /**
    * Fetches the status of each node that {@link #targets} returns. The result also has the listed
-   * nodes that run, but wait outside that cluster. Otherwise, a file with one address of another
-   * cluster would show only that cluster, and hide the mistake.
+   * nodes that run, but wait outside that cluster or belong to another one. Otherwise, a file with
+   * one address of another cluster would show only that cluster, and hide the mistake.
    */
   public static List<NodeAnswer<StatusJson>> statuses(ClusterAccess access, Duration timeout) {
     List<NodeAnswer<StatusJson>> listed = ask(access, access.nodes().addresses(), timeout);
     List<NodeAnswer<StatusJson>> members = members(access, listed, timeout);
     List<NodeAnswer<StatusJson>> all = new ArrayList<>(members);
+    AnsweringClusters clusters = new AnsweringClusters(listed);
     for (NodeAnswer<StatusJson> answer : listed) {
       HttpAddress node = answer.node();
-      if (answer.refusal() == Reason.UNAVAILABLE
-          && members.stream().noneMatch(member -> member.node().url().equals(node.url()))) {
+      if (members.stream().anyMatch(member -> member.node().url().equals(node.url()))) {
+        continue;
+      }
+      if (clusters.isForeign(answer)) {
+        all.add(answer);
+      } else if (answer.refusal() == Reason.UNAVAILABLE) {
         // A member may have the same name.
         HttpAddress named =
             new HttpAddress(
@@ -85,8 +129,10 @@ public final class CurrentMembers {
 
   private static List<NodeAnswer<StatusJson>> members(
       ClusterAccess access, List<NodeAnswer<StatusJson>> answers, Duration timeout) {
+    AnsweringClusters clusters = new AnsweringClusters(answers);
     Optional<StatusJson> latest =
         answers.stream()
+            .filter(answer -> !clusters.isForeign(answer))
             .flatMap(answer -> answer.body().stream())
             .filter(status -> !status.config().nodes().isEmpty())
             .max(Comparator.comparingLong(status -> status.config().epoch()));
@@ -101,7 +147,10 @@ public final class CurrentMembers {
       reachable.add(
           answers.stream()
               .filter(answer -> answer.node().name().equals(at.name()))
-              .filter(answer -> answer.isOk() || answer.node().url().equals(at.url()))
+              .filter(
+                  answer ->
+                      (answer.isOk() && !clusters.isForeign(answer))
+                          || answer.node().url().equals(at.url()))
               .findFirst()
               .orElseGet(() -> confirm(access, at, latest.get().cluster(), timeout)));
     }
@@ -117,10 +166,12 @@ public final class CurrentMembers {
         .isEmpty()) {
       return answer;
     }
-    return new NodeAnswer<>(
-        at,
-        "the node at %s belongs to another cluster, or has not joined yet. Name the member's address with --http"
-            .formatted(at.url()));
+    return new NodeAnswer<>(at, notOfCluster(at));
+  }
+
+  private static String notOfCluster(HttpAddress at) {
+    return "the node at %s belongs to another cluster, or has not joined yet. Name the member's address with --http"
+        .formatted(at.url());
   }
 
   private static List<NodeAnswer<StatusJson>> ask(

@@ -55,7 +55,11 @@ public final class HttpNodes {
    */
   public HttpNodes(
       List<HttpAddress> addresses, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
-    this.http = new Http(CONNECT_TIMEOUT, token, trust);
+    this(addresses, new Http(CONNECT_TIMEOUT, token, trust));
+  }
+
+  private HttpNodes(List<HttpAddress> addresses, Http http) {
+    this.http = http;
     this.addresses = List.copyOf(addresses);
     this.gateways = addresses.stream().filter(HttpAddress::servesClients).toList();
   }
@@ -63,6 +67,11 @@ public final class HttpNodes {
   /** The addresses of all nodes, in the order of the configuration. */
   public List<HttpAddress> addresses() {
     return addresses;
+  }
+
+  /** Returns a client with the same credentials for other addresses. */
+  HttpNodes at(List<HttpAddress> others) {
+    return new HttpNodes(others, http);
   }
 
   /** Sends a request to one node. */

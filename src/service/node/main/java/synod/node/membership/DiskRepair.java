@@ -119,7 +119,7 @@ public final class DiskRepair {
           "synod.auto-join is off, so the node does not repair itself (docs/operate/recovery.md)";
     } else if (stored.map(NodeRecord::fork).isPresent()) {
       obstacle =
-          "The data may hold writes that the cluster has lost. To give them up, move the directory aside and start again";
+          "The data may hold writes that the cluster has lost. To rejoin without them, move the directory aside without deleting it, and start again";
     } else if (whyFull.isPresent()) {
       obstacle = whyFull.get();
     } else {

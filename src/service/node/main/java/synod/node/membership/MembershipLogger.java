@@ -128,10 +128,10 @@ final class MembershipLogger {
             + ".";
     String action =
         "Start any new node, change the members with \"synod member\", or correct the file.";
-    // After a change of members, the file is merely out of date, and nobody wants to lose the keys.
-    if (members.listedSince() == 0) {
+    // After a change of members or a restore, nobody wants an empty cluster.
+    if (members.listedSince() == 0 && members.restoredFrom().isEmpty()) {
       action +=
-          " To start over from the file and lose all keys, stop all nodes and delete their data directories, such as "
+          " To start over from the file as an empty cluster, stop all nodes and start them with new data directories. The keys stay in the old ones, such as "
               + node.config().dataDirectory()
               + ".";
     }

@@ -6,12 +6,17 @@ import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.StateReason;
 
-/** Words each {@link StateReason} for operators. The advice must hold for every launcher. */
+/**
+ * Words each {@link StateReason} for operators. The advice must hold for every launcher. A node
+ * cannot know whether its data is the only copy, so the advice saves the data before it gives up a
+ * directory.
+ */
 public final class MemberAdvice {
   private static final String LOST_MAJORITY =
       "Start the other members. If their disks are lost too, see \"Recover from the loss of a majority\" in docs/operate/recovery.md";
-  private static final String MOVE_ASIDE =
-      "stop the node, move its data directory aside and start it";
+  private static final String SAVE_AND_MOVE_ASIDE =
+      "save this node's data with \"synod backup --stale FILE --http ADDRESS\", using its client address."
+          + " Then stop the node, move its data directory aside without deleting it, and start the node";
 
   private MemberAdvice() {}
 
@@ -52,8 +57,8 @@ public final class MemberAdvice {
       case LOG_HAS_FORKED ->
           "this node does not serve, because its log differs from the cluster's log. A member has run on an older copy of its disk,"
               + " so the cluster may lack acknowledged writes that this node holds."
-              + " Save them with \"synod backup --stale FILE --http ADDRESS\", with this node's client address. Then "
-              + MOVE_ASIDE;
+              + " To rejoin, "
+              + SAVE_AND_MOVE_ASIDE;
       case REMOVED_BUT_NEEDED ->
           "this node is no longer a member, but must keep running until the remaining members have a leader; send requests to another node";
       case REMOVED ->
@@ -109,7 +114,7 @@ public final class MemberAdvice {
     if (reason instanceof StateReason.RestoredAlone restored) {
       return String.format(
           Locale.ROOT,
-          "this node was restored from %s, but its peers belong to a running cluster with other data. A single node needs no backup: start it with an empty data directory",
+          "this node was restored from %s, but its peers belong to a running cluster with other data. To use the backup, stop that cluster and restore every voter. To join that cluster without the backup's data, keep the backup, and start this node with a new data directory",
           restored.restoredFrom());
     } else if (reason instanceof StateReason.Misplaced misplaced) {
       Member self = misplaced.self();
@@ -162,9 +167,9 @@ public final class MemberAdvice {
     if (reason instanceof StateReason.UnknownListed unknown) {
       return "this node's data belongs to a cluster of one, but --initial-cluster also lists "
           + String.join(", ", unknown.names())
-          + ". The data may be left over from another cluster, so the node waits for them. To join them, "
-          + MOVE_ASIDE
-          + ". To serve this data, list only this node in --initial-cluster";
+          + ". The data may be left over from another cluster, so the node waits for them. No other node has a copy of this data."
+          + " To serve it, list only this node in --initial-cluster."
+          + " To join the others without it, keep this directory, and start the node with a new --data-dir";
     } else if (reason instanceof StateReason.DiskIsNotNamed disk) {
       return notNamed(disk);
     } else if (reason instanceof StateReason.Claimed claim) {
@@ -174,15 +179,18 @@ public final class MemberAdvice {
               claim.ownCluster(),
               claim.cluster(),
               String.join(", ", claim.members()))
-          + ". The data is kept. To join the other cluster, "
-          + MOVE_ASIDE
-          + ". To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory";
+          + ". The data is kept, and may be the only copy; see \"Nodes of two clusters\" in docs/operate/recovery.md."
+          + " To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory."
+          + " To join the other cluster instead, "
+          + SAVE_AND_MOVE_ASIDE;
     } else if (reason instanceof StateReason.DamageWithoutCopy found) {
       return found.damage()
           + ". No other node has a copy. Restore a backup (docs/operate/recovery.md)";
     } else if (reason instanceof StateReason.DamageNeedsOperator found) {
       return found.damage()
-          + ". Automatic repairs are off. Stop the node, empty its data directory, start it, and "
+          + ". Automatic repairs are off, and the cluster may still need this node's votes. Once \"synod health --can-stop "
+          + found.name()
+          + "\" succeeds, stop the node, move its data directory aside without deleting it, start the node, and "
           + replace(found.name());
     }
     var found = (StateReason.DamageAwaitsRepair) reason;

@@ -42,6 +42,7 @@ class ClusterHealthTest {
   /** What a member reports. The initial values are those of a healthy voter. */
   private static final class Reporter {
     Kind state = Kind.VOTING;
+    Members cluster = FIVE;
     String disk = TestMembers.DISK;
     long applied = SLOT;
     boolean leads;
@@ -84,7 +85,7 @@ class ClusterHealthTest {
           1,
           NodeRecord.Stage.FORMED,
           disk,
-          FIVE,
+          cluster,
           "",
           "",
           state,
@@ -387,6 +388,38 @@ class ClusterHealthTest {
     node("n2").applied = SLOT - 1000;
 
     assertThat(health().verdict()).isEqualTo(Verdict.HEALTHY);
+  }
+
+  /** After a recovery from n1, the returning n2 sees the only copy of the data as foreign. */
+  @Test
+  void aReplacedClusterAdvisesNeitherItsOwnRecoveryNorGivingUpTheOtherClustersData() {
+    List.of("n1", "n3", "n4").forEach(this::moveToAnotherCluster);
+
+    assertThat(findings()).containsExactly("quorum null", "foreign n1", "foreign n3", "foreign n4");
+    assertThat(health().findings())
+        .allSatisfy(
+            finding ->
+                assertThat(finding.action())
+                    .containsIgnoringCase("keep")
+                    .contains("Nodes of two clusters")
+                    .doesNotContain("aside", "delete", "loss of a majority"));
+  }
+
+  @Test
+  void nothingThatAnotherClusterReportsIsShownAsTheStateOfThisOne() {
+    moveToAnotherCluster("n5");
+    node("n5").release = "2.0.0";
+    node("n5").space = new Space(false, true, 1L << 40, 100, 100);
+
+    assertThat(findings()).containsExactly("foreign n5");
+    assertThat(health().findings().get(0).action()).contains("only copy").doesNotContain("aside");
+    assertThat(health().members().get(4).state()).isEqualTo("foreign");
+  }
+
+  private void moveToAnotherCluster(String name) {
+    node(name).disk = "restored";
+    node(name).cluster =
+        Members.initialMembers("other", "backup", FIVE.nodes(), FIVE.quorums(), FIVE.voterDisks());
   }
 
   private Reporter node(String name) {

@@ -9,11 +9,13 @@ import synod.node.health.ClusterHealth;
  * A {@link ClusterHealth} in JSON.
  *
  * @param node the node that polled the members
+ * @param clusterId null if that node has no cluster yet, or runs release 3.0.0
  */
 public record HealthJson(
     String verdict,
     String summary,
     String node,
+    @Nullable String clusterId,
     @Nullable String leader,
     int acceptors,
     int voting,
@@ -28,6 +30,7 @@ public record HealthJson(
         health.verdict().label(),
         health.summary(),
         nodeApi.config().self().name(),
+        nodeApi.monitor().summary().clusterId(),
         health.leader(),
         health.acceptors(),
         health.voting(),
