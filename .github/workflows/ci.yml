@@ -50,8 +50,8 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('pom.xml', 'src/*/*/pom.xml') }}
           restore-keys: maven-
-      - name: Install micromamba, with which the nightly checks install Kubernetes
-        if: matrix.part == '--nightly'
+      - name: Install micromamba, with which the checks install the linters and Kubernetes
+        if: matrix.part == 'core' || matrix.part == '--nightly'
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

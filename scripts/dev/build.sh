@@ -59,6 +59,15 @@ discard_broken_classes() {
   done
 }
 
+# Precedes a build with Error Prone, because Maven does not recompile when only its options change. The generated classes are not
+# analyzed and can stay.
+discard_unchecked_classes() {
+  local classes
+  for classes in "$SYNOD_ROOT"/src/*/*/target/{,test-,outside-}classes; do
+    [[ "$classes" == */etcd-messages/target/classes ]] || rm -rf "$classes"
+  done
+}
+
 run_maven() {
   local JVM_FLAGS
   discard_broken_classes

@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>synod.testsupport</module.name>
-    <nullaway.unchecked>synod</nullaway.unchecked>
     <!-- This module is never published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>

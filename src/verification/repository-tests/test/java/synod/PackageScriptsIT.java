@@ -1,7 +1,6 @@
 package synod;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -228,18 +226,6 @@ class PackageScriptsIT {
 
     assertThat(run(new ProcessBuilder("bash", "-c", asOldBash, deploy), 1))
         .contains("needs bash 4 or newer, but this is 3.2.57");
-  }
-
-  @Test
-  void shellCheckFindsNothing() throws Exception {
-    assumeTrue(
-        new ProcessBuilder("sh", "-c", "command -v shellcheck").start().waitFor() == 0,
-        "ShellCheck is not installed");
-    List<String> command =
-        new ArrayList<>(List.of("shellcheck", "-x", "-P", Repository.path("scripts").toString()));
-    PORTABLE.forEach(script -> command.add(Repository.path("scripts/" + script).toString()));
-
-    assertThat(run(new ProcessBuilder(command))).isEmpty();
   }
 
   private static List<Path> files(Path tree) throws IOException {
