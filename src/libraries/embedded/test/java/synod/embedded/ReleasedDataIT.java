@@ -57,12 +57,10 @@ class ReleasedDataIT {
   }
 
   private static void reopen(Path data) throws IOException, InterruptedException {
-    Path identity = data.resolve("n1/identity");
-    String format = Files.readAllLines(identity).get(0);
     run(data, ReleasedDataIT::check);
-    assertThat(Files.readAllLines(identity))
-        .as("the format stays, so that the upgrade can be rolled back")
-        .startsWith(format);
+    assertThat(Files.readAllLines(data.resolve("n1/identity")))
+        .as("the format of 3.0.0, so that an upgrade from it can be rolled back")
+        .startsWith("synod-format=9");
   }
 
   /** Writes revisions 2 to 7. */

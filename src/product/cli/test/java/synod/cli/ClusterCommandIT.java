@@ -83,10 +83,10 @@ class ClusterCommandIT {
   void aClusterOfAnEarlierVersionIsRefusedBeforeAnyNodeStarts() throws IOException {
     run("start", "--nodes", "1", "--free-ports");
     Path data = Files.createDirectories(cluster().resolve("data/n1"));
-    Files.writeString(data.resolve("identity"), "synod-format=8\n");
+    Files.writeString(data.resolve("identity"), "synod-format=7\n");
 
     assertThat(run("start")).isEqualTo(1);
-    assertThat(err.toString()).contains("has format 8", "To begin again", "cluster stop");
+    assertThat(err.toString()).contains("has format 7", "To begin again", "cluster stop");
 
     run("stop");
     assertThat(run("start")).isEqualTo(1);

@@ -35,6 +35,7 @@ import synod.store.StoredPosition;
  *
  * <p>Invariant: a start changes nothing but the lock file until {@link #openAcceptor} has checked
  * the log and the state. The exception is RocksDB's library, which the last of these checks needs.
+ * A {@link Migration} makes the same checks before it changes any data.
  *
  * <pre>
  * LOCK         locked by the process that uses the directory; holds its process id
@@ -44,6 +45,7 @@ import synod.store.StoredPosition;
  * checkpoints/ copies of the state for other nodes ({@link Checkpoints})
  * incoming/    the snapshot that is being fetched ({@link IncomingSnapshot})
  * native/      RocksDB's library, unpacked, except on Windows ({@link NativeLibrary})
+ * migration/   the converted log and state, until a {@link Migration} has ended
  * damaged-N/   damaged data that a repair has moved aside ({@link DataQuarantine})
  * RESTORING     exists while a backup is being restored ({@link Restore}): the rest is incomplete
  * </pre>
@@ -101,8 +103,14 @@ public final class DataDirectory implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.acquire(path);
     try {
       Restore.requireNoneUnfinished(path);
+      Migration migration = new Migration(path, step -> {});
+      migration.settle();
       DataQuarantine.finish(path, step -> {});
       syncNames(path);
+      if (Identity.needsMigration(path)) {
+        Identity.read(path, cluster, node); // Another node's directory must not change.
+        migration.run();
+      }
       return new DataDirectory(path, lock, identity(path, cluster, node));
     } catch (RuntimeException e) {
       lock.close();
@@ -208,7 +216,7 @@ public final class DataDirectory implements AutoCloseable {
   public WriteAheadLog openAcceptor() {
     WriteAheadLog log = WriteAheadLog.read(path.resolve(ACCEPTOR), damage::report, failures);
     try {
-      requireStateAt(log, path, appliedSlot());
+      requireStateAt(log, path, appliedSlot(path));
     } catch (RuntimeException e) {
       StartupCleanup.close(e, log);
       throw e;
@@ -218,7 +226,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Checks the state without changing it, and returns its last slot. */
-  private long appliedSlot() {
+  static long appliedSlot(Path path) {
     Path database = statePath(path);
     if (!StateStorage.hasBeenOpened(database)) {
       return 0;
@@ -304,7 +312,7 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * Opens the state of a stopped node for reading. After a crash, the entries since the last flush
    * are only in the log and are missing from the state. The directory is locked until the result is
-   * closed.
+   * closed. A directory of the previous format is migrated first.
    *
    * @throws StorageRefusedException if the node is running, or there is no readable state
    */
@@ -317,6 +325,9 @@ public final class DataDirectory implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.acquire(path);
     try {
       Restore.requireNoneUnfinished(path);
+      Migration migration = new Migration(path, step -> {});
+      migration.settle();
+      migration.run();
       NativeLibrary.load(path);
       return StateStorage.openReadOnly(statePath(path), lock);
     } catch (RuntimeException e) {

@@ -4,11 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import synod.model.internal.FormatVersion;
 import synod.paxos.Entry;
 import synod.storage.backup.BackupWriter;
@@ -17,7 +15,7 @@ import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.log.WriteAheadLog;
-import synod.storage.rocksdb.PinnedFiles;
+import synod.storage.rocksdb.StateCopy;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.task.TaskFailures;
 import synod.store.DamageMark;
@@ -54,7 +52,9 @@ public final class OfflineBackup {
         throw new StorageRefusedException(
             "data directory " + data + " is damaged; use another member: " + damage.get());
       }
-      try (StateStorage state = StateStorage.open(copyOfState(data, scratch));
+      Path copy = scratch.resolve(StateStorage.DIRECTORY);
+      try (StateStorage state =
+              StateStorage.open(StateCopy.create(DataDirectory.statePath(data), copy));
           WriteAheadLog log =
               WriteAheadLog.read(
                   data.resolve(DataDirectory.ACCEPTOR), reason -> {}, new TaskFailures());
@@ -69,21 +69,6 @@ public final class OfflineBackup {
       }
     }
     return file;
-  }
-
-  private static Path copyOfState(Path data, Path scratch) throws IOException {
-    Path copy = Files.createDirectory(scratch.resolve(StateStorage.DIRECTORY));
-    try (Stream<Path> files = Files.list(DataDirectory.statePath(data))) {
-      for (Path file : files.toList()) {
-        Path target = copy.resolve(file.getFileName());
-        if (PinnedFiles.isData(file.toString())) {
-          Files.createLink(target, file);
-        } else {
-          Files.copy(file, target);
-        }
-      }
-    }
-    return copy;
   }
 
   /** Applies the log up to its first gap. */

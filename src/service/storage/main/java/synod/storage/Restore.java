@@ -21,6 +21,7 @@ import synod.storage.file.Identity;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
+import synod.storage.format8.Format8;
 import synod.storage.log.WriteAheadLog;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
@@ -144,8 +145,9 @@ public final class Restore {
   /** Returns the lines of {@link #ORIGIN} that follow the format. */
   private static List<String> origin(Path restored) throws IOException {
     String text = Files.readString(restored.resolve(ORIGIN));
-    String format = Identity.FORMAT + "\n";
-    if (!text.startsWith(format)) {
+    // Data without members and entries is the same in all formats that can be read.
+    String format = text.substring(0, text.indexOf('\n') + 1);
+    if (!format.equals(Identity.FORMAT + "\n") && !format.equals(Format8.NUMBER + "\n")) {
       throw new StorageRefusedException(
           "restored data in "
               + restored

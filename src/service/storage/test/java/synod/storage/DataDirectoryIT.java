@@ -132,13 +132,13 @@ class DataDirectoryIT {
   @Test
   void ofAnOlderFormatIsRefusedAndNotModified() throws IOException {
     open().close();
-    rewriteIdentity(8);
+    rewriteIdentity(7);
     Files.delete(path.resolve("LOCK"));
     var permissions = PosixFilePermissions.fromString("rwxr-xr-x");
     Files.setPosixFilePermissions(path, permissions);
 
     assertRefused(this::open)
-        .hasMessageContainingAll(path.toString(), "format 8", "take a backup", "not modified");
+        .hasMessageContainingAll(path.toString(), "format 7", "take a backup", "not modified");
 
     assertThat(path.toFile().list()).containsOnly(Identity.FILE, "acceptor", "state");
     assertThat(Files.getPosixFilePermissions(path)).isEqualTo(permissions);

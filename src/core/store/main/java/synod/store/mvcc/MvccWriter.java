@@ -222,7 +222,9 @@ public final class MvccWriter {
   private void dropTombstone(KeyVersion tombstone) {
     byte[] key = tombstone.key();
     KeyVersion latest = requireNonNull(index.get(key));
-    if (latest.modRevision() == tombstone.modRevision()) {
+    // A migrated history that was imported from etcd may change a key twice in one revision.
+    if (latest.modRevision() == tombstone.modRevision()
+        && latest.position() == tombstone.position()) {
       byte[] encoded = tombstone.encode();
       records.delete(StoreKeys.key(key), encoded);
       index = index.remove(key);

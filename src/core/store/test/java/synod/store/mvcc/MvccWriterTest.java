@@ -34,6 +34,24 @@ class MvccWriterTest {
   private final InMemoryReplica.Client client = replica.client();
 
   @Test
+  void aKeyThatAnImportedRevisionDeletesAndPutsSurvivesCompaction() {
+    MemoryStore store = new MemoryStore();
+    StateBuilder imported = new StateBuilder(store, 0, 0);
+    imported.add(new KeyChange(2, bytes("a"), bytes("old"), 2, 1, 0));
+    imported.add(KeyChange.deletion(3, bytes("a")));
+    imported.add(new KeyChange(3, bytes("a"), bytes("new"), 3, 1, 0));
+    imported.finish(1, 3, AccessControl.NONE);
+    InMemoryReplica restored = new InMemoryReplica(store);
+
+    restored.client().put("b", "1");
+    restored.client().apply(new Command.Compact(4));
+    restored.client().put("b", "2");
+
+    assertThat(restored.get("a")).isEqualTo(keyValue("a", "new", 3, 3, 1));
+    assertThat(restored.isIntact(MIB)).isTrue();
+  }
+
+  @Test
   void importedKeysMayLackTheirLeasesAndTheirEarlierVersions() {
     MemoryStore store = new MemoryStore();
     StateBuilder imported = new StateBuilder(store, 0, 0);

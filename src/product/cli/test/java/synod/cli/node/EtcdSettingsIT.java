@@ -59,7 +59,7 @@ class EtcdSettingsIT {
   @Test
   void theDirectoryOfOneNodeIsNotTakenForAnEmptyDataDir() throws IOException {
     Path node = Files.createDirectory(directory.resolve("n1"));
-    Files.writeString(node.resolve("identity"), "synod-format=8\n");
+    Files.writeString(node.resolve("identity"), "synod-format=7\n");
 
     assertThatThrownBy(() -> node(flags(Map.of(), "--name=n1", "--data-dir=" + node)))
         .hasMessageEndingWith("Name its parent, " + directory);

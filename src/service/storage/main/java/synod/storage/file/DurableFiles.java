@@ -160,7 +160,8 @@ public final class DurableFiles {
     return requireNonNull(file.toAbsolutePath().getParent(), "the root directory has no parent");
   }
 
-  private static void syncFile(Path file) throws IOException {
+  /** Makes the content of a file durable. */
+  public static void syncFile(Path file) throws IOException {
     try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
       written.force(true);
     }

@@ -1,0 +1,123 @@
+package synod.storage.format8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
+import synod.model.internal.Command;
+import synod.store.backend.ChecksummedStore;
+import synod.store.backend.OrderedStore;
+import synod.store.backend.Scrub;
+import synod.store.backend.StateRecord;
+import synod.store.backend.StoreKeys;
+import synod.store.backend.WriteBuffer;
+import synod.store.log.BatchCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
+
+/**
+ * The conversions of the identity, the log's entries and the state. The files of the log and of the
+ * database have the same layout in both formats. Malformed input causes a {@link CodecException}.
+ */
+public final class Format8 {
+  /** The number with which the identity file names this format. */
+  public static final int NUMBER = 8;
+
+  /** The position at which an entry's timestamp always counts, as all did in format 8. */
+  private static final long POSITION = 0;
+
+  /** A report for slot 0 is never compared. */
+  private static final Command IGNORED_REPORT = new Command.ReportState(0, 0);
+
+  private Format8() {}
+
+  /** Converts the encoded {@link NodeRecord} of an identity file. */
+  public static byte[] nodeRecord(byte[] old) {
+    return MembershipRecords.nodeRecord(old);
+  }
+
+  /** Whether the fields of an identity file mark a disk that has lost acknowledged writes. */
+  public static boolean isOlderCopy(Map<String, String> fields) {
+    return fields.containsKey("rolled-back");
+  }
+
+  /** Returns why the node with this converted record cannot run in format 9; empty if it can. */
+  public static Optional<String> whyRefused(NodeRecord record) {
+    Members members = record.members();
+    return members == null
+        ? Optional.empty()
+        : members.nodes().stream()
+            .filter(MembershipRecords::isWitness)
+            .findFirst()
+            .map(
+                witness ->
+                    "its member %s is a witness, which stores no keys. Remove that member with the version that wrote the data"
+                        .formatted(witness.name()));
+  }
+
+  /** Converts an entry of the log, whether it is chosen or only accepted. */
+  public static byte[] entry(byte[] old) {
+    if (EntryCodec.isNoOp(old)) {
+      return old;
+    }
+    ByteReader from = new ByteReader(old);
+    from.version(1, 2, "a log entry");
+    long timestamp = from.varint();
+    long author = from.varint();
+    List<byte[]> batches = from.list(in -> batch(in.bytes()));
+    from.end();
+    return EntryCodec.encode(timestamp, author, POSITION, batches);
+  }
+
+  private static byte[] batch(byte[] old) {
+    BatchCodec.Batch batch = BatchCodec.decode(old);
+    List<SessionCommand> commands =
+        batch.commands().stream()
+            .map(
+                sent ->
+                    new SessionCommand(
+                        sent.tag(),
+                        sent.session(),
+                        sent.sequence(),
+                        sent.acknowledged(),
+                        command(sent.command())))
+            .toList();
+    return BatchCodec.encode(batch.incarnation(), batch.gateway(), commands);
+  }
+
+  private static Command command(Command old) {
+    if (old instanceof Command.ChangeMembers change) {
+      return new Command.ChangeMembers(
+          change.expectedEpoch(), MembershipRecords.members(change.members()));
+    }
+    // The fingerprint covers the old encoding of the members. A replica that compared it with its
+    // converted state would conclude that it has diverged.
+    return old instanceof Command.ReportState ? IGNORED_REPORT : old;
+  }
+
+  /** Converts a state in one commit. Only the members and the state's checksum change. */
+  public static void state(OrderedStore store) {
+    byte[] old = store.get(StoreKeys.epoch());
+    if (old == null) {
+      return;
+    }
+    ByteReader from = new ByteReader(old);
+    ByteWriter epoch = new ByteWriter().oneByte(from.oneByte());
+    epoch.varint(from.varint()).varint(from.varint());
+    epoch.bytes(MembershipRecords.members(from.bytes()));
+    from.end();
+
+    StateRecord state = StateRecord.load(store);
+    WriteBuffer changes = new WriteBuffer(store);
+    ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), state);
+    records.put(StoreKeys.epoch(), old, epoch.toBytes());
+    changes.put(
+        StoreKeys.state(),
+        state.with(state.revision(), state.compactedThrough(), records).encode());
+    changes.commit();
+  }
+}
