@@ -180,7 +180,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> onStartServices(StartServices start) {
     try {
       start.api().complete(startServices(start));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       start.api().completeExceptionally(e);
     }
     return this;

@@ -6,7 +6,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -24,7 +23,6 @@ import synod.node.peer.NetworkFaults;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 import synod.storage.file.NetworkFileSystems;
-import synod.storage.file.StartupCleanup;
 
 /**
  * A replica of the store in this JVM, with its own actor system and its endpoints. Several replicas
@@ -47,15 +45,14 @@ public final class Synod implements AutoCloseable {
   private volatile boolean isStopRequested;
   private volatile @Nullable NetworkFaults faults;
 
-  private Synod(NodeConfig config, Config akka, Supplier<List<Endpoint>> endpoints) {
+  private Synod(NodeConfig config, Config akka, Supplier<List<Endpoint>> endpoints, Node first) {
     this.config = config;
     this.akka = akka;
     this.endpoints = endpoints;
-    node = open(config, akka, endpoints.get());
-    NetworkFileSystems.warning(config.dataDirectory()).ifPresent(text -> LOG.warn("{}", text));
-    follow(node);
+    node = first;
   }
 
+  /** Ends the replica when the node has ended, unless another node has taken its place. */
   private void follow(Node started) {
     started.whenDecommissioned().thenAccept(released::complete);
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -67,49 +64,59 @@ public final class Synod implements AutoCloseable {
         };
     started
         .whenTerminated()
-        .whenCompleteAsync((done, failure) -> afterEnd(started, failure), ownThread);
+        .handleAsync((done, failure) -> restartIfDue(started, failure), ownThread)
+        .whenComplete(
+            (hasRestarted, failure) -> {
+              try {
+                if (failure != null) {
+                  LOG.error(
+                      "{} cannot start again for its repair: {}",
+                      config.self().name(),
+                      Causes.message(Causes.unwrap(failure)));
+                }
+              } finally {
+                if (failure != null || !hasRestarted) {
+                  ended.complete(null);
+                  api().monitor().waiters().wake(); // A failed restart may have replaced the node.
+                }
+                started.api().monitor().waiters().wake();
+              }
+            });
   }
 
-  /** Starts the node again if it has moved its data aside for a repair. */
-  private void afterEnd(Node stopped, @Nullable Throwable failure) {
-    boolean restarts =
-        failure == null
-            && stopped.wantsRestart()
-            && stopped.whyFailed().isEmpty()
-            && !isStopRequested;
-    try {
-      if (restarts) {
-        restart();
-      } else if (failure != null) {
-        LOG.error(
-            "{} has not stopped cleanly: {}",
-            config.self().name(),
-            Causes.message(Causes.unwrap(failure)));
-      }
-    } catch (RuntimeException e) {
-      restarts = false;
+  /** Starts the node again if it has moved its data aside for a repair, and returns whether so. */
+  private boolean restartIfDue(Node stopped, @Nullable Throwable failure) {
+    if (failure != null) {
       LOG.error(
-          "{} cannot start again for its repair: {}", config.self().name(), Causes.message(e));
+          "{} has not stopped cleanly: {}",
+          config.self().name(),
+          Causes.message(Causes.unwrap(failure)));
+      return false;
+    } else if (!stopped.wantsRestart() || stopped.whyFailed().isPresent() || isStopRequested) {
+      return false;
     }
-    if (!restarts) {
-      ended.complete(null);
-    }
-    stopped.api().monitor().waiters().wake();
-  }
-
-  private void restart() {
-    Node next = open(config, akka, endpoints.get());
-    node = next;
-    Optional.ofNullable(faults).ifPresent(next::injectFaults);
-    follow(next);
+    List<Endpoint> served = endpoints.get();
+    Addresses.awaitFree(config, !served.isEmpty());
+    Node next =
+        Rollback.guard(
+            rollback -> {
+              Node opened = open(config, akka, served, rollback);
+              node = opened;
+              Optional.ofNullable(faults).ifPresent(opened::injectFaults);
+              follow(opened);
+              return opened;
+            });
     if (isStopRequested) {
       next.stop(); // The request has reached only the previous node.
     }
+    return true;
   }
 
   /**
    * Starts a replica, which serves requests once its cluster has formed and a leader is known.
-   * Blocks while the disk is read, and while it is too full to open the data directory.
+   * Blocks while the disk is read, while it is too full to open the data directory, and while the
+   * address to listen on depends on a host name that does not resolve. A start that fails leaves no
+   * lock, port or thread behind.
    *
    * @param name the node's name in {@code synod.cluster}
    * @param settings the configuration. Only settings under {@code synod} are used; missing settings
@@ -117,7 +124,7 @@ public final class Synod implements AutoCloseable {
    * @param endpoints creates the APIs to serve in addition to the API for Java clients. It is
    *     called again when the replica restarts for a repair
    * @throws ConfigurationException if the settings are invalid; the exception lists every problem
-   * @throws StartException if an address cannot be bound
+   * @throws StartException if an address cannot be bound, or an endpoint cannot be opened
    * @throws synod.storage.file.StorageRefusedException if the data directory cannot be used
    */
   public static Synod start(String name, Config settings, Supplier<List<Endpoint>> endpoints) {
@@ -132,11 +139,21 @@ public final class Synod implements AutoCloseable {
    * @param akka the actor system's complete configuration, from {@link ConfigReader}
    */
   public static Synod start(NodeConfig config, Config akka, Supplier<List<Endpoint>> endpoints) {
-    return new Synod(config, akka, endpoints);
+    List<Endpoint> served = endpoints.get();
+    NodeConfig chosen = Addresses.choose(config, !served.isEmpty());
+    return Rollback.guard(
+        rollback -> {
+          Node first = open(chosen, akka, served, rollback);
+          NetworkFileSystems.warning(chosen.dataDirectory())
+              .ifPresent(text -> LOG.warn("{}", text));
+          Synod replica = new Synod(chosen, akka, endpoints, first);
+          replica.follow(first);
+          return replica;
+        });
   }
 
-  private static Node open(NodeConfig given, Config akka, List<Endpoint> endpoints) {
-    NodeConfig config = Addresses.choose(given, !endpoints.isEmpty());
+  private static Node open(
+      NodeConfig config, Config akka, List<Endpoint> endpoints, Rollback rollback) {
     DataDirectory.makeParent(config.dataDirectory());
     Node node =
         Node.start(
@@ -147,14 +164,13 @@ public final class Synod implements AutoCloseable {
                 endpoint.on(event);
               }
             });
+    rollback.add(() -> node.stop().toCompletableFuture().join());
     try {
       for (Endpoint endpoint : endpoints) {
         endpoint.open(node.api()).toCompletableFuture().join();
       }
-    } catch (CompletionException e) {
-      StartException failure = new StartException(Causes.message(Causes.unwrap(e)), e);
-      StartupCleanup.close(failure, () -> node.stop().toCompletableFuture().join());
-      throw failure;
+    } catch (RuntimeException e) {
+      throw new StartException(Causes.message(Causes.unwrap(e)), e);
     }
     return node;
   }

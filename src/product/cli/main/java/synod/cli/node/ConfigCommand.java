@@ -83,7 +83,7 @@ public final class ConfigCommand {
       List<String> problems = new ArrayList<>();
       try {
         NodeConfig read = ConfigReader.read(config, node.name(), problems::add);
-        Addresses.reachable(read);
+        Addresses.requireReachable(read);
       } catch (ConfigurationException e) {
         problems.addAll(e.problems());
       }

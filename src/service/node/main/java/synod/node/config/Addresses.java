@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import synod.concurrent.Causes;
 import synod.concurrent.Poll;
 import synod.log.Log;
@@ -26,65 +27,130 @@ public final class Addresses {
 
   private static final Duration DNS_POLL = Duration.ofMillis(500);
 
+  private static final String LISTEN_HOST = "synod.listen.host";
+  private static final String ALL_ADDRESSES = "0.0.0.0";
+
   private Addresses() {}
 
   /**
-   * Chooses the address on which a starting node listens, and fails early if a port is in use,
-   * which usually means that the node is already running.
+   * Chooses the address on which a starting node listens, and checks it with {@link #awaitFree}.
+   * Blocks while the choice depends on a host name that does not resolve.
    *
    * @return the configuration with that address
    */
   public static NodeConfig choose(NodeConfig given, boolean servesHttp) {
-    if (given.usesEtcdFlags()) {
+    NodeConfig config = given;
+    if (!given.usesEtcdFlags()) {
+      awaitName(given.listening(), LISTEN_HOST);
+      config = awaitReachable(given, Addresses::lookUp);
+    }
+    awaitFree(config, servesHttp);
+    return config;
+  }
+
+  /** Fails early if a port is in use, which usually means that the node is already running. */
+  public static void awaitFree(NodeConfig config, boolean servesHttp) {
+    Member self = config.listening();
+    if (config.usesEtcdFlags()) {
       // The client URLs have their own hosts, so the etcd command checks them.
-      Member self = given.listening();
       awaitName(self, "--listen-peer-urls");
       requireFree(self.name(), self.host(), self.peerPort(), "from --listen-peer-urls");
-      return given;
+      return;
     }
-    awaitName(given.listening(), "synod.listen.host");
-    NodeConfig config = reachable(given);
-    Member self = config.listening();
+    awaitName(self, LISTEN_HOST);
     String files = " in cluster.conf or in synod.listen";
     requireFree(self.name(), self.host(), self.peerPort(), "its host and peer-port" + files);
     if (servesHttp) {
       requireFree(self.name(), self.host(), self.clientPort(), "its host and client-port" + files);
     }
-    return config;
+  }
+
+  /**
+   * Checks that the other members can reach the node, as far as their names resolve now.
+   *
+   * @throws ConfigurationException if the node's host is a loopback address or {@code localhost},
+   *     although another member is on another machine
+   */
+  public static void requireReachable(NodeConfig config) {
+    reachable(config, Addresses::lookUp);
+  }
+
+  /** Repeats {@link #reachable} until it has an answer, or the thread is interrupted. */
+  static NodeConfig awaitReachable(
+      NodeConfig config, Function<String, Optional<InetAddress>> resolve) {
+    Optional<NodeConfig> chosen = reachable(config, resolve);
+    while (chosen.isEmpty()) {
+      LOG.warn(
+          "waiting for these host names to resolve before it starts: {}. Its own name {} leads to a loopback address,"
+              + " and without TLS and tokens it listens on all addresses only if a member is on another machine."
+              + " To start at once, set {} to an IP address",
+          config.nodes().stream()
+              .map(Member::host)
+              .distinct()
+              .filter(host -> resolve.apply(host).isEmpty())
+              .collect(Collectors.joining(", ")),
+          config.self().host(),
+          LISTEN_HOST);
+      chosen =
+          Poll.repeat(
+              DNS_TIMEOUT,
+              DNS_POLL,
+              () -> {
+                if (Thread.currentThread().isInterrupted()) {
+                  throw new StartException(
+                      config.self().name() + " was interrupted while it waited for host names");
+                }
+                return reachable(config, resolve);
+              },
+              Optional::isPresent);
+    }
+    return chosen.get();
   }
 
   /**
    * Returns a configuration with which members on other machines can reach the node. Debian's
    * installer maps a machine's own name to 127.0.1.1, so a node whose name leads to a loopback
-   * address listens on all addresses. That exposes nothing unprotected, because a node with a host
-   * name needs TLS and tokens anyway. A {@code synod.listen.host} that differs from the node's host
-   * is kept, since a proxy may forward to it.
+   * address listens on all addresses if another member is on another machine. A {@code
+   * synod.listen.host} that differs from the node's host is kept, since a proxy may forward to it.
    *
-   * @throws ConfigurationException if the node's host is a loopback address or {@code localhost},
-   *     although another member is on another machine
+   * <p>A member whose name does not resolve may be anywhere. A node with TLS and tokens then
+   * listens on all addresses, which exposes nothing unprotected. Any other node must not guess.
+   *
+   * @return empty if the answer depends on a name that does not resolve
    */
-  public static NodeConfig reachable(NodeConfig config) {
-    return reachable(
-        config, host -> Optional.ofNullable(new InetSocketAddress(host, 0).getAddress()));
+  static Optional<NodeConfig> reachable(
+      NodeConfig config, Function<String, Optional<InetAddress>> resolve) {
+    Member self = config.self();
+    if (!config.listening().host().equals(self.host())) {
+      return Optional.of(config);
+    }
+    Optional<InetAddress> own = resolve.apply(self.host());
+    if (own.filter(InetAddress::isLoopbackAddress).isEmpty()) {
+      return own.map(routable -> config);
+    }
+    boolean mayWiden = !SecurityReader.isLoopback(self.host());
+    boolean isAnyUnknown = false;
+    for (Member other : config.nodes()) {
+      Optional<InetAddress> address = resolve.apply(other.host());
+      isAnyUnknown |= address.isEmpty();
+      if (address.filter(Addresses::isRemote).isPresent()) {
+        if (!mayWiden) {
+          throw unreachable(self, other);
+        }
+        return Optional.of(config.listeningOn(ALL_ADDRESSES));
+      }
+    }
+    if (!isAnyUnknown || !mayWiden) {
+      return Optional.of(config);
+    }
+    NodeConfig.Security security = config.security();
+    return security.tls().isPresent() && security.tokens().isPresent()
+        ? Optional.of(config.listeningOn(ALL_ADDRESSES))
+        : Optional.empty();
   }
 
-  static NodeConfig reachable(NodeConfig config, Function<String, Optional<InetAddress>> resolve) {
-    Member self = config.self();
-    if (!config.listening().host().equals(self.host())
-        || resolve.apply(self.host()).filter(InetAddress::isLoopbackAddress).isEmpty()) {
-      return config;
-    }
-    Member remote =
-        config.nodes().stream()
-            .filter(other -> resolve.apply(other.host()).filter(Addresses::isRemote).isPresent())
-            .findFirst()
-            .orElse(null);
-    if (remote == null) {
-      return config;
-    } else if (!SecurityReader.isLoopback(self.host())) {
-      return config.listeningOn("0.0.0.0");
-    }
-    throw new ConfigurationException(
+  private static ConfigurationException unreachable(Member self, Member remote) {
+    return new ConfigurationException(
         List.of(
             String.format(
                 Locale.ROOT,
@@ -98,8 +164,8 @@ public final class Addresses {
   private static boolean isRemote(InetAddress address) {
     try {
       return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null;
-    } catch (SocketException unknown) {
-      return false;
+    } catch (SocketException noInterfaces) {
+      return true; // No interface is known to have the address, as before the network is up.
     }
   }
 
@@ -146,11 +212,15 @@ public final class Addresses {
    * {@code ::} where IPv6 is off, whereas its {@code 0.0.0.0} includes IPv6 where that is on.
    */
   public static String bindable(String host) {
-    return Hosts.bare(host).matches("[0:]*:[0:]*") ? "0.0.0.0" : host;
+    return Hosts.bare(host).matches("[0:]*:[0:]*") ? ALL_ADDRESSES : host;
   }
 
   private static boolean isKnown(String host) {
-    return !new InetSocketAddress(host, 0).isUnresolved();
+    return lookUp(host).isPresent();
+  }
+
+  private static Optional<InetAddress> lookUp(String host) {
+    return Optional.ofNullable(new InetSocketAddress(host, 0).getAddress());
   }
 
   /** Returns why this address cannot be bound, or empty if it can. */
