@@ -8,6 +8,7 @@ import synod.node.config.NodeConfig;
 import synod.node.health.NotReadyReasons;
 import synod.node.request.RequestService;
 import synod.node.runtime.ReaderThreads;
+import synod.node.state.AuthState;
 import synod.paxos.Role;
 import synod.server.metrics.ClientTraffic;
 
@@ -81,10 +82,14 @@ public record SharedResources(
         requests()
             .whyNotServing()
             .orElseGet(() -> NotReadyReasons.refusal(nodeApi().monitor().summary()));
-    return nodeApi.config().has(Role.GATEWAY) && nodeApi.monitor().access().isOutdated()
+    AuthState users = nodeApi.monitor().access();
+    return nodeApi.config().has(Role.GATEWAY) && users.isOutdated()
         ? refusal
-            + ". This node has missed a change of the users, so ask another member, or present a"
-            + " token from this node's synod.security.tokens-file (docs/operate/security.md)"
+            + (users.hasMissedChange()
+                ? ". This node has missed a change of the users"
+                : ". This node cannot confirm its users without a quorum")
+            + ", so ask another member, or present a token from this node's"
+            + " synod.security.tokens-file or operator-tokens-file (docs/operate/security.md)"
         : refusal;
   }
 }

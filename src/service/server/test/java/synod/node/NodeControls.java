@@ -18,6 +18,7 @@ import synod.node.message.RelayMessage;
 import synod.node.peer.PeerActors;
 import synod.node.peer.RelayActor;
 import synod.node.state.NodeSummary;
+import synod.node.state.PeerAuthState;
 import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
 
@@ -38,7 +39,16 @@ public final class NodeControls {
   /** Sets the replica's users and roles. */
   public static void access(TestFacts facts, AccessControl present) {
     facts.learner.users().publish(present);
+    hearsQuorum(facts, true);
     facts.confirmByRead(true);
+  }
+
+  public static void hearsQuorum(TestFacts facts, boolean hears) {
+    facts
+        .membership
+        .users()
+        .update(
+            old -> new PeerAuthState(old.required(), old.areDisabled(), old.withdrawals(), hears));
   }
 
   /** Returns the view of a node whose cluster is waiting for n3. */

@@ -28,7 +28,7 @@ public final class NodeHealthCollector {
     AccessControl access = monitor.access().control();
     boolean knowsUsers =
         config.has(Role.GATEWAY)
-            && monitor.access().isKnown()
+            && monitor.access().isReportable()
             && view.membership().kind().isSettled();
     return new NodeHealth(
         NotReadyReasons.failure(view).orElse(""),

@@ -61,7 +61,25 @@ public final class AuthState {
    * this node started. {@linkplain #isOutdated Outdated} users are never trusted.
    */
   public boolean isKnown() {
-    return (hasBeenCurrent() || control().isEnabled()) && !isOutdated();
+    return isReportable() && !lacksQuorum();
+  }
+
+  /**
+   * Whether the other members may be told of {@link #control}. That needs no quorum, so that the
+   * first reports after an outage already reveal a missed change.
+   */
+  public boolean isReportable() {
+    return (hasBeenCurrent() || control().isEnabled()) && !hasMissedChange();
+  }
+
+  /** Whether the cluster may refuse somebody whom this node's users admit. */
+  public boolean isOutdated() {
+    return hasMissedChange() || lacksQuorum();
+  }
+
+  /** Whether users are enabled, and this node would not hear of a change, because it is cut off. */
+  public boolean lacksQuorum() {
+    return control().isEnabled() && !peerAuthState.get().hearsQuorum();
   }
 
   /**
@@ -69,7 +87,7 @@ public final class AuthState {
    * change does not matter if users are disabled both before and after it, because they then decide
    * nothing.
    */
-  public boolean isOutdated() {
+  public boolean hasMissedChange() {
     NodeHealth.Users reported = peerAuthState.get().required();
     AccessControl own = control();
     return own.revision() < reported.revision() && (own.isEnabled() || reported.areEnabled());

@@ -18,7 +18,8 @@ class ReportedUsersTest {
 
   private final TestFacts facts = new TestFacts(RoleActorTest.config());
   private final AuthState access = facts.monitor.access();
-  private final ReportedUsers reports = new ReportedUsers(facts.membership.users(), access, true);
+  private final ReportedUsers reports =
+      new ReportedUsers(facts.membership.users(), access, facts.config);
 
   private void replicaHas(long revision, boolean areEnabled) {
     AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
@@ -36,12 +37,13 @@ class ReportedUsersTest {
   }
 
   private void hear(long now, Users... reported) {
-    reports.apply(List.of(reported), true, now);
+    reports.apply(List.of(reported), true, true, now);
   }
 
   @Test
   void aReportCountsAfterTheAllowedLagEvenIfItsSenderHasFallenSilent() {
     replicaHas(1, true);
+    hear(0);
     hear(0, new Users(2, true));
     hear(LAG - 1);
     assertThat(access.isKnown()).isTrue();
@@ -57,6 +59,7 @@ class ReportedUsersTest {
 
   @Test
   void aReplicaThatFollowsContinuousChangesIsNeverOutdated() {
+    hear(0);
     for (int revision = 1; revision < 20; revision++) {
       replicaHas(revision, true);
       hear(revision * LAG / 2, new Users(revision + 1, true));
@@ -67,7 +70,7 @@ class ReportedUsersTest {
   @Test
   void trustThatAReportHasEndedReturnsOnlyWithANewRead() {
     replicaHas(0, false);
-    reports.apply(List.of(new Users(1, true)), false, 0);
+    reports.apply(List.of(new Users(1, true)), false, true, 0);
     assertThat(access.hasBeenCurrent()).isFalse();
 
     hear(1, new Users(1, true));
@@ -79,9 +82,32 @@ class ReportedUsersTest {
 
   @Test
   void aNodeThatCannotReadTrustsAReportThatUsersAreDisabled() {
-    reports.apply(List.of(new Users(0, false)), false, 0);
+    reports.apply(List.of(new Users(0, false)), false, true, 0);
 
     assertThat(access.isKnown()).isTrue();
+  }
+
+  @Test
+  void onlyEnabledUsersNeedAQuorum() {
+    replicaHas(0, false);
+    reports.apply(List.of(), true, false, 0);
+    assertThat(access.isKnown()).isTrue();
+
+    replicaHas(1, true);
+    assertThat(access.isOutdated()).isTrue();
+    assertThat(access.isKnown()).isFalse();
+    assertThat(access.isReportable()).isTrue();
+
+    hear(1, new Users(1, true));
+    assertThat(access.isKnown()).isTrue();
+  }
+
+  @Test
+  void aNodeThatWasCutOffIsAllowedNoLag() {
+    replicaHas(1, true);
+    hear(0, new Users(2, true));
+
+    assertThat(access.isOutdated()).isTrue();
   }
 
   @Test

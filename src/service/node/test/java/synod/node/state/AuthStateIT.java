@@ -112,6 +112,31 @@ class AuthStateIT {
     }
   }
 
+  @Test
+  void aNodeThatIsLeftAloneDistrustsItsUsersAlsoAfterARestart() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, "")) {
+      cluster.startAll();
+      enableUsers(cluster);
+      String leader = cluster.status("n1").leadership().isOwn() ? "n1" : "n2";
+      String other = leader.equals("n1") ? "n2" : "n1";
+      TestCluster.await(() -> hasUsers(cluster, leader) && knows(cluster, leader), "it has users");
+
+      cluster.stop(other);
+      TestCluster.await(() -> !knows(cluster, leader), "the last report has expired");
+      cluster.stop(leader);
+      cluster.start(leader);
+      TestCluster.await(() -> hasUsers(cluster, leader), "it has its replica");
+      assertThat(knows(cluster, leader)).isFalse();
+
+      cluster.start(other);
+      TestCluster.await(() -> knows(cluster, "n1") && knows(cluster, "n2"), "both know again");
+    }
+  }
+
+  private static boolean hasUsers(TestCluster cluster, String name) {
+    return cluster.node(name).api().monitor().access().control().isEnabled();
+  }
+
   private static void enableUsers(TestCluster cluster) {
     AccessControl.User root = new AccessControl.User("", 1, new TreeSet<>(List.of("root")));
     cluster
