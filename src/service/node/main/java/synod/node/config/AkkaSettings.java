@@ -2,9 +2,7 @@ package synod.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueType;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -23,11 +21,9 @@ public final class AkkaSettings {
   private static final String LISTEN_PORT = "synod.listen.akka-port";
   private static final String CANONICAL = "akka.remote.artery.canonical";
   private static final String BIND = "akka.remote.artery.bind";
-  private static final String SEEDS = "akka.cluster.seed-nodes";
   private static final String ROLES = "akka.cluster.roles";
   private static final String PROVIDER = "akka.actor.provider";
-  private static final String ARTERY_TRANSPORT = "akka.remote.artery.transport";
-  private static final String DRAIN_TIMEOUT =
+  static final String DRAIN_TIMEOUT =
       "akka.coordinated-shutdown.phases.before-service-unbind.timeout";
 
   private AkkaSettings() {}
@@ -42,37 +38,11 @@ public final class AkkaSettings {
     return akka.getInt(CANONICAL + ".port") != 0;
   }
 
-  /** Reports invalid settings, and settings of Akka that Synod would otherwise override. */
-  static void check(Settings settings, Config config, boolean hasTls) {
+  /** Reports invalid settings, and settings of Akka that are fixed. */
+  static void check(Settings settings, Config config) {
     settings.text(TRANSPORT, Pattern.compile("akka|direct"), "akka or direct");
     settings.integer(LISTEN_PORT, 0, 65535);
-    for (String bind : List.of(BIND + ".hostname", BIND + ".port")) {
-      if (isSet(config, bind)) {
-        settings.problem(bind, "is not configurable: use synod.listen");
-      }
-    }
-    if (isSet(config, SEEDS)) {
-      settings.problem(SEEDS, "is not configurable: name the nodes in synod.cluster.seed-nodes");
-    }
-    if (config.hasPath(ROLES) && config.getValue(ROLES).valueType() != ConfigValueType.LIST) {
-      // Akka does not start if a system property has another type than the derived list.
-      settings.problem(ROLES, "is not configurable: set the node's roles in synod.cluster.nodes");
-    } else {
-      settings.warnIfGiven(ROLES, "has no effect: set the node's roles in synod.cluster.nodes");
-    }
-    settings.warnIfGiven(
-        CANONICAL + ".hostname", "has no effect: set the node's host in synod.cluster.nodes");
-    settings.warnIfGiven(
-        CANONICAL + ".port", "has no effect: set the node's akka-port in synod.cluster.nodes");
-    settings.warnIfGiven(PROVIDER, "has no effect: use " + TRANSPORT);
-    settings.warnIfGiven(DRAIN_TIMEOUT, "has no effect: use synod.timing.drain-time");
-    if (hasTls) {
-      settings.warnIfGiven(ARTERY_TRANSPORT, "has no effect with synod.security.tls: remove it");
-    }
-  }
-
-  private static boolean isSet(Config config, String path) {
-    return config.hasPath(path) && !List.of("", List.of()).contains(config.getAnyRef(path));
+    AkkaOverrides.check(settings, config);
   }
 
   /**
@@ -90,9 +60,6 @@ public final class AkkaSettings {
       derived.put(BIND + ".port", listenPort == 0 ? akkaPort : listenPort);
       derived.put(ROLES, self.roles().stream().map(Role::label).sorted().toList());
       derived.put(ConfigReader.FINGERPRINT, node.fingerprint());
-      if (node.security().tls().isPresent()) {
-        derived.put(ARTERY_TRANSPORT, "tls-tcp");
-      }
     }
     return ConfigFactory.parseMap(derived, "derived from synod").withFallback(config);
   }

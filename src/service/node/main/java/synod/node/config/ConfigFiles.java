@@ -21,7 +21,7 @@ import synod.storage.file.ExternalFiles;
  *
  * <p>A cluster file replaces all of {@code synod.cluster}, and so does a configuration file that
  * lists nodes. A configuration file only needs to contain the settings that differ from the
- * defaults.
+ * defaults. Most settings of the actor system are fixed: see {@link AkkaOverrides}.
  *
  * @param configFile null for none
  * @param clusterFile null for none
@@ -95,12 +95,15 @@ public record ConfigFiles(
         // The default seed nodes would name nodes that this list lacks.
         own = alone(own);
       }
-      return given()
-          .withFallback(systemProperties())
-          .withFallback(
-              clusterFile == null ? own.withFallback(cluster()) : cluster().withFallback(own))
-          .withFallback(defaults())
-          .resolve();
+      Config defaults = defaults();
+      Config all =
+          given()
+              .withFallback(systemProperties())
+              .withFallback(
+                  clusterFile == null ? own.withFallback(cluster()) : cluster().withFallback(own))
+              .withFallback(defaults)
+              .resolve();
+      return AkkaOverrides.confined(all, defaults.resolve());
     } catch (ConfigException e) {
       throw new ConfigurationException(List.of(Settings.oneLine(e)));
     }

@@ -70,6 +70,11 @@ final class Settings {
     problems.add(prefix + path + ": " + what + where(path));
   }
 
+  /** Reports a problem with a value that was given for a setting, but is not in effect. */
+  void problem(String path, String what, ConfigOrigin origin) {
+    problems.add(prefix + path + ": " + what + " (" + source(origin) + ")");
+  }
+
   /** Warns about a setting, unless it is absent or comes from the defaults in a jar. */
   void warnIfGiven(String path, String what) {
     if (value(path).filter(value -> value.origin().resource() == null).isPresent()) {

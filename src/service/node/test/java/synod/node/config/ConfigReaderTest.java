@@ -199,8 +199,6 @@ class ConfigReaderTest {
         // Listening addresses
         "synod.listen.host = `a b` | synod.listen.host: `a b` must be a host",
         "synod.listen.client-port = 25521 | synod.listen: port 25521 is for both other nodes and clients",
-        "akka.remote.artery.bind.hostname = h | akka.remote.artery.bind.hostname: is not configurable",
-        "akka.cluster.seed-nodes = [a] | akka.cluster.seed-nodes: is not configurable: name the nodes in synod.cluster.seed-nodes",
         "synod.transport = udp | synod.transport: ",
         // Unknown settings
         "synod.timing.hearbeat-interval = 5 ms | synod.timing.hearbeat-interval: unknown setting; did you mean synod.timing.heartbeat-interval?",
