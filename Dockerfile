@@ -1,7 +1,7 @@
 # Builds Synod from this source tree. The image can replace etcd's: it has the commands etcd, etcdctl and synod.
 #
 #   docker build --tag synod .
-#   docker run --rm --publish 127.0.0.1:2379:2379 synod      # a single node, without TLS or users
+#   docker run --rm --publish 127.0.0.1:2379:2379 --env ETCD_ALLOW_INSECURE=true synod      # a single node, without TLS or users
 
 FROM debian:trixie-slim AS java
 RUN apt-get update && apt-get install -y --no-install-recommends openjdk-21-jre-headless etcd-client \
@@ -30,4 +30,5 @@ ENV HOME=/data
 WORKDIR /data
 VOLUME /data
 EXPOSE 2379 2380
-CMD ["etcd", "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://localhost:2379"]
+# Other containers can reach the node, so it needs TLS and credentials, or the switch. etcd's variables replace these defaults.
+CMD ["sh", "-c", "exec etcd --allow-insecure=${ETCD_ALLOW_INSECURE:-false} --listen-client-urls=${ETCD_LISTEN_CLIENT_URLS:-http://0.0.0.0:2379} --advertise-client-urls=${ETCD_ADVERTISE_CLIENT_URLS:-http://localhost:2379}"]

@@ -16,6 +16,7 @@ import synod.node.config.Addresses;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
+import synod.node.config.Exposure;
 import synod.node.config.NodeConfig;
 import synod.node.config.StartException;
 import synod.node.health.NodeMonitor;
@@ -140,16 +141,28 @@ public final class Synod implements AutoCloseable {
    */
   public static Synod start(NodeConfig config, Config akka, Supplier<List<Endpoint>> endpoints) {
     List<Endpoint> served = endpoints.get();
-    NodeConfig chosen = Addresses.choose(config, !served.isEmpty());
+    NodeConfig chosen =
+        Addresses.choose(served.isEmpty() ? config.withoutClientPort() : config, !served.isEmpty());
     return Rollback.guard(
         rollback -> {
           Node first = open(chosen, akka, served, rollback);
           NetworkFileSystems.warning(chosen.dataDirectory())
               .ifPresent(text -> LOG.warn("{}", text));
+          warnIfOpen(chosen);
           Synod replica = new Synod(chosen, akka, endpoints, first);
           replica.follow(first);
           return replica;
         });
+  }
+
+  /** The users are not known yet, so the warning names what holds without them. */
+  private static void warnIfOpen(NodeConfig config) {
+    String remedy = Exposure.remedy(config.usesEtcdFlags());
+    config
+        .security()
+        .exposure()
+        .describe(false)
+        .ifPresent(open -> LOG.warn("{} {}. {}", config.self().name(), open, remedy));
   }
 
   private static Node open(

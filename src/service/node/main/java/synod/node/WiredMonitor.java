@@ -7,6 +7,7 @@ import java.util.Optional;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
+import synod.node.config.Exposure;
 import synod.node.config.NodeConfig;
 import synod.node.health.AkkaStatus;
 import synod.node.health.BackupStatus;
@@ -69,7 +70,23 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
   @Override
   public ClusterHealth health(Members members, Map<String, PeerReport> reports) {
     ClusterHealth health = ClusterHealth.of(members, reports, wiring.probes.get().refusals());
-    return wiring.membership.fileNotice().get().map(health::withNotice).orElse(health);
+    health = wiring.membership.fileNotice().get().map(health::withNotice).orElse(health);
+    return openNotice().map(health::withNotice).orElse(health);
+  }
+
+  private Optional<ClusterHealth.Finding> openNotice() {
+    String name = config.self().name();
+    return config
+        .security()
+        .exposure()
+        .describe(access().control().isEnabled())
+        .map(
+            open ->
+                new ClusterHealth.Finding(
+                    "open",
+                    name,
+                    name + " " + open + ".",
+                    Exposure.remedy(config.usesEtcdFlags())));
   }
 
   @Override

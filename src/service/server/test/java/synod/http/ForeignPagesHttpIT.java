@@ -31,7 +31,8 @@ class ForeignPagesHttpIT {
                     true,
                     Set.of("Store.example.com"),
                     Set.of(),
-                    NodeConfig.Security.NONE.userTokenTtl())));
+                    NodeConfig.Security.NONE.userTokenTtl(),
+                    NodeConfig.Security.NONE.exposure())));
   }
 
   @AfterAll

@@ -3,6 +3,7 @@ package synod.cli.node;
 import static com.typesafe.config.ConfigUtil.quoteString;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.etcd.RetentionFlags;
@@ -24,7 +26,9 @@ import synod.model.internal.RequestLimits;
 import synod.node.config.Addresses;
 import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigReader;
+import synod.node.config.Exposure;
 import synod.node.config.FreePorts;
+import synod.node.config.NodeConfig;
 import synod.server.net.Http2Options;
 import synod.server.net.Listener;
 import synod.server.net.Listener.Service;
@@ -34,6 +38,7 @@ import synod.storage.backup.EtcdDirectory;
 final class EtcdSettings {
   private static final String CLIENT_URL = "http://localhost:2379";
   private static final String PEER_URL = "http://localhost:2380";
+  private static final String ALLOW_INSECURE = "allow-insecure";
   private static final String ADVERTISED = "initial-advertise-peer-urls";
   private static final String REQUEST_TIMEOUT = "synod.timing.request-timeout";
 
@@ -291,6 +296,14 @@ final class EtcdSettings {
     settings.put("synod.listen.peer-port", Integer.toString(peerUrl.getPort()));
     // Match etcd, which also accepts any client when it is started without certificates.
     settings.put("synod.security.allow-insecure", "on");
+    settings.put(
+        ConfigReader.ETCD_CLIENT_URLS,
+        listeners.keySet().stream()
+            .filter(listener -> !listener.services().equals(Set.of(Service.MONITORING)))
+            .map(listener -> listener.url().toString())
+            .distinct()
+            .map(ConfigUtil::quoteString)
+            .collect(Collectors.joining(",", "[", "]")));
     // etcd accepts world-readable key files, and Kubernetes mounts Secrets with mode 644 by
     // default.
     settings.put("synod.security.allow-open-key-files", "on");
@@ -299,6 +312,9 @@ final class EtcdSettings {
     addLimits(settings);
     addBackups(settings);
     settings.putAll(RetentionFlags.settings(flags));
+    if (flags.text(ALLOW_INSECURE).isPresent() && !flags.isOn(ALLOW_INSECURE)) {
+      requireProtection(ConfigReader.read(cluster.config(settings), cluster.node()));
+    }
     if (!isForced()) {
       data().setForced(false);
     } else if (!data().wasForced()) {
@@ -309,6 +325,18 @@ final class EtcdSettings {
       data().setForced(true);
     }
     return cluster.config(settings);
+  }
+
+  private static void requireProtection(NodeConfig node) {
+    Optional<String> open = node.security().exposure().describe(false);
+    if (open.isPresent()) {
+      throw new CommandFailedException(
+          "This member does not start, because it "
+              + open.get()
+              + ". "
+              + Exposure.remedy(true)
+              + " To let everybody in, set ETCD_ALLOW_INSECURE=true, as in \"docker run --env ETCD_ALLOW_INSECURE=true\", or change the flag --allow-insecure if you have given it.");
+    }
   }
 
   private void addBackups(Map<String, String> settings) {

@@ -61,9 +61,10 @@ final class SecurityReader {
   }
 
   /**
-   * @param listening the address that the node listens on
+   * @param listening this node with its bind address; null if the configuration does not list it
+   * @param etcdClientUrls the URLs that replace the node's client port; empty if none do
    */
-  NodeConfig.Security read(String listening) {
+  NodeConfig.Security read(@Nullable Member listening, List<String> etcdClientUrls) {
     boolean chaosOverHttp = settings.flag("synod.chaos.http");
     boolean allowInsecure = settings.flag(INSECURE);
     List<String> tlsFiles = Stream.of("certificate", "key", "ca").map(this::tlsFile).toList();
@@ -80,13 +81,30 @@ final class SecurityReader {
     Optional<ClientTls> clientTls =
         new ClientTlsReader(settings, setting -> path(file(setting)).orElse(null), keyMayBeOpen)
             .read(tls);
-    if (self == null) {
+    if (self == null || listening == null) {
       return NodeConfig.Security.NONE;
     }
+    Optional<String> reachable =
+        Stream.of(self.host(), listening.host()) // An invalid host has its own error.
+            .filter(host -> Hosts.isValid(host) && !isLoopback(host))
+            .findFirst();
+    boolean lacksTls = tlsFiles.stream().allMatch(String::isEmpty) || peers == Peers.ANYONE;
     if (!allowInsecure && settings.valid(INSECURE)) {
-      boolean lacksTls = tlsFiles.stream().allMatch(String::isEmpty) || peers == Peers.ANYONE;
-      refuseInsecure(self, listening, lacksTls, tokensFile.isEmpty());
+      refuseInsecure(self, reachable, lacksTls, tokensFile.isEmpty());
     }
+    List<String> clientUrls =
+        !etcdClientUrls.isEmpty() || listening.clientPort() == 0
+            ? etcdClientUrls
+            : reachable.map(host -> listening.withHost(host).url(clientTls.isPresent())).stream()
+                .toList();
+    Exposure exposure =
+        Exposure.of(
+            clientUrls,
+            !tokensFile.isEmpty(),
+            clientTls.filter(each -> each.policy().requiresCertificate()).isPresent(),
+            reachable
+                .filter(any -> lacksTls)
+                .map(host -> Hosts.withPort(host, listening.peerPort())));
     Optional<AccessTokens> tokens =
         tokensFile.isEmpty()
             ? tokens(OPERATOR_TOKENS, operatorFile).map(AccessTokens::optional)
@@ -98,7 +116,8 @@ final class SecurityReader {
         chaosOverHttp,
         Set.copyOf(hostNames),
         Set.copyOf(origins),
-        userTokenTtl);
+        userTokenTtl,
+        exposure);
   }
 
   /** Locates the files for HTTP access to the node, without reading them. */
@@ -142,11 +161,7 @@ final class SecurityReader {
   }
 
   private void refuseInsecure(
-      Member self, String listening, boolean lacksTls, boolean lacksTokens) {
-    Optional<String> reachable =
-        Stream.of(self.host(), listening) // An invalid host has its own error.
-            .filter(host -> Hosts.isValid(host) && !isLoopback(host))
-            .findFirst();
+      Member self, Optional<String> reachable, boolean lacksTls, boolean lacksTokens) {
     if (reachable.isPresent() && (lacksTls || lacksTokens)) {
       List<String> missing =
           Stream.of(
