@@ -154,8 +154,8 @@ public final class MaintenanceService {
   }
 
   /**
-   * The store reclaims space automatically, so defragmenting only waits for that to happen. It
-   * fails if this node's disk stays nearly full.
+   * Frees the space of all compacted data on this node, while the node keeps serving. It fails if
+   * that is impossible, or if the disk stays nearly full.
    */
   public CompletionStage<DefragmentResponse> defragment(
       DefragmentRequest request, RpcResponder<?> call) {

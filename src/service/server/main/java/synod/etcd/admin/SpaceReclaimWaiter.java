@@ -2,6 +2,7 @@ package synod.etcd.admin;
 
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.concurrent.Causes;
@@ -13,6 +14,7 @@ import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.node.health.NodeMonitor;
 import synod.node.state.ReplicaStats;
+import synod.paxos.Role;
 import synod.server.SharedResources;
 import synod.storage.file.DiskUse;
 
@@ -34,12 +36,23 @@ final class SpaceReclaimWaiter {
   /** The node measures its disk once a second, so a merge shows its effect within this time. */
   private static final Duration MEASURED_WITHIN = Duration.ofSeconds(3);
 
+  /**
+   * How long, beyond the maximum request timeout, a node with a leader may apply no slot. That
+   * happens while its disk, or the disks of a quorum, are low on space.
+   */
+  private static final Duration STALL = Duration.ofSeconds(10);
+
   private final SharedResources resources;
   private final NodeMonitor monitor;
   private final RpcResponder<?> call;
 
   /** When this node last had a leader, without which no history is deleted. */
   private long ledAt = System.nanoTime();
+
+  /** When this node last applied a slot. Each step of deleting history takes one. */
+  private long progressAt = System.nanoTime();
+
+  private long appliedSlot;
 
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -51,7 +64,7 @@ final class SpaceReclaimWaiter {
 
   /**
    * Waits for all compactions that any member has acknowledged. The stage fails if there is no
-   * leader for the maximum request timeout.
+   * leader for the maximum request timeout, or if the deletion stalls.
    */
   static CompletionStage<Void> await(SharedResources resources, RpcResponder<?> call) {
     SpaceReclaimWaiter space = new SpaceReclaimWaiter(resources, call);
@@ -67,44 +80,53 @@ final class SpaceReclaimWaiter {
   }
 
   /**
-   * Frees all disk space that can be freed, if this node's disk is nearly full. The stage fails if
-   * that is impossible or not enough. With ample space, a merge would not be worth its writes.
+   * Frees all disk space that can be freed on this node. The stage fails if that is impossible, or
+   * if the disk stays nearly full.
    */
   static CompletionStage<Void> awaitDisk(SharedResources resources, RpcResponder<?> call) {
     SpaceReclaimWaiter space = new SpaceReclaimWaiter(resources, call);
-    if (!space.monitor.disk().use().nearlyFull()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    space.awaitRoom(resources.nodeApi().admin().reclaimSpace(), System.nanoTime());
+    space.awaitMerge(resources.nodeApi().admin().reclaimSpace());
     return space.done;
   }
 
-  /**
-   * @param mergingAt the latest time at which the merge was seen to be running
-   */
-  private void awaitRoom(CompletableFuture<Void> merged, long mergingAt) {
+  private void awaitMerge(CompletableFuture<Void> merged) {
+    if (merged.isDone()) {
+      merged
+          .handle((none, e) -> Optional.ofNullable(e).map(Causes::message))
+          .join()
+          .ifPresentOrElse(
+              this::notReclaimed, () -> awaitRoom(System.nanoTime() + MEASURED_WITHIN.toNanos()));
+    } else if (call.isClosed()) {
+      notReclaimed("the merge continues");
+    } else if (!monitor.summary().isUp(Role.LEARNER)) {
+      notReclaimed("its learner is not running");
+    } else {
+      resources.loop().after(POLL_INTERVAL, () -> awaitMerge(merged));
+    }
+  }
+
+  private void notReclaimed(String reason) {
+    fail(monitor.summary().node() + " has not freed the space of deleted data: " + reason);
+  }
+
+  private void awaitRoom(long until) {
     DiskUse disk = monitor.disk().use();
-    long now = System.nanoTime();
     if (!disk.nearlyFull()) {
       done.complete(null);
-    } else if (call.isClosed() || now - mergingAt >= MEASURED_WITHIN.toNanos()) {
-      String reason =
-          merged
-              .handle((none, e) -> e == null ? "no compacted data is left" : Causes.message(e))
-              .getNow("the merge continues");
-      done.completeExceptionally(
-          EtcdError.of(
-              EtcdError.Code.FAILED_PRECONDITION,
-              String.format(
-                  Locale.ROOT,
-                  "the disk of %s is still nearly full, with %d MiB free (%s): free or add disk space or, while more than synod.limits.low-space-bytes is free, delete more keys and compact the history",
-                  monitor.summary().node(),
-                  disk.freeBytes() >> 20,
-                  reason)));
+    } else if (call.isClosed() || System.nanoTime() - until >= 0) {
+      fail(
+          String.format(
+              Locale.ROOT,
+              "the disk of %s is still nearly full, with %d MiB free (no compacted data is left): free or add disk space or, while more than synod.limits.low-space-bytes is free, delete more keys and compact the history",
+              monitor.summary().node(),
+              disk.freeBytes() >> 20));
     } else {
-      long seenAt = merged.isDone() ? mergingAt : now;
-      resources.loop().after(POLL_INTERVAL, () -> awaitRoom(merged, seenAt));
+      resources.loop().after(POLL_INTERVAL, () -> awaitRoom(until));
     }
+  }
+
+  private void fail(String message) {
+    done.completeExceptionally(EtcdError.of(EtcdError.Code.FAILED_PRECONDITION, message));
   }
 
   /**
@@ -131,16 +153,21 @@ final class SpaceReclaimWaiter {
   private CompletionStage<Void> awaitSweep(long compacted) {
     long now = System.nanoTime();
     ledAt = monitor.summary().leadership().isHeard() ? now : ledAt;
+    long applied = monitor.summary().appliedSlot();
+    progressAt = applied == appliedSlot ? progressAt : now;
+    appliedSlot = applied;
     ReplicaStats replica = monitor.replica();
     Duration leaderTimeout = resources.nodeApi().config().timing().requestTimeoutMax();
     if (replica.compacted() >= compacted && !replica.sweeping()) {
       awaitAlarms(now + Math.min(CLEARED_WITHIN.toNanos(), call.timeout().toNanos() / 4));
-    } else if (now - ledAt >= leaderTimeout.toNanos() || call.isClosed()) {
+    } else if (now - ledAt >= leaderTimeout.toNanos()
+        || now - progressAt >= leaderTimeout.plus(STALL).toNanos()
+        || call.isClosed()) {
       // Clients would repeat the call indefinitely after UNAVAILABLE.
       done.completeExceptionally(
           EtcdError.of(
               EtcdError.Code.DEADLINE_EXCEEDED,
-              "the compacted history is not deleted yet; the deletion continues while there is a leader"));
+              "the compacted history is not deleted yet; the deletion continues while there is a leader, and a quorum has disk space"));
     } else {
       resources.loop().after(POLL_INTERVAL, () -> awaitSweep(compacted));
     }

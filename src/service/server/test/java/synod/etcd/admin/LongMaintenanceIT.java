@@ -73,6 +73,13 @@ class LongMaintenanceIT {
   }
 
   @Test
+  void theWaitEndsIfTheLeaderDeletesNothing() throws Exception {
+    CompletableFuture<ServerFixture.Answer> answer = start("maintenance/defragment", "{}");
+
+    assertThat(answer.get().text()).contains("the compacted history is not deleted yet");
+  }
+
+  @Test
   void disarmingListsTheAlarmsThatHaveCleared() throws Exception {
     node.facts.overQuota(new TreeSet<>(List.of("n1")));
     CompletableFuture<ServerFixture.Answer> answer =

@@ -107,7 +107,8 @@ final class MergeThrottle {
     handle.run("configure", () -> handle.options.compactions.setMaxOutstandingTask(compactions));
   }
 
-  private boolean isCompacting() {
+  /** Whether one of RocksDB's own compactions is running. */
+  boolean isCompacting() {
     return handle.call("read", handle.options.compactions::outstandingTask) > 0;
   }
 
