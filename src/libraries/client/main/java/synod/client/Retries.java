@@ -28,6 +28,11 @@ final class Retries {
                     || refused.reason() == Reason.OVERLOADED)));
   }
 
+  private static boolean lacksSpace(Throwable failure) {
+    return Causes.unwrap(failure) instanceof RefusedException refused
+        && refused.reason() == Reason.QUOTA_EXCEEDED;
+  }
+
   /** Runs the next attempt after a pause. */
   static void later(SynodClient client, Runnable attempt) {
     after(client, PAUSE, attempt);
@@ -43,8 +48,8 @@ final class Retries {
   }
 
   /**
-   * Revokes a lease, and keeps trying during an outage. The store extends leases after an outage,
-   * so the lease's keys would otherwise remain for another TTL.
+   * Revokes a lease, and keeps trying during an outage or while the disks are full. The store
+   * extends leases after an outage, so the lease's keys would otherwise remain for another TTL.
    *
    * @return the result of the first attempt
    */
@@ -64,7 +69,7 @@ final class Retries {
             (revision, failure) -> {
               if (failure == null) {
                 retries.succeeded();
-              } else if (isTransient(client, failure)) {
+              } else if (isTransient(client, failure) || lacksSpace(failure)) {
                 retries.failed(failure);
                 later(client, () -> revoke(client, lease, retries));
               }

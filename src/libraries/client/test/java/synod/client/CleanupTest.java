@@ -121,6 +121,22 @@ class CleanupTest {
   }
 
   @Test
+  void aRevocationThatIsRefusedForLackOfSpaceIsRepeated() {
+    Pending<Lease> lease = client.grantLease(TTL);
+    store.reply(new Outcome.Written(new Result.LeaseGranted(7, TTL.toMillis()), 1));
+    Retries.revoke(client, lease.block());
+    store.timers.clear();
+
+    store.reply(new Outcome.Refused(Reason.QUOTA_EXCEEDED, "the disks are full"));
+    store.timers.remove().run();
+    store.runTasks();
+
+    assertThat(store.sent)
+        .extracting(Sent::operation)
+        .containsExactly(new Operation.Write(new Command.RevokeLease(7)));
+  }
+
+  @Test
   void anExistingLeaseIsNeitherRenewedNorRevokedAfterATimeout() {
     assertThatThrownBy(client.keepLease(7).orTimeout(0, TimeUnit.SECONDS)::join)
         .hasCauseInstanceOf(TimeoutException.class);

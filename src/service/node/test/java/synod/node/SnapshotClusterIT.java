@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.membership.MemberState;
 import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
+import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
 import synod.storage.Directories;
 
@@ -145,8 +146,13 @@ class SnapshotClusterIT {
    */
   private static boolean hasTrimmedItsFirstSlots(Queue<ProtocolEvent> events) {
     long snapshots =
-        events.stream().filter(event -> event instanceof ProtocolEvent.SnapshotTaken).count();
-    // The log is kept from the second newest snapshot onward.
+        events.stream()
+            .filter(
+                event ->
+                    event instanceof ProtocolEvent.SnapshotTaken taken
+                        && taken.slot() > PaxosSettings.CAUGHT_UP_SLOTS)
+            .count();
+    // The log is kept from that many slots before the second newest snapshot.
     return snapshots > 2
         && events.stream().anyMatch(event -> event instanceof ProtocolEvent.EntriesTrimmed);
   }

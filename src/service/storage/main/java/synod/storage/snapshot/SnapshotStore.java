@@ -3,6 +3,7 @@ package synod.storage.snapshot;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import synod.paxos.PaxosSettings;
 import synod.paxos.Snapshot;
 import synod.paxos.learner.Snapshots;
 
@@ -42,6 +43,14 @@ public interface SnapshotStore extends Snapshots {
 
   /** The last slot applied in this node's oldest snapshot; 0 if there is none. */
   long oldestSlot();
+
+  /**
+   * The number of slots up to the oldest snapshot that the log keeps, so that a replica that is
+   * slightly behind need not fetch the whole state.
+   */
+  default long keptSlots() {
+    return PaxosSettings.CAUGHT_UP_SLOTS;
+  }
 
   /**
    * Writes bytes of the snapshot that is being fetched.

@@ -38,6 +38,7 @@ public final class SimSnapshots extends MemorySnapshotStore {
   private long bytesSince;
   private boolean taking;
   private boolean isFailing;
+  private boolean keepsAsInProduction;
 
   SimSnapshots(World sim, Computer computer) {
     this.sim = sim;
@@ -47,6 +48,17 @@ public final class SimSnapshots extends MemorySnapshotStore {
   @Override
   public void countApplied(long bytes) {
     bytesSince += bytes;
+  }
+
+  /** A schedule is short, so it would hardly transfer a snapshot if the log kept as many slots. */
+  @Override
+  public long keptSlots() {
+    long few = sim.swarm().snapshots().everySlots() / 6;
+    return keepsAsInProduction ? super.keptSlots() : Math.min(few, super.keptSlots());
+  }
+
+  public void keepSlotsAsInProduction() {
+    keepsAsInProduction = true;
   }
 
   @Override

@@ -22,6 +22,7 @@ import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
 import synod.node.health.AkkaStatus;
 import synod.node.health.ClusterHealth.Finding;
+import synod.paxos.PaxosSettings;
 import synod.torture.upgrade.MixedCluster.Node;
 
 /** The life of one cluster, from its first member on the old build to the finalized upgrade. */
@@ -126,7 +127,9 @@ final class UpgradeRun {
     for (Node node : nodes) {
       begin("restarting " + node.name() + " on the " + build.label() + " build");
       cluster.stop(node);
-      load.write(nodes.get((nodes.indexOf(node) + 1) % MEMBERS), 10, 3);
+      // The node misses more slots than the log keeps, so that it needs a snapshot.
+      int small = PaxosSettings.CAUGHT_UP_SLOTS + 10;
+      load.write(nodes.get((nodes.indexOf(node) + 1) % MEMBERS), small, 3);
       cluster.start(node, build);
       await(this::unhealthy);
       await(() -> countSnapshot(node));

@@ -60,6 +60,8 @@ public final class Messages {
         new Message.ProgressQuery(),
         new Message.ProposerDown(),
         new Message.DiskStalled(),
+        new Message.QuorumSpace(Ballot.NONE, true),
+        new Message.LearnerPaused(),
         new Message.Progress(Long.MAX_VALUE, Long.MAX_VALUE),
         new Message.LeaderKnown(LARGE),
         new Message.Submit(Long.MAX_VALUE, Long.MAX_VALUE, value),

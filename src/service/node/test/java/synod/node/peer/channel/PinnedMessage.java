@@ -100,6 +100,11 @@ public record PinnedMessage(Message message, String channelHex, String json) {
             new Message.NotLeader(7, 8, BALLOT),
             "1e 07 08 0102026e3103",
             "['NotLeader',[7,8,$ballot]]"),
+        pin(
+            new Message.QuorumSpace(BALLOT, true),
+            "2b 0102026e3103 01",
+            "['QuorumSpace',[$ballot,true]]"),
+        pin(new Message.LearnerPaused(), "2c", "['LearnerPaused',[]]"),
         pin(new Message.ProposerDown(), "28", "['ProposerDown',[]]"),
         pin(new Message.DiskStalled(), "29", "['DiskStalled',[]]"));
   }

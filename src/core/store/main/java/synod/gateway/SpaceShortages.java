@@ -1,0 +1,62 @@
+package synod.gateway;
+
+import java.util.Optional;
+import synod.model.Reason;
+import synod.model.internal.Command;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.paxos.PaxosSettings;
+
+/**
+ * Decides which requests a {@link Gateway} refuses because disks are below their reserve. Such a
+ * request would only time out, and its client could not tell whether it was applied.
+ *
+ * <p>The leader and the learner repeat their reports, so a shortage ends when its reports stop.
+ */
+final class SpaceShortages {
+  private static final Outcome.Refused NO_QUORUM =
+      new Outcome.Refused(
+          Reason.QUOTA_EXCEEDED,
+          "no quorum of the acceptors has synod.limits.low-space-bytes of free disk space, so all"
+              + " writes are refused: free or add disk space, or start the members that are down");
+
+  private static final Outcome.Refused PAUSED =
+      new Outcome.Refused(
+          Reason.UNAVAILABLE,
+          "this node's replica has paused, because its disk has less than"
+              + " synod.limits.low-space-bytes free: use another node, and free or add disk space");
+
+  private final long reportLifetime;
+  private long quorumLacksUntil = Long.MIN_VALUE;
+  private long pausedUntil = Long.MIN_VALUE;
+
+  SpaceShortages(PaxosSettings settings) {
+    reportLifetime = settings.electionTimeoutMin().toNanos();
+  }
+
+  void quorumReported(boolean hasSpace, long now) {
+    quorumLacksUntil = hasSpace ? Long.MIN_VALUE : now + reportLifetime;
+  }
+
+  void learnerPaused(long now) {
+    pausedUntil = now + reportLifetime;
+  }
+
+  Optional<Outcome> refusal(Operation operation, long now) {
+    if (now < quorumLacksUntil && operation instanceof Operation.Write write && !renews(write)) {
+      return Optional.of(NO_QUORUM);
+    }
+    return now < pausedUntil && !(operation instanceof Operation.StaleRead)
+        ? Optional.of(PAUSED)
+        : Optional.empty();
+  }
+
+  /**
+   * A renewal waits for space. Nothing expires meanwhile, but a client may take a refusal for the
+   * end of its lease or session.
+   */
+  private static boolean renews(Operation.Write write) {
+    Command command = write.command().unwrap();
+    return command instanceof Command.RenewLeases || command instanceof Command.KeepAlive;
+  }
+}
