@@ -5,6 +5,7 @@ import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.model.request.Request;
 import synod.paxos.PaxosSettings;
 
 /**
@@ -25,6 +26,9 @@ final class SpaceShortages {
           Reason.UNAVAILABLE,
           "this node's replica has paused, because its disk has less than"
               + " synod.limits.low-space-bytes free: use another node, and free or add disk space");
+
+  /** How long a renewal waits for space, after which its client can report the outage. */
+  private static final long RENEWAL_WAIT_MILLIS = 2_000;
 
   private final long reportLifetime;
   private long quorumLacksUntil = Long.MIN_VALUE;
@@ -51,9 +55,16 @@ final class SpaceShortages {
         : Optional.empty();
   }
 
+  /** Returns the timeout of a request that is not refused. */
+  long timeoutMillis(Request request, long now) {
+    return now < quorumLacksUntil && request.operation() instanceof Operation.Write
+        ? Math.min(request.timeoutMillis(), RENEWAL_WAIT_MILLIS)
+        : request.timeoutMillis();
+  }
+
   /**
-   * A renewal waits for space. Nothing expires meanwhile, but a client may take a refusal for the
-   * end of its lease or session.
+   * A renewal waits for space. Nothing expires meanwhile, but the time counts again as soon as
+   * there is space, so a renewal should be pending at that moment.
    */
   private static boolean renews(Operation.Write write) {
     Command command = write.command().unwrap();

@@ -75,8 +75,12 @@ class DecimalCommaIT {
 
     try (Stream<Path> files = Files.walk(data)) {
       long bytes =
-          files.filter(Files::isRegularFile).map(Path::toFile).mapToLong(File::length).sum();
-      assertThat(bytes).isLessThan(VALUES * VALUE_BYTES / 5 * 4);
+          files
+              .filter(file -> file.toString().endsWith(".blob"))
+              .map(Path::toFile)
+              .mapToLong(File::length)
+              .sum();
+      assertThat(bytes).isBetween(VALUES * VALUE_BYTES / 2L, VALUES * VALUE_BYTES / 5L * 4);
     }
   }
 
