@@ -62,10 +62,10 @@ public final class CurrentMembers {
   }
 
   /**
-   * Returns the selected nodes without those of another cluster, for a command whose requests must
-   * all reach the same cluster.
+   * Returns the selected nodes without those that may be of another cluster, for a command whose
+   * requests must all reach the same cluster.
    *
-   * @param say receives a warning if nodes are left out
+   * @param say receives a warning if the nodes belong to several clusters
    * @throws RefusedException if the nodes belong to several clusters that serve
    */
   public static HttpNodes ofOneCluster(ClusterAccess access, Consumer<String> say) {
@@ -75,20 +75,26 @@ public final class CurrentMembers {
     }
     List<NodeAnswer<StatusJson>> listed = ask(access, nodes.addresses(), TIMEOUT);
     AnsweringClusters clusters = new AnsweringClusters(listed);
-    if (!clusters.areSeveral()) {
-      return nodes;
-    }
-    String found = "the nodes belong to " + clusters.describe();
     if (clusters.areRivals()) {
       throw new RefusedException(
-          Reason.INVALID, found + ". Name the nodes of one cluster with --http");
+          Reason.INVALID,
+          "the nodes belong to "
+              + clusters.describe()
+              + ". Name the nodes of one cluster with --http");
+    } else if (listed.stream().noneMatch(NodeAnswer::isOk)) {
+      return nodes;
     }
+    // A node that has had no leader since its start withholds its status, and so its cluster's ID.
     List<HttpAddress> own =
         listed.stream()
-            .filter(answer -> answer.isOk() && !clusters.isForeign(answer))
+            .filter(answer -> !clusters.isForeign(answer) && answer.refusal() != Reason.UNAVAILABLE)
             .map(NodeAnswer::node)
             .toList();
-    say.accept(found + ". This command uses only " + HttpAddress.names(own) + ".");
+    if (clusters.areSeveral()) {
+      say.accept(
+          "the nodes belong to %s. This command uses only %s."
+              .formatted(clusters.describe(), HttpAddress.names(own)));
+    }
     return nodes.at(own);
   }
 

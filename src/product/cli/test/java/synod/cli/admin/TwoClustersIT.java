@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,8 +34,13 @@ class TwoClustersIT {
   private final StringWriter err = new StringWriter();
   private final FakeNode recovered = new FakeNode(request -> answer(request, "n1", "new", 0, true));
   private volatile boolean replacedServes;
+  private volatile boolean replacedWithholdsStatus;
   private final FakeNode replaced =
-      new FakeNode(request -> answer(request, "n2", "old", 7, replacedServes));
+      new FakeNode(
+          request ->
+              replacedWithholdsStatus && request.target().startsWith("/v1/status")
+                  ? Reply.problem(503, "unavailable", "")
+                  : answer(request, "n2", "old", 7, replacedServes));
 
   @TempDir private Path directory;
 
@@ -68,6 +74,15 @@ class TwoClustersIT {
 
     assertThat(printed()).contains("This is epoch 0. Cluster new is healthy.");
     assertThat(err.toString()).contains("This command uses only n1.");
+    assertThat(replaced.received).allMatch(request -> request.target().startsWith("/v1/status"));
+  }
+
+  @RepeatedTest(5) // Each request starts at a random node.
+  void memberListDoesNotAskANodeThatWithholdsItsCluster() throws IOException {
+    replacedWithholdsStatus = true;
+
+    assertThat(run("member", "list")).isZero();
+
     assertThat(replaced.received).allMatch(request -> request.target().startsWith("/v1/status"));
   }
 
