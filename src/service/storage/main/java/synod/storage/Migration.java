@@ -154,8 +154,11 @@ final class Migration {
     if (free < needed) {
       throw new StorageRefusedException(
           notMigrated(
-              "that needs %s MiB of free disk space, but only %s MiB are free. Free or add space, and try again"
-                  .formatted((needed >> 20) + 1, free >> 20)));
+              "that needs "
+                  + ((needed >> 20) + 1)
+                  + " MiB of free disk space, but only "
+                  + (free >> 20)
+                  + " MiB are free. Free or add space, and try again"));
     }
   }
 

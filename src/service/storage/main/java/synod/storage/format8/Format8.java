@@ -55,8 +55,9 @@ public final class Format8 {
             .findFirst()
             .map(
                 witness ->
-                    "its member %s is a witness, which stores no keys. Remove that member with the version that wrote the data"
-                        .formatted(witness.name()));
+                    "its member "
+                        + witness.name()
+                        + " is a witness, which stores no keys. Remove that member with the version that wrote the data");
   }
 
   /** Converts an entry of the log, whether it is chosen or only accepted. */
