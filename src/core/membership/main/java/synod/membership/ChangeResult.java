@@ -55,6 +55,9 @@ public record ChangeResult(Status status, @Nullable Members members, Optional<Re
   public record NoHealthyQuorum(int quorum, List<String> fit, List<Ineligible> ineligible)
       implements Reason {}
 
+  /** More votes would make a minority of these members, which list only each other. */
+  public record FoundersAreOutgrown(List<String> names) implements Reason {}
+
   /** Why a member could not vote in the next epoch now. */
   public sealed interface Ineligible {
     String name();

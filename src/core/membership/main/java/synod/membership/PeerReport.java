@@ -30,6 +30,8 @@ import synod.bytes.CodecException;
  * @param observations what the sender has seen of the members' disks and connections
  * @param initialMembers the members of epoch 0 if the sender's learner is still in that epoch
  *     although {@code members} are of a later one; otherwise null
+ * @param doubt why the sender's promises need witnesses
+ * @param founders the acceptors with which the sender would form a cluster on an empty disk
  */
 public record PeerReport(
     Member self,
@@ -47,7 +49,9 @@ public record PeerReport(
     List<Echo> echoes,
     byte[] health,
     PeerObservations observations,
-    @Nullable Members initialMembers) {
+    @Nullable Members initialMembers,
+    DiskDoubt doubt,
+    FounderList founders) {
 
   /** Maximum number of list elements in a report. */
   private static final int MAX_ELEMENTS = 10_000;
@@ -102,7 +106,9 @@ public record PeerReport(
         latest,
         health,
         observations,
-        initialMembers);
+        initialMembers,
+        doubt,
+        founders);
   }
 
   /** Returns the text with which a report endorses a node: {@code NAME@HOST:PORT}. */
@@ -123,7 +129,9 @@ public record PeerReport(
         endorsed,
         poll,
         echoes,
-        observations.silent());
+        observations.silent(),
+        doubt,
+        founders);
   }
 
   public byte[] encode() {
@@ -143,11 +151,14 @@ public record PeerReport(
                 .bool(echo.isCompared)
                 .optional(echo.fork, ByteWriter::varint));
     observations.write(to.bytes(health));
-    return to.optional(initialMembers, (out, each) -> each.write(out)).toBytes();
+    to.optional(initialMembers, (out, each) -> each.write(out));
+    founders.write(to.oneByte(doubt.ordinal()));
+    return to.toBytes();
   }
 
   /**
-   * Decodes a report, and ignores any fields that a later release has appended.
+   * Decodes a report, and ignores any fields that a later release has appended. A report of release
+   * 3.0 ends before {@link #doubt}.
    *
    * @throws CodecException if the bytes do not begin with the result of {@link #encode}
    */
@@ -170,6 +181,8 @@ public record PeerReport(
             in -> new Echo(in.varint(), in.varint(), in.bool(), in.optional(ByteReader::varint))),
         from.bytes(),
         PeerObservations.read(from),
-        from.optional(Members::read));
+        from.optional(Members::read),
+        from.remaining() > 0 ? MembershipCodecs.readEnum(from, DiskDoubt.values()) : DiskDoubt.NONE,
+        from.remaining() > 0 ? FounderList.read(from) : FounderList.NONE);
   }
 }

@@ -18,7 +18,7 @@ import synod.store.LeaderHistory;
  * @param leads whether this node is the leader
  * @param hearsLeader whether a leader with a quorum has recently been heard
  * @param accepts whether the acceptor is running and has room for new values
- * @param learns whether the learner is running
+ * @param learns whether the learner is running, or is replaying the log for the first time
  * @param leaderHistory the leader history of the applied log; null until the learner has replayed
  *     the log once, or has failed permanently
  */
@@ -41,6 +41,10 @@ public record RoleProgress(
   /** The slot of the last write of a client; 0 if there is none, or if it is not known yet. */
   public long lastWrite() {
     return leaderHistory == null ? 0 : leaderHistory.lastWrite();
+  }
+
+  boolean replays() {
+    return learns && leaderHistory == null;
   }
 
   RoleProgress withRecentLeaderHistory() {

@@ -11,6 +11,9 @@ import synod.paxos.Quorums;
  * that the disk is foreign, old, or from an epoch that is over. Times are in nanoseconds.
  */
 final class StartupCheck {
+  /** Limits the wait for a voter's replay to one minute, with the default timeouts. */
+  private static final int SILENCES_PER_REPLAY = 25;
+
   private final long listensSince;
 
   /** The nodes that have connected to this node while it was starting. */
@@ -90,7 +93,9 @@ final class StartupCheck {
             || (isDiscoveryDone
                 && inputs.progress().leaderHistory() != null
                 && !awaitsComparison(inputs)
+                && !awaitsReplay(inputs)
                 && !canLearnLaterEpoch(inputs)
+                && !CopyCheck.forbidsVote(inputs)
                 && unknownListed(inputs).isEmpty()
                 && !PeerEvidence.awaitsProofOfClaim(inputs));
   }
@@ -111,30 +116,40 @@ final class StartupCheck {
         .anyMatch(peer -> peer.progress().epoch() > inputs.progress().epoch());
   }
 
+  /**
+   * Whether a voter runs, but is still replaying a log that reaches beyond this node's state. An
+   * election could not read that log yet, and this disk may be an older copy that lacks its votes.
+   */
+  private static boolean awaitsReplay(StepInputs inputs) {
+    List<Peer> peers = inputs.ownPeers();
+    return inputs.table().activeNanos() < SILENCES_PER_REPLAY * inputs.settings().suspectTimeout()
+        && peers.stream().noneMatch(peer -> peer.progress().hearsLeader())
+        && peers.stream()
+            .filter(peer -> peer.isConnected && peer.progress().replays())
+            .filter(peer -> inputs.latest().isVoterDisk(peer.report.name(), peer.report.disk()))
+            .anyMatch(
+                peer -> peer.report.observations().durableSlot() > inputs.progress().applied());
+  }
+
   /** Returns what the check is waiting for. */
   static StateReason whyBlocked(StepInputs inputs) {
     List<String> unknown = unknownListed(inputs);
-    return unknown.isEmpty()
+    List<String> missing = CopyCheck.missing(inputs);
+    if (!unknown.isEmpty()) {
+      return new StateReason.UnknownListed(unknown);
+    }
+    return missing.isEmpty()
         ? StateReason.Simple.PEERS_HAVE_NOT_ANSWERED
-        : new StateReason.UnknownListed(unknown);
+        : new StateReason.CopyAwaits(missing);
   }
 
   /**
    * Returns the listed members that a cluster of one has never heard of, and that do not answer.
-   * The disk may be left over from a trial, in which case their reports will fence it. An operator
-   * has chosen the data of a restored or forced cluster, whose members keep their old lists.
+   * The disk may be left over from a trial, in which case their reports will fence it.
    */
   private static List<String> unknownListed(StepInputs inputs) {
-    Members own = inputs.latest();
-    if (!inputs.settings().awaitsListed()
-        || own.nodes().size() > 1
-        || !own.restoredFrom().isEmpty()) {
-      return List.of();
-    }
-    return inputs.settings().listedPeers().stream()
-        .filter(node -> !own.hasRemoved(node.name()) && !own.hasRemoved(node.address()))
-        .filter(node -> inputs.freshAt(node.address()).isEmpty())
-        .map(Member::name)
-        .toList();
+    return inputs.settings().awaitsListed() && inputs.latest().nodes().size() == 1
+        ? inputs.silentStrangers()
+        : List.of();
   }
 }

@@ -87,6 +87,12 @@ public sealed interface StateReason {
   /** The disk belongs to a cluster of one, which has never heard of these listed nodes. */
   record UnknownListed(List<String> names) implements Disk {}
 
+  /** The files are copies, which may lack votes that only these silent nodes hold. */
+  record CopyAwaits(List<String> names) implements Disk {}
+
+  /** This new acceptor gets no vote while these members' configurations list only each other. */
+  record FoundersAreOutgrown(List<String> names) implements Disk {}
+
   /**
    * The vote of this acceptor belongs to another disk.
    *

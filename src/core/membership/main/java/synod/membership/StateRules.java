@@ -1,7 +1,9 @@
 package synod.membership;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import synod.membership.MemberState.Kind;
 import synod.paxos.Role;
 
@@ -66,7 +68,10 @@ final class StateRules {
       StateReason misplaced = new StateReason.Misplaced(inputs.settings().self(), self.address());
       return new MemberState(Kind.VOTING, true, Optional.of(misplaced));
     }
-    return MemberState.VOTING;
+    List<String> missing = CopyCheck.missing(inputs);
+    return missing.isEmpty()
+        ? MemberState.VOTING
+        : new MemberState(Kind.VOTING, true, Optional.of(new StateReason.CopyAwaits(missing)));
   }
 
   /**
@@ -92,8 +97,15 @@ final class StateRules {
 
   private static StateReason whyNoVote(StepInputs inputs) {
     Members latest = inputs.latest();
-    if (!latest.isVoter(inputs.name())
-        || latest.isVoterDisk(inputs.name(), inputs.nodeRecord().disk())) {
+    if (!latest.isVoter(inputs.name())) {
+      Map<String, PeerReport> reports = new TreeMap<>();
+      inputs.verifiedPeers().forEach(peer -> reports.put(peer.report.name(), peer.report));
+      // The leader promotes all members that are ready at once.
+      long joining = latest.nodes().stream().filter(latest::isJoining).count();
+      return FounderList.blocking(latest.quorums().size() + (int) joining, reports)
+          .<StateReason>map(StateReason.FoundersAreOutgrown::new)
+          .orElse(StateReason.Simple.NEW_ACCEPTOR_LAGS);
+    } else if (latest.isVoterDisk(inputs.name(), inputs.nodeRecord().disk())) {
       return StateReason.Simple.NEW_ACCEPTOR_LAGS;
     }
     boolean repairs =

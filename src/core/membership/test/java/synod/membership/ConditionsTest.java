@@ -268,6 +268,8 @@ class ConditionsTest {
         List.of(new PeerReport.Echo(1, 1, true, null)),
         new byte[0],
         PeerObservations.NONE,
-        null);
+        null,
+        DiskDoubt.NONE,
+        FounderList.NONE);
   }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -73,7 +74,9 @@ class EncodingTest {
           List.of(new PeerReport.Echo(1, 2, true, 3L), new PeerReport.Echo(4, 5, false, null)),
           new byte[] {1, 2},
           new PeerObservations(21, List.of(new DiskPosition("d2", 4, 22)), List.of("w")),
-          null);
+          null,
+          DiskDoubt.COPIED,
+          new FounderList(List.of("n1"), true));
 
   private static LeaderHistory leaderHistory() {
     InMemoryReplica replica = new InMemoryReplica();
@@ -100,10 +103,31 @@ class EncodingTest {
             List.of(),
             new byte[0],
             PeerObservations.NONE,
-            FIRST);
+            FIRST,
+            DiskDoubt.NONE,
+            FounderList.NONE);
     for (PeerReport sent : List.of(REPORT, empty)) {
       assertThat(PeerReport.decode(sent.encode())).usingRecursiveComparison().isEqualTo(sent);
     }
+  }
+
+  @Test
+  void aReportOfRelease30HasNeitherADoubtNorFounders() {
+    PeerReport old = PeerReport.decode(ofRelease30(REPORT));
+
+    assertThat(old.doubt()).isEqualTo(DiskDoubt.NONE);
+    assertThat(old.founders()).isEqualTo(FounderList.NONE);
+    assertThat(old)
+        .usingRecursiveComparison()
+        .ignoringFields("doubt", "founders")
+        .isEqualTo(REPORT);
+  }
+
+  private static byte[] ofRelease30(PeerReport report) {
+    ByteWriter appended = new ByteWriter().oneByte(report.doubt().ordinal());
+    report.founders().write(appended);
+    byte[] whole = report.encode();
+    return Arrays.copyOf(whole, whole.length - appended.toBytes().length);
   }
 
   @Test
@@ -135,7 +159,7 @@ class EncodingTest {
 
   static Stream<Arguments> encodings() {
     return Stream.of(
-        encoding("report", REPORT.encode(), PeerReport::decode),
+        encoding("report", ofRelease30(REPORT), PeerReport::decode),
         encoding("record", RECORD.encode(), NodeRecord::decode),
         encoding(
             "members", LATER.toEpoch().members(), bytes -> Members.of(new Epoch(4, 17, bytes))));

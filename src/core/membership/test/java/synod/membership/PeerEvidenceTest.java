@@ -148,7 +148,9 @@ class PeerEvidenceTest {
             List.of(new PeerReport.Echo(PROCESS, 0, true, null)),
             new byte[0],
             new PeerObservations(0, List.of(seen), List.of()),
-            cluster.epoch() > 0 ? MEMBERS : null);
+            cluster.epoch() > 0 ? MEMBERS : null,
+            DiskDoubt.NONE,
+            FounderList.NONE);
     List<MembershipEffect> effects = core.received(node.address(), report, local, now);
     while (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
       effects = core.saved(local, now);

@@ -99,6 +99,11 @@ public record PaxosSettings(
         FULL_BUFFER_BYTES);
   }
 
+  /** How long phase 1 waits for the log of an optional witness. */
+  public Duration witnessTimeout() {
+    return electionTimeoutMax.multipliedBy(3);
+  }
+
   /** How long a write to the leader's disk may take before the leader transfers leadership. */
   public Duration diskTimeout() {
     return electionTimeoutMax.multipliedBy(3);

@@ -40,6 +40,7 @@ import synod.cli.node.EtcdCommand;
 import synod.cli.node.NodeCommand;
 import synod.cli.node.RestoreCommand;
 import synod.cli.node.StopSignals;
+import synod.cli.node.TrustCopyCommand;
 import synod.cli.node.UnfenceCommand;
 import synod.cli.node.VerifyCommand;
 import synod.cli.remote.StoreCommand;
@@ -119,6 +120,7 @@ public final class Main {
             new RestoreCommand(),
             new VerifyCommand(),
             new UnfenceCommand(),
+            new TrustCopyCommand(),
             new ConfigCommand())
         .filter(command -> wanted.test(command.getClass()))
         .forEach(synod::addSubcommand);

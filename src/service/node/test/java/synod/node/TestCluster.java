@@ -58,6 +58,7 @@ import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
 import synod.storage.DataQuarantine;
+import synod.storage.Directories;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -143,12 +144,9 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /** Copies data directories as an image of their disk would. */
   static void copy(Path tree, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(tree)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(tree.relativize(file)));
-      }
-    }
+    Directories.disguiseCopies(Directories.copy(tree, to));
   }
 
   Config akkaConfig(String name) {

@@ -57,7 +57,7 @@ public final class DataDirectory implements AutoCloseable {
   private static final Log LOG = Log.of(DataDirectory.class);
 
   /** The name of the directory that holds the log. */
-  public static final String ACCEPTOR = "acceptor";
+  public static final String ACCEPTOR = Identity.LOG_DIRECTORY;
 
   private final Path path;
   private final DirectoryLock lock;
@@ -217,6 +217,7 @@ public final class DataDirectory implements AutoCloseable {
     WriteAheadLog log = WriteAheadLog.read(path.resolve(ACCEPTOR), damage::report, failures);
     try {
       requireStateAt(log, path, appliedSlot(path));
+      identity.recordBirth();
     } catch (RuntimeException e) {
       StartupCleanup.close(e, log);
       throw e;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import synod.storage.file.Identity;
 
 /** Directory operations with which tests bypass the storage layer. */
 public final class Directories {
@@ -146,6 +147,18 @@ public final class Directories {
       Files.write(file, content);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Makes the copied data directories below a path look like images, which no node can recognize.
+   */
+  public static void disguiseCopies(Path tree) throws IOException {
+    try (Stream<Path> files = Files.walk(tree, 2)) {
+      for (Path file : files.filter(each -> each.endsWith(Identity.FILE)).toList()) {
+        Identity identity = Identity.read(file.getParent());
+        identity.save(identity.membership().withCopy(false));
+      }
     }
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import synod.membership.DiskDoubt;
 import synod.membership.DiskPosition;
 import synod.membership.MemberState;
 import synod.membership.Members;
@@ -76,7 +77,10 @@ final class Descriptions {
       facts.add("epoch " + members.epoch() + " has begun");
     }
     if (before.isFormed() && !next.disk().equals(before.disk())) {
-      facts.add("disk " + before.disk() + " is an older copy, and becomes " + next.disk());
+      String copy = before.isCopy() ? " has copied files" : " is an older copy";
+      facts.add("disk " + before.disk() + copy + ", and becomes " + next.disk());
+    } else if (before.isCopy() && !next.isCopy()) {
+      facts.add("its copied files are confirmed");
     }
     if (!claim(next).equals(claim(before))) {
       facts.add(claim(next));
@@ -154,6 +158,9 @@ final class Descriptions {
         Stream.of(
                 Stream.of("reports " + position(DiskPosition.of(report))),
                 seen.disks().stream().map(disk -> "has seen " + position(disk)),
+                Stream.of(report.doubt())
+                    .filter(doubt -> doubt != DiskDoubt.NONE)
+                    .map(doubt -> "doubts its disk: " + doubt),
                 seen.silent().stream().map(name -> name + " is silent"),
                 report.endorsed().stream().map(node -> "endorses " + node))
             .flatMap(part -> part);

@@ -41,7 +41,7 @@ record Disk(NodeRecord stored, List<Entry> log) {
 
   /** Stores a record as a node does, so that a field that the encoding loses is noticed. */
   Disk with(NodeRecord next) {
-    NodeRecord decoded = NodeRecord.decode(next.encode());
+    NodeRecord decoded = NodeRecord.decode(next.encode()).withCopy(next.isCopy());
     return new Disk(decoded, log);
   }
 

@@ -20,6 +20,7 @@ import synod.membership.NodeRecord;
 import synod.membership.PeerReport;
 import synod.membership.RoleProgress;
 import synod.model.internal.Command;
+import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.store.Epoch;
@@ -34,6 +35,8 @@ final class Node {
   private static final int PROCESS_IDS = 100;
 
   private static final byte[] NO_CONDITION = {};
+  private static final RoleProgress REPLAYING =
+      new RoleProgress(0, 0, 0, 0, Ballot.NONE, false, false, false, true, null);
 
   /** A condition that lasts until it is cleared, even across restarts. */
   enum Fault {
@@ -294,9 +297,9 @@ final class Node {
     lastLocal =
         new LocalState(
             disk.epoch(),
-            has(Fault.SLOW_START) || !view().state().kind().hasCluster()
+            !view().state().kind().hasCluster()
                 ? RoleProgress.NONE
-                : progress,
+                : has(Fault.SLOW_START) ? REPLAYING : progress,
             applied,
             has(Fault.DAMAGE) ? Optional.of("a checksum is wrong") : Optional.empty(),
             has(Fault.IMMOVABLE_DATA)

@@ -30,6 +30,7 @@ import synod.membership.NodeRecord;
  * clear FAULT NODE...             end a fault
  * copy NODE...                    take a copy of each disk
  * roll-back NODE...               replace each disk with its copy
+ * copy-files NODE...              replace the files of each disk with copies of them
  * wipe NODE...                    replace each disk with an empty one
  * restore NODE... backup=NAME [replaces=CLUSTER]
  *
@@ -108,6 +109,7 @@ final class Transcript {
       case "clear" -> nodesAfterFirstWord(command).forEach(node -> node.clear(fault(command)));
       case "copy" -> nodes(command).forEach(node -> node.copy = node.disk);
       case "roll-back" -> nodes(command).forEach(node -> node.replaceDisk(node.copy));
+      case "copy-files" -> nodes(command).forEach(Transcript::copyFiles);
       case "wipe" -> nodes(command).forEach(Node::wipe);
       case "restore" -> nodes(command).forEach(node -> restore(node, command));
 
@@ -123,6 +125,10 @@ final class Transcript {
           node(command).say(Descriptions.messages(node(command), cluster.node(command.word(1))));
       default -> throw new IllegalArgumentException("no such command: " + command.name());
     }
+  }
+
+  private static void copyFiles(Node node) {
+    node.replaceDisk(node.disk.with(node.disk.stored().withCopy(true)));
   }
 
   private void form(CommandLine command) {

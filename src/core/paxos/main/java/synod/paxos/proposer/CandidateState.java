@@ -48,7 +48,8 @@ final class CandidateState implements ProposerState {
         configuration.from());
     Ballot ballot = context.nextBallot();
     PiecewisePhase1 phase1 =
-        new PiecewisePhase1(ballot, from, configuration.quorums(), context.values);
+        new PiecewisePhase1(
+            ballot, from, configuration.quorums(), context.values, context.newWitnessWait());
     List<Effect.Deferrable> release = new ArrayList<>();
     release.add(
         new Effect.Publish(new ProtocolEvent.CampaignStarted(ballot, from, context.cause())));
@@ -73,6 +74,18 @@ final class CandidateState implements ProposerState {
     if (phase1.promise(acceptor, promise)) {
       effects.addAll(phase1.prepares());
     }
+    return leadIfComplete(now, effects);
+  }
+
+  ProposerState inspected(
+      String witness, Message.LogExcerpt excerpt, long now, List<Effect> effects) {
+    if (phase1.inspected(witness, excerpt)) {
+      effects.addAll(phase1.prepares());
+    }
+    return leadIfComplete(now, effects);
+  }
+
+  private ProposerState leadIfComplete(long now, List<Effect> effects) {
     return phase1.isComplete() ? LeaderState.start(context, phase1, now, effects) : this;
   }
 
@@ -93,6 +106,16 @@ final class CandidateState implements ProposerState {
 
   @Override
   public ProposerState tick(long now, List<Effect> effects) {
+    if (now >= wakeUpAt() && phase1.awaitsOptionalWitnesses()) {
+      phase1.expireWitnesses(now);
+      if (phase1.isComplete()) {
+        return LeaderState.start(context, phase1, now, effects);
+      }
+      // The wait may outlast an election timeout. Acceptors that hear a candidate support no rival,
+      // which would begin the same wait again.
+      deadline = now + context.timeouts.electionTimeout();
+      ProposerState.addRetransmitted(phase1.reminders(), effects);
+    }
     if (now >= deadline) {
       Ballot ballot = ballot();
       context.timeouts.expired(

@@ -24,7 +24,8 @@ class PiecewisePhase1Test {
   private static final Ballot MINE = ballot(9, "a");
   private static final Quorums THREE = Quorums.majority(List.of("a", "b", "c"));
 
-  private final PiecewisePhase1 phase1 = new PiecewisePhase1(MINE, 5, THREE, Effects.VALUES);
+  private final PiecewisePhase1 phase1 =
+      new PiecewisePhase1(MINE, 5, THREE, Effects.VALUES, WitnessedPhase1Test.noWitnesses());
 
   @Test
   void everyAcceptorIsAskedFromTheFirstUnchosenSlotOn() {
@@ -128,7 +129,8 @@ class PiecewisePhase1Test {
   /** The memory bound holds for any log length and any number of acceptors. */
   @Test
   void atMostOnePartOfEachPromiseIsHeldInMemory() {
-    PiecewisePhase1 campaign = new PiecewisePhase1(MINE, 1, THREE, Effects.VALUES);
+    PiecewisePhase1 campaign =
+        new PiecewisePhase1(MINE, 1, THREE, Effects.VALUES, WitnessedPhase1Test.noWitnesses());
     for (long slot = 1; slot <= 1_000; slot++) {
       for (String acceptor : THREE.acceptors()) {
         campaign.promise(
@@ -147,7 +149,8 @@ class PiecewisePhase1Test {
     List<Entry> ofA = List.of(entry(5, 3, "five"), entry(6, 1, "old"));
     List<Entry> ofC = List.of(entry(5, 2, "old"), entry(6, 4, "six"), entry(8, 1, "eight"));
     for (boolean aFirst : List.of(true, false)) {
-      PiecewisePhase1 campaign = new PiecewisePhase1(MINE, 5, THREE, Effects.VALUES);
+      PiecewisePhase1 campaign =
+          new PiecewisePhase1(MINE, 5, THREE, Effects.VALUES, WitnessedPhase1Test.noWitnesses());
       campaign.promise(aFirst ? "a" : "c", promise(aFirst ? ofA : ofC));
       campaign.promise(aFirst ? "c" : "a", promise(aFirst ? ofC : ofA));
 
@@ -201,7 +204,8 @@ class PiecewisePhase1Test {
     }
 
     PiecewisePhase1 campaign =
-        new PiecewisePhase1(MINE, 1, new Quorums(names, q1, q2), Effects.VALUES);
+        new PiecewisePhase1(
+            MINE, 1, new Quorums(names, q1, q2), Effects.VALUES, WitnessedPhase1Test.noWitnesses());
     Collections.shuffle(acceptors, random);
     for (String acceptor : acceptors) {
       if (!campaign.isComplete()) {

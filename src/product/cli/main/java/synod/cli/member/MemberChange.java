@@ -170,6 +170,12 @@ abstract class MemberChange extends StoreCommand {
     }
     say("Start " + name + " with this cluster.conf, or with these members in --initial-cluster:");
     streams().line(members.clusterConf(name, members()).stripTrailing());
+    say(
+        "Add the line of "
+            + name
+            + " to \"nodes\" in the cluster.conf of every other member too."
+            + " A member that lists too few voters would start a second cluster after the loss of its disk,"
+            + " so a new voter gets no vote while one does.");
   }
 
   /** Ends a command whose nodes have left already or are mistyped, which looks the same. */

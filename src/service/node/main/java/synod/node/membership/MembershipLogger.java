@@ -71,9 +71,11 @@ final class MembershipLogger {
     if (before.durable().isFormed() && !view.durable().disk().equals(before.durable().disk())) {
       // The repair usually takes too little time for the state to be logged.
       LOG.warn(
-          "{}: the data directory was rolled back: it is behind the position that this node reported earlier."
-              + " The disk gets a new ID, and votes again when it has caught up",
-          node.name());
+          "{}: {}. The disk gets a new ID, and votes again when it has caught up",
+          node.name(),
+          before.durable().isCopy()
+              ? "the data directory is a copy, which may lack this node's latest votes"
+              : "the data directory was rolled back: it is behind the position that this node reported earlier");
     }
     if (members == null) {
       return;

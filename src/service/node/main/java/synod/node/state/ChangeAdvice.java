@@ -27,6 +27,8 @@ public final class ChangeAdvice {
     } else if (reason instanceof ChangeResult.CannotPromote promotion) {
       return ineligible(promotion.member())
           + ": it gets a vote only once it runs and has caught up";
+    } else if (reason instanceof ChangeResult.FoundersAreOutgrown founders) {
+      return MemberAdvice.outgrown(founders.names());
     } else if (reason instanceof ChangeResult.NoHealthyQuorum next) {
       String healthy =
           next.fit().isEmpty() ? "none is" : "only " + subject(next.fit(), "is", "are");

@@ -1,7 +1,9 @@
 package synod.node.state;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import synod.membership.FounderList;
 import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.StateReason;
@@ -170,6 +172,15 @@ public final class MemberAdvice {
           + ". The data may be left over from another cluster, so the node waits for them. No other node has a copy of this data."
           + " To serve it, list only this node in --initial-cluster."
           + " To join the others without it, keep this directory, and start the node with a new --data-dir";
+    } else if (reason instanceof StateReason.CopyAwaits copy) {
+      return String.format(
+          Locale.ROOT,
+          "this node's data directory is a copy, which may lack acknowledged writes, so the node waits for %1$s. Start %1$s."
+              + " If that is impossible, and the copy is current or you accept the loss, stop this node,"
+              + " run \"synod trust-copy DIR\" with its data directory, and start it",
+          String.join(", ", copy.names()));
+    } else if (reason instanceof StateReason.FoundersAreOutgrown founders) {
+      return "this member gets no vote yet. " + outgrown(founders.names());
     } else if (reason instanceof StateReason.DiskIsNotNamed disk) {
       return notNamed(disk);
     } else if (reason instanceof StateReason.Claimed claim) {
@@ -196,6 +207,33 @@ public final class MemberAdvice {
     var found = (StateReason.DamageAwaitsRepair) reason;
     String waits = "The node repairs itself as soon as the other acceptors have a quorum. ";
     return found.damage() + ". " + found.cannotDiscard().orElse(waits + LOST_MAJORITY);
+  }
+
+  /** Explains why a cluster must not outgrow the list of these members, and what to change. */
+  static String outgrown(List<String> founders) {
+    return secondCluster(founders) + " " + listAll(new FounderList(founders, false));
+  }
+
+  /** Says how to cure the risk that {@link #secondCluster} describes. */
+  public static String listAll(FounderList founders) {
+    String where = " on " + String.join(", ", founders.names());
+    return founders.isFixed()
+        ? "List all members in --initial-cluster"
+            + where
+            + ", or set --initial-cluster-state=existing there, and restart"
+        : "List all members in synod.cluster.nodes"
+            + where
+            + ". A node reads its cluster file again by itself, and an embedded replica needs a restart";
+  }
+
+  /** Says in one sentence what these members risk, whose configurations list only each other. */
+  public static String secondCluster(List<String> founders) {
+    String names = String.join(", ", founders);
+    return founders.size() == 1
+        ? names
+            + " lists no other voter, so after the loss of its disk it could start a second, empty cluster."
+        : names
+            + " list no other voters, so after the loss of their disks they could start a second, empty cluster.";
   }
 
   private static String notNamed(StateReason.DiskIsNotNamed disk) {

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import synod.membership.Address;
+import synod.membership.DiskDoubt;
+import synod.membership.FounderList;
 import synod.membership.Member;
 import synod.membership.MemberState.Kind;
 import synod.membership.Members;
@@ -60,6 +62,7 @@ class ClusterHealthTest {
     NodeHealth.Akka akka;
     List<NodeHealth.Refusing> refusing = List.of();
     List<NodeHealth.Failing> failing = List.of();
+    FounderList founders = FounderList.NONE;
 
     PeerReport report(Member self) {
       NodeHealth health =
@@ -96,7 +99,9 @@ class ClusterHealthTest {
           List.of(),
           health.encode(),
           PeerObservations.NONE,
-          null);
+          null,
+          DiskDoubt.NONE,
+          founders);
     }
   }
 
@@ -108,6 +113,22 @@ class ClusterHealthTest {
   void allVoteAndTheFirstLeads() {
     FIVE.nodes().forEach(node -> answering.put(node.name(), new Reporter()));
     node("n1").leads = true;
+  }
+
+  @Test
+  void aMemberThatListsOnlyItselfGetsANoticeWithTheCureForItsLauncher() {
+    node("n1").founders = new FounderList(List.of("n1"), true);
+    assertThat(health().summary()).startsWith("The cluster is healthy").doesNotContain("upgrade");
+    assertThat(health().notices())
+        .singleElement()
+        .asString()
+        .contains("n1 lists no other voter", "--initial-cluster on n1");
+
+    node("n1").founders = new FounderList(List.of("n1"), false);
+    assertThat(health().notices()).singleElement().asString().contains("synod.cluster.nodes on n1");
+
+    node("n1").founders = new FounderList(List.of("n1", "n2"), false);
+    assertThat(health().notices()).as("n2 would not agree to that list").isEmpty();
   }
 
   @Test

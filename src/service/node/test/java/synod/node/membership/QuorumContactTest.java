@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import synod.membership.DiskDoubt;
+import synod.membership.FounderList;
 import synod.membership.MemberState.Kind;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
@@ -40,7 +42,9 @@ class QuorumContactTest {
         List.of(),
         new byte[0],
         PeerObservations.NONE,
-        null);
+        null,
+        DiskDoubt.NONE,
+        FounderList.NONE);
   }
 
   private static PeerReport voter(int node) {

@@ -7,6 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.bytes.CodecException;
+import synod.membership.DiskDoubt;
+import synod.membership.FounderList;
 import synod.membership.MemberState;
 import synod.membership.NodeRecord;
 import synod.membership.PeerObservations;
@@ -95,6 +97,8 @@ class NodeHealthTest {
             List.of(),
             condition,
             PeerObservations.NONE,
-            null));
+            null,
+            DiskDoubt.NONE,
+            FounderList.NONE));
   }
 }

@@ -1,5 +1,6 @@
 package synod.sim.rule;
 
+import synod.membership.NodeRecord;
 import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
 import synod.sim.node.Epochs;
@@ -18,8 +19,10 @@ public final class IntactDisksKeepTheirIds implements Watcher {
   }
 
   @Override
-  public void renamed(Computer node, String from) {
-    requireOldCopy(node, from);
+  public void renamed(Computer node, NodeRecord from) {
+    if (!from.isCopy()) {
+      requireOldCopy(node, from.disk());
+    }
   }
 
   @Override

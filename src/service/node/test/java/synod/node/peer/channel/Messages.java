@@ -57,6 +57,8 @@ public final class Messages {
         new Message.Durable(Long.MAX_VALUE, 0),
         new Message.Durable(Long.MAX_VALUE, Long.MAX_VALUE),
         new Message.Trimmed(LARGE, Long.MAX_VALUE - 1, Long.MAX_VALUE),
+        new Message.InspectLog(LARGE, Long.MAX_VALUE),
+        new Message.LogExcerpt(LARGE, 1, List.of(new Entry(1, LARGE, value)), Long.MAX_VALUE, 1),
         new Message.ProgressQuery(),
         new Message.ProposerDown(),
         new Message.DiskStalled(),

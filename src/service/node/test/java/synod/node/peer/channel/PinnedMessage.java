@@ -105,6 +105,11 @@ public record PinnedMessage(Message message, String channelHex, String json) {
             "2b 0102026e3103 01",
             "['QuorumSpace',[$ballot,true]]"),
         pin(new Message.LearnerPaused(), "2c", "['LearnerPaused',[]]"),
+        pin(new Message.InspectLog(BALLOT, 7), "32 0102026e3103 07", "['InspectLog',[$ballot,7]]"),
+        pin(
+            new Message.LogExcerpt(BALLOT, 7, List.of(), 9, 5),
+            "33 0102026e3103 07 00 09 05",
+            "['LogExcerpt',[$ballot,7,[],9,5]]"),
         pin(new Message.ProposerDown(), "28", "['ProposerDown',[]]"),
         pin(new Message.DiskStalled(), "29", "['DiskStalled',[]]"));
   }
