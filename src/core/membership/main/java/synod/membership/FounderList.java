@@ -3,7 +3,6 @@ package synod.membership;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.paxos.Quorums;
@@ -36,28 +35,27 @@ public record FounderList(List<String> names, boolean isFixed) {
    * Returns the lists of the members that would form a second cluster after the loss of their
    * disks, although they are fewer than a majority of the given number of voters.
    *
-   * @param reports the members' reports, by name
+   * @param lists the lists of the members that answer, by name
    */
-  public static List<FounderList> outgrown(int voters, Map<String, PeerReport> reports) {
-    return reports.values().stream()
-        .map(PeerReport::founders)
+  public static List<FounderList> outgrown(int voters, Map<String, FounderList> lists) {
+    return lists.values().stream()
         .filter(list -> !list.names.isEmpty() && 2 * list.names.size() <= voters)
-        .filter(list -> list.names.stream().allMatch(name -> list.isListOf(reports.get(name))))
+        .filter(list -> list.isSharedBy(lists))
         .distinct()
         .toList();
   }
 
   /** Returns the members whose lists keep the cluster from growing to a number of voters. */
-  static Optional<List<String>> blocking(int voters, Map<String, PeerReport> reports) {
-    return outgrown(voters, reports).stream()
+  static Optional<List<String>> blocking(int voters, Map<String, FounderList> lists) {
+    return outgrown(voters, lists).stream()
         .filter(list -> !list.isFixed)
         .map(FounderList::names)
         .findFirst();
   }
 
   /** A silent node may have the same list. */
-  private boolean isListOf(@Nullable PeerReport report) {
-    return report == null || report.founders().names.equals(names);
+  private boolean isSharedBy(Map<String, FounderList> lists) {
+    return names.stream().allMatch(name -> lists.getOrDefault(name, this).names.equals(names));
   }
 
   void write(ByteWriter to) {

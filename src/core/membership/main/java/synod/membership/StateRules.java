@@ -98,11 +98,12 @@ final class StateRules {
   private static StateReason whyNoVote(StepInputs inputs) {
     Members latest = inputs.latest();
     if (!latest.isVoter(inputs.name())) {
-      Map<String, PeerReport> reports = new TreeMap<>();
-      inputs.verifiedPeers().forEach(peer -> reports.put(peer.report.name(), peer.report));
+      Map<String, FounderList> lists = new TreeMap<>();
+      lists.put(inputs.name(), FounderList.of(inputs.settings()));
+      inputs.verifiedPeers().forEach(peer -> lists.put(peer.report.name(), peer.report.founders()));
       // The leader promotes all members that are ready at once.
       long joining = latest.nodes().stream().filter(latest::isJoining).count();
-      return FounderList.blocking(latest.quorums().size() + (int) joining, reports)
+      return FounderList.blocking(latest.quorums().size() + (int) joining, lists)
           .<StateReason>map(StateReason.FoundersAreOutgrown::new)
           .orElse(StateReason.Simple.NEW_ACCEPTOR_LAGS);
     } else if (latest.isVoterDisk(inputs.name(), inputs.nodeRecord().disk())) {
