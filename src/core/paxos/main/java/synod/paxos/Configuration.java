@@ -2,6 +2,7 @@ package synod.paxos;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -28,6 +29,14 @@ public record Configuration(
   public Configuration {
     proposers = Collections.unmodifiableSortedSet(new TreeSet<>(proposers));
     learners = Collections.unmodifiableSortedSet(new TreeSet<>(learners));
+  }
+
+  /**
+   * Returns the quorums with which a node may count votes. They are empty in epoch 0 on a node that
+   * has joined later. Such a node never learns the founders, and only fetches their slots.
+   */
+  public Optional<Quorums> knownQuorums() {
+    return proposers.isEmpty() ? Optional.empty() : Optional.of(quorums);
   }
 
   /** Returns the configuration of epoch 0. */

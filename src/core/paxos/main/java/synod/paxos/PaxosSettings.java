@@ -52,9 +52,6 @@ public record PaxosSettings(
    */
   public static final int CAUGHT_UP_SLOTS = 2 * DEFAULT.pipelineDepth();
 
-  /** Maximum number of a gateway's requests for a read index that are in flight. */
-  public static final int MAX_READ_ROUNDS = 32;
-
   /** The largest factor by which a retransmit interval or an election timeout is extended. */
   public static final int MAX_BACKOFF = 10;
 

@@ -6,7 +6,7 @@ import synod.paxos.Effect;
 
 /** An action that a {@link Gateway} asks its caller to carry out. */
 public sealed interface GatewayEffect {
-  /** Sends a message to the proposer of the presumed leader, or to this node's acceptor. */
+  /** Sends a message to the proposer of the presumed leader, or to an acceptor. */
   record Send(Effect.Send message) implements GatewayEffect {}
 
   /** Asks this node's replica to answer queries from a read view. */

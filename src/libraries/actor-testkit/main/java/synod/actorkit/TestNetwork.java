@@ -133,7 +133,7 @@ final class TestNetwork {
       return new Step(Kind.REJECTED, rejected.promised(), 0);
     } else if (message instanceof Message.Chosen chosen) {
       return new Step(Kind.CHOSEN, chosen.ballot(), chosen.upTo());
-    } else if (message instanceof Message.LeaderVoted voted) {
+    } else if (message instanceof Message.Voted voted) {
       return new Step(Kind.LEADER_VOTED, voted.ballot(), voted.upTo());
     } else if (message instanceof Message.Heartbeat heartbeat) {
       return new Step(Kind.HEARTBEAT, heartbeat.ballot(), 0);

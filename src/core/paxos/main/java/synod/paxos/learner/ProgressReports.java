@@ -9,8 +9,8 @@ import synod.paxos.PaxosSettings;
 
 /**
  * Reports what a learner knows to the other roles: the leader to its gateway, its progress to its
- * proposer and its peers, and its durable slot to the acceptors. Any report may be lost, so all of
- * them are repeated.
+ * gateway, its proposer and its peers, and its durable slot to the acceptors. Any report may be
+ * lost, so all of them are repeated.
  */
 final class ProgressReports {
   /** How far the learner has come. {@link FetchingLearner} describes the components. */
@@ -18,6 +18,11 @@ final class ProgressReports {
     /** The report for another node. */
     Message.Progress progress() {
       return new Message.Progress(applied + 1, chosenUpTo);
+    }
+
+    /** The report for a role of this node. */
+    Message.Progress localProgress() {
+      return new Message.Progress(applied + 1, chosenUpTo, configuration);
     }
   }
 
@@ -56,7 +61,7 @@ final class ProgressReports {
   void leaderHeard(Ballot ballot, List<Effect> effects) {
     if (ballot.isAbove(leader)) {
       leader = ballot;
-      toGateway(effects);
+      announceLeader(effects);
     }
   }
 
@@ -71,9 +76,10 @@ final class ProgressReports {
     }
     dueAt = now + interval;
     if (!leader.equals(Ballot.NONE)) {
-      toGateway(effects);
+      announceLeader(effects);
     }
     toProposer(position, effects);
+    toGateway(position, effects);
     // Report the durable slot infrequently, because acceptors forget it only when they restart.
     if (rounds++ % PaxosSettings.MAX_BACKOFF == 0) {
       toAcceptors(position, effects);
@@ -83,13 +89,18 @@ final class ProgressReports {
 
   void toProposer(Position position, List<Effect> effects) {
     if (hasProposer && !position.isEpochOver) {
-      Message.Progress progress =
-          new Message.Progress(position.applied + 1, position.chosenUpTo, position.configuration);
-      effects.add(new Effect.ToProposer(node, progress));
+      effects.add(new Effect.ToProposer(node, position.localProgress()));
     }
   }
 
-  private void toGateway(List<Effect> effects) {
+  /** The gateway's reads rely on the configuration, which is out of date at the end of an epoch. */
+  void toGateway(Position position, List<Effect> effects) {
+    if (!position.isEpochOver) {
+      effects.add(new Effect.ToGateway(node, position.localProgress()));
+    }
+  }
+
+  private void announceLeader(List<Effect> effects) {
     effects.add(new Effect.ToGateway(node, new Message.LeaderKnown(leader)));
   }
 

@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import synod.paxos.Effect;
-import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 
 /**
@@ -15,13 +13,9 @@ import synod.paxos.PaxosSettings;
  * distinguished learner of "Paxos Made Simple" §2.3.
  *
  * <p>Every message wakes a node, so a learner is notified immediately only if it is on the leader's
- * node or if its gateway is waiting for a result or a read. Other notices are piggybacked on the
- * first accept request sent after {@link #GATHER_NANOS}, or sent separately after {@link
+ * node or if its gateway is waiting for the slot. Other notices are piggybacked on the first accept
+ * request sent after {@link #GATHER_NANOS}, or sent separately after {@link
  * PaxosSettings#NOTICE_DELAY}.
- *
- * <p>If two votes are a quorum, a waiting follower is notified of the leader's own vote, and counts
- * it together with its own. Such a slot is <i>shared</i>: the follower may apply it before the
- * leader knows that it is chosen, so the {@link #readIndex} must cover it.
  *
  * <p>Invariant: while the leader is alive, no notice of the chosen log prefix is delayed for longer
  * than {@code NOTICE_DELAY}. Every heartbeat repeats the notice, since messages may be lost. If a
@@ -52,9 +46,6 @@ final class ChosenNotices {
    */
   private final TreeMap<Long, Set<String>> awaited = new TreeMap<>();
 
-  /** The highest slot for which a follower has been notified of the leader's vote. */
-  private long sharedUpTo;
-
   /**
    * @param node the leader's node
    */
@@ -82,7 +73,7 @@ final class ChosenNotices {
    */
   List<Effect> chosen(long slot, Set<String> gateways, long now) {
     List<Effect> notices = new ArrayList<>();
-    waitersOf(slot).addAll(gateways.isEmpty() ? learners : gateways);
+    awaited.put(slot, gateways.isEmpty() ? learners : gateways);
     Map<Long, Set<String>> reached = awaited.headMap(phase2.chosenUpTo(), true);
     if (!reached.isEmpty()) {
       learners.forEach(learner -> pending.putIfAbsent(learner, now));
@@ -91,35 +82,6 @@ final class ChosenNotices {
       reached.clear();
     }
     return notices;
-  }
-
-  private Set<String> waitersOf(long slot) {
-    return awaited.computeIfAbsent(slot, any -> new TreeSet<>());
-  }
-
-  /**
-   * The highest slot that any node may have applied. The local learner can fetch the shared slots
-   * from a follower, and then applies the chosen slots after them too.
-   */
-  long readIndex() {
-    return phase2.unchosenAfter(sharedUpTo) - 1;
-  }
-
-  /**
-   * Lets a node learn a slot as early as possible.
-   *
-   * @param slot it and all earlier slots are chosen, or have the vote of this node's acceptor
-   */
-  void hurry(String learner, long slot, List<Effect> effects) {
-    sendPending(learner, effects);
-    if (slot > phase2.chosenUpTo()) {
-      waitersOf(slot).add(learner);
-      if (!learner.equals(node) && phase2.quorums().isPhase2(Set.of(node, learner))) {
-        sharedUpTo = Math.max(sharedUpTo, slot);
-        Message.LeaderVoted votes = new Message.LeaderVoted(phase2.announcement().ballot(), slot);
-        effects.add(new Effect.ToLearner(learner, votes));
-      }
-    }
   }
 
   /**

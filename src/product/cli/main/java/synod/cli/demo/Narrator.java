@@ -187,7 +187,7 @@ final class Narrator {
       vote(node, vote.entry());
     } else if (step instanceof ProtocolEvent.SlotChosen choice) {
       learn(node, new Choice(choice.slot(), choice.ballot(), choice.acceptedBy()));
-    } else if (step instanceof ProtocolEvent.ChosenByTwoVotes counted) {
+    } else if (step instanceof ProtocolEvent.VotesCounted counted) {
       learnedByFollower.put(counted.entry().slot(), counted.entry().ballot());
     } else if (step instanceof ProtocolEvent.AcceptorRecovered recovered) {
       recover(node, recovered);

@@ -94,7 +94,7 @@ class NarrationTest {
     at.accept("n1", new ProtocolEvent.CampaignStarted(ballot, 7, "a test"));
     at.accept("n1", new ProtocolEvent.EntryAccepted(entry));
     at.accept("n2", new ProtocolEvent.EntryAccepted(entry));
-    at.accept("n2", new ProtocolEvent.ChosenByTwoVotes(entry));
+    at.accept("n2", new ProtocolEvent.VotesCounted(entry));
     assertThat(narrator.choice(7)).isEmpty();
 
     at.accept("n1", new ProtocolEvent.SteppedDown(ballot, "a test"));

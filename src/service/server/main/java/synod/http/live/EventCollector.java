@@ -181,7 +181,7 @@ final class EventCollector implements AutoCloseable {
         addSlots(2, step, applied.from(), applied.upTo());
       }
     } else if (!(event instanceof ProtocolEvent.MessagesRetransmitted
-        || event instanceof ProtocolEvent.ChosenByTwoVotes)) {
+        || event instanceof ProtocolEvent.VotesCounted)) {
       add(step);
     }
   }

@@ -101,7 +101,7 @@ final class StepLogger {
           choice.ballot(),
           String.join(", ", new TreeSet<>(choice.acceptedBy())));
       chosen = Optional.empty();
-    } else if (event instanceof ProtocolEvent.ChosenByTwoVotes counted) {
+    } else if (event instanceof ProtocolEvent.VotesCounted counted) {
       Entry entry = counted.entry();
       Descriptions.writes(entry.value())
           .ifPresent(

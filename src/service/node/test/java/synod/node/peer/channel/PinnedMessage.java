@@ -110,6 +110,17 @@ public record PinnedMessage(Message message, String channelHex, String json) {
             new Message.LogExcerpt(BALLOT, 7, List.of(), 9, 5),
             "33 0102026e3103 07 00 09 05",
             "['LogExcerpt',[$ballot,7,[],9,5]]"),
+        pin(new Message.ShareVotes(7, List.of("x")), "2d 07 010178", "['ShareVotes',[7,['x']]]"),
+        pin(new Message.Voted(BALLOT, 7, 8), "2e 0102026e3103 07 08", "['Voted',[$ballot,7,8]]"),
+        pin(new Message.VotesQuery(7, 8), "2f 07 08", "['VotesQuery',[7,8]]"),
+        pin(
+            new Message.LastVote(7, 1, 9, BALLOT),
+            "30 07 01 09 0102026e3103",
+            "['LastVote',[7,1,9,$ballot]]"),
+        pin(
+            new Message.Unasked(7, BALLOT, "x", 9),
+            "31 07 0102026e3103 0178 09",
+            "['Unasked',[7,$ballot,'x',9]]"),
         pin(new Message.ProposerDown(), "28", "['ProposerDown',[]]"),
         pin(new Message.DiskStalled(), "29", "['DiskStalled',[]]"));
   }

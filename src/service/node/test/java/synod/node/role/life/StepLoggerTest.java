@@ -40,7 +40,7 @@ class StepLoggerTest {
     SessionCommand write = new SessionCommand(1, new SessionId(1, 0), 1, 0, put);
     byte[] value = EntryCodec.encode(0, List.of(BatchCodec.encode(0, "n2", List.of(write))));
     Entry entry = new Entry(4, new Ballot(1, "n1", 0), value);
-    Effect learned = new Effect.Publish(new ProtocolEvent.ChosenByTwoVotes(entry));
+    Effect learned = new Effect.Publish(new ProtocolEvent.VotesCounted(entry));
 
     assertThat(
             CapturedLog.during(Log.VERBOSE, Level.DEBUG, () -> new StepLogger("n2").log(learned)))
