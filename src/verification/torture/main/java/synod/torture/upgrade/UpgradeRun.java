@@ -103,7 +103,7 @@ final class UpgradeRun {
     progress.accept(launcher.label() + ": " + what);
   }
 
-  private void grow(UpgradeLoad load) throws IOException {
+  private void grow(UpgradeLoad load) throws IOException, InterruptedException {
     if (launcher == NodeStart.EMBEDDED) {
       cluster.compileApplication(
           current.root().resolve("src/verification/torture/test/upgrade/EmbeddedNode.java"), old);
@@ -114,6 +114,11 @@ final class UpgradeRun {
       if (launcher == NodeStart.ETCD && size > 1) {
         Map<String, Object> member = Map.of("peerURLs", List.of(node.peerUrl()));
         await(() -> post("/v3/cluster/member/add", member));
+      } else if (launcher == NodeStart.EMBEDDED && size == 2) {
+        // A cluster does not grow while its only voter lists only itself.
+        Node first = cluster.nodes().get(0);
+        cluster.stop(first);
+        cluster.start(first, old);
       }
       cluster.start(node, old);
       await(this::unhealthy);
