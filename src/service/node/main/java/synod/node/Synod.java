@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
@@ -98,15 +100,20 @@ public final class Synod implements AutoCloseable {
     }
     List<Endpoint> served = endpoints.get();
     Addresses.awaitFree(config, !served.isEmpty());
-    Node next =
-        Rollback.guard(
-            rollback -> {
-              Node opened = open(config, akka, served, rollback);
-              node = opened;
-              Optional.ofNullable(faults).ifPresent(opened::injectFaults);
-              follow(opened);
-              return opened;
-            });
+    Node next;
+    try {
+      next =
+          Rollback.guard(
+              rollback -> {
+                Node opened = open(config, akka, served, () -> isStopRequested, rollback);
+                node = opened;
+                Optional.ofNullable(faults).ifPresent(opened::injectFaults);
+                follow(opened);
+                return opened;
+              });
+    } catch (CancellationException stoppedOnFullDisk) {
+      return false;
+    }
     if (isStopRequested) {
       next.stop(); // The request has reached only the previous node.
     }
@@ -145,7 +152,7 @@ public final class Synod implements AutoCloseable {
         Addresses.choose(served.isEmpty() ? config.withoutClientPort() : config, !served.isEmpty());
     return Rollback.guard(
         rollback -> {
-          Node first = open(chosen, akka, served, rollback);
+          Node first = open(chosen, akka, served, () -> false, rollback);
           NetworkFileSystems.warning(chosen.dataDirectory())
               .ifPresent(text -> LOG.warn("{}", text));
           warnIfOpen(chosen);
@@ -166,7 +173,11 @@ public final class Synod implements AutoCloseable {
   }
 
   private static Node open(
-      NodeConfig config, Config akka, List<Endpoint> endpoints, Rollback rollback) {
+      NodeConfig config,
+      Config akka,
+      List<Endpoint> endpoints,
+      BooleanSupplier isCanceled,
+      Rollback rollback) {
     DataDirectory.makeParent(config.dataDirectory());
     Node node =
         Node.start(
@@ -176,7 +187,8 @@ public final class Synod implements AutoCloseable {
               for (Endpoint endpoint : endpoints) {
                 endpoint.on(event);
               }
-            });
+            },
+            isCanceled);
     rollback.add(() -> node.stop().toCompletableFuture().join());
     try {
       for (Endpoint endpoint : endpoints) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -91,6 +93,41 @@ class FailedStartIT {
       assertThat(repaired.awaitReady()).isFalse();
       repaired.close();
       assertReleased(cluster.config("n3"));
+    }
+  }
+
+  @Test
+  void aStopEndsARepairThatWaitsForDiskSpace() throws Exception {
+    // With this name, the refusal of a locked directory reads like the error of a full disk.
+    Path full = Files.createDirectory(directory.resolve("No space left on device"));
+    try (TestCluster cluster = new TestCluster(full, 3, "").startAll()) {
+      cluster.expectDamage("n3");
+      cluster.stop("n3");
+      Files.writeString(cluster.dataDirectory("n3").resolve("state/CORRUPT"), "a bit has flipped");
+      NodeConfig config = cluster.config("n3");
+      AtomicInteger starts = new AtomicInteger();
+      CompletableFuture<DiskStorage> locked = new CompletableFuture<>();
+      Synod repaired =
+          Synod.start(
+              config,
+              cluster.akkaConfig("n3"),
+              () -> {
+                if (starts.incrementAndGet() > 1) {
+                  locked.complete(new DiskStorage(config.storage()));
+                }
+                return List.of();
+              });
+      try {
+        assertThat(locked).succeedsWithin(TestCluster.TIMEOUT);
+
+        repaired.stop();
+
+        assertThat(repaired.whenEnded()).succeedsWithin(TestCluster.TIMEOUT);
+      } finally {
+        Optional.ofNullable(locked.getNow(null)).ifPresent(DiskStorage::close);
+        repaired.close();
+      }
+      assertReleased(config);
     }
   }
 

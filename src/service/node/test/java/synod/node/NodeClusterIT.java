@@ -53,7 +53,7 @@ class NodeClusterIT {
 
       assertThat(
               CompletableFuture.supplyAsync(
-                  () -> Node.start(cluster.config("n1"), broken, event -> {})))
+                  () -> Node.start(cluster.config("n1"), broken, event -> {}, () -> false)))
           .failsWithin(TestCluster.TIMEOUT)
           .withThrowableThat()
           .withMessageContaining("loop-dispatcher");

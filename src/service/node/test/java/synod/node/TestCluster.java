@@ -217,7 +217,8 @@ public final class TestCluster implements AutoCloseable {
   private Node start(String name, int formatVersion, Consumer<NodeEvent> listener) {
     Config own = configs.getOrDefault(name, config);
     NodeConfig node = ConfigReader.read(own, name);
-    Node started = Node.start(node, ConfigReader.akkaConfig(own, node), listener, formatVersion);
+    Node started =
+        Node.start(node, ConfigReader.akkaConfig(own, node), listener, () -> false, formatVersion);
     running.put(name, started);
     latest.put(name, started::api);
     return started;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import synod.bytes.CodecException;
@@ -50,26 +51,29 @@ public final class DiskRepair {
   /**
    * Opens and reads the data directory, and repairs it if either step finds damage. Blocks.
    *
+   * @param isCanceled see {@link DiskStorage#openWhenThereIsRoom}
    * @param load reads all that the node needs before it can handle damage by itself. If it fails,
    *     the storage is closed
    * @throws StorageRefusedException if the directory cannot be used or repaired
    */
-  public static <T> T open(NodeConfig config, Function<DiskStorage, T> load) {
+  public static <T> T open(
+      NodeConfig config, BooleanSupplier isCanceled, Function<DiskStorage, T> load) {
     try {
-      return load(config, load);
+      return load(config, isCanceled, load);
     } catch (StorageRefusedException e) {
       if (!e.isDamage()) {
         throw e;
       }
       moveAside(config, new MembershipEffect.Discard(next(config, e), Causes.message(e)));
-      return load(config, load);
+      return load(config, isCanceled, load);
     }
   }
 
-  private static <T> T load(NodeConfig config, Function<DiskStorage, T> load) {
+  private static <T> T load(
+      NodeConfig config, BooleanSupplier isCanceled, Function<DiskStorage, T> load) {
     DiskStorage storage = null;
     try {
-      storage = DiskStorage.openWhenThereIsRoom(config.storage());
+      storage = DiskStorage.openWhenThereIsRoom(config.storage(), isCanceled);
       return load.apply(storage);
     } catch (RuntimeException | Error e) {
       if (storage != null) {
