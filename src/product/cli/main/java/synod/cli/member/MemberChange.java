@@ -111,7 +111,7 @@ abstract class MemberChange extends StoreCommand {
           joining.get().name()
               + " gets its vote once it runs and has caught up ("
               + joining.get().state()
-              + ")");
+              + "). If this lasts, \"synod health\" says why");
     }
   }
 

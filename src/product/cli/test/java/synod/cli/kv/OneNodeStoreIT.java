@@ -208,7 +208,7 @@ class OneNodeStoreIT {
         .isTrue();
     assertThat(run("member", "list").out()).containsPattern("n3 .* voter +no +unreachable");
     assertThat(run("member", "promote", "n3", "--wait", "1ms").err())
-        .contains("n3 gets its vote once it runs and has caught up");
+        .contains("n3 gets its vote once it runs and has caught up", "health\" says why");
     assertThat(run("member", "add", "n3", "--kind", "replica").err())
         .contains("n3 is a voter already");
     assertThat(run("member", "add", "n3", "--json").out()).startsWith("{").hasLineCount(1);
