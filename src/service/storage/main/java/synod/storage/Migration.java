@@ -122,11 +122,9 @@ final class Migration {
       return;
     }
     Identity old = Identity.read(data);
-    Optional<String> obstacle = Format8.whyRefused(old.membership());
+    Optional<String> obstacle = old.whyUnusable();
     if (obstacle.isPresent()) {
-      throw new StorageRefusedException(notMigrated(obstacle.get()));
-    } else if (old.isOlderCopy()) {
-      throw StorageRefusedException.damage("data directory " + data + " is an older copy");
+      throw StorageRefusedException.damage("data directory " + data + " " + obstacle.get());
     }
     try {
       requireSpace(DiskSpace.usableBytes(data));

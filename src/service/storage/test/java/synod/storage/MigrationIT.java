@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,8 +25,10 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.bytes.ByteWriter;
 import synod.membership.Member;
 import synod.membership.Members;
+import synod.membership.NodeRecord;
 import synod.model.KeyValue;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -170,13 +173,36 @@ class MigrationIT {
 
   @Test
   void aDirectoryThatIsMarkedAsAnOlderCopyIsDamaged() throws IOException {
-    Path file = directory.resolve("n1").resolve(Identity.FILE);
-    String text = Files.readString(file).replaceFirst("(?m)^crc32c=.*", "rolled-back=true");
-    Files.writeString(file, text + "crc32c=%08x".formatted(checksum(text.getBytes(UTF_8))) + "\n");
+    editIdentity(directory.resolve("n1"), text -> text + "rolled-back=true\n");
 
     assertThatThrownBy(() -> open(directory.resolve("n1"), "n1"))
         .hasMessageContaining("is an older copy")
         .matches(StorageFailure::isDamage);
+  }
+
+  @Test
+  void aWitnessBecomesAVoterWithAllRoles() throws IOException {
+    Path data = directory.resolve("n2");
+    NodeRecord withVoter = Identity.read(data).membership();
+    editIdentity(data, MigrationIT::withN3AsWitness);
+
+    open(data, "n2");
+
+    assertThat(Identity.read(data).isCurrent()).isTrue();
+    assertThat(Identity.read(data).membership()).isEqualTo(withVoter);
+  }
+
+  @Test
+  void theDirectoryOfAWitnessIsLeftForTheRepair() throws IOException {
+    Path data = directory.resolve("n3");
+    editIdentity(data, MigrationIT::withN3AsWitness);
+    Map<Path, Long> old = checksums(data);
+
+    assertThatThrownBy(() -> open(data, "n3"))
+        .hasMessageContaining("belongs to a witness")
+        .matches(StorageFailure::isDamage);
+
+    assertThat(checksums(data)).isEqualTo(old);
   }
 
   @Test
@@ -221,6 +247,22 @@ class MigrationIT {
             DescriptorBudget.ofProcess(100)));
 
     assertThat(Identity.read(scratch.resolve("n1")).membership().restoredFrom()).isNotEmpty();
+  }
+
+  private static void editIdentity(Path data, UnaryOperator<String> edit) throws IOException {
+    Path file = data.resolve(Identity.FILE);
+    String text = edit.apply(Files.readString(file).replaceFirst("(?m)^crc32c=.*\n", ""));
+    Files.writeString(file, text + "crc32c=%08x".formatted(checksum(text.getBytes(UTF_8))) + "\n");
+  }
+
+  private static String withN3AsWitness(String identity) {
+    String record = identity.replaceFirst("(?s).*\nmembership=([^\n]*).*", "$1");
+    String hex = HexFormat.of().formatHex(Base64.getDecoder().decode(record));
+    // In format 8, a member ends with its second client port, a flag and its roles.
+    String port = HexFormat.of().formatHex(new ByteWriter().varint(28083).bool(true).toBytes());
+    assertThat(hex).contains(port + "0f");
+    byte[] edited = HexFormat.of().parseHex(hex.replace(port + "0f", port + "01"));
+    return identity.replace(record, Base64.getEncoder().encodeToString(edited));
   }
 
   private static void assertHasRecordedData(KvStateMachine machine) {

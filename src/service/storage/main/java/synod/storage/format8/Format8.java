@@ -1,12 +1,12 @@
 package synod.storage.format8;
 
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.membership.Members;
 import synod.membership.NodeRecord;
 import synod.model.internal.Command;
 import synod.store.backend.ChecksummedStore;
@@ -40,24 +40,19 @@ public final class Format8 {
     return MembershipRecords.nodeRecord(old);
   }
 
-  /** Whether the fields of an identity file mark a disk that has lost acknowledged writes. */
-  public static boolean isOlderCopy(Map<String, String> fields) {
-    return fields.containsKey("rolled-back");
-  }
-
-  /** Returns why the node with this converted record cannot run in format 9; empty if it can. */
-  public static Optional<String> whyRefused(NodeRecord record) {
-    Members members = record.members();
-    return members == null
-        ? Optional.empty()
-        : members.nodes().stream()
-            .filter(MembershipRecords::isWitness)
-            .findFirst()
-            .map(
-                witness ->
-                    "its member "
-                        + witness.name()
-                        + " is a witness, which stores no keys. Remove that member with the version that wrote the data");
+  /**
+   * Returns why the directory with these fields in its identity file cannot be converted, and must
+   * be repaired like a lost disk; empty if it can be converted.
+   */
+  public static Optional<String> whyUnusable(Map<String, String> fields) {
+    if (fields.containsKey("rolled-back")) {
+      return Optional.of("is an older copy");
+    }
+    // A witness's log may begin anywhere, and it has no state from which a replica could continue.
+    byte[] record = Base64.getDecoder().decode(fields.getOrDefault("membership", ""));
+    return MembershipRecords.isWitness(record, fields.getOrDefault("node", ""))
+        ? Optional.of("belongs to a witness, which stored no keys")
+        : Optional.empty();
   }
 
   /** Converts an entry of the log, whether it is chosen or only accepted. */

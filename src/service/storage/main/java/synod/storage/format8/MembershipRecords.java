@@ -1,14 +1,25 @@
 package synod.storage.format8;
 
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.membership.Member;
-import synod.paxos.Role;
 
-/** Copies an encoded membership record field by field, without the fields that format 9 lacks. */
+/**
+ * Copies an encoded membership record field by field, without the fields that format 9 lacks. A
+ * witness, which voted but stored no keys, becomes a voter with all roles. The quorums stay the
+ * same.
+ */
 final class MembershipRecords {
+  /** The encoded roles of a witness: only an acceptor. */
+  private static final long WITNESS = 0b0001;
+
+  private static final long ALL_ROLES = 0b1111;
+
+  /** The old roles of the members that were copied so far. A name's first occurrence counts. */
+  private final Map<String, Long> oldRoles = new HashMap<>();
+
   private final ByteReader from;
   private final ByteWriter to = new ByteWriter();
 
@@ -30,9 +41,11 @@ final class MembershipRecords {
     return copy.finish();
   }
 
-  /** Whether a member has only an acceptor, which format 9 does not allow. */
-  static boolean isWitness(Member member) {
-    return member.roles().equals(Set.of(Role.ACCEPTOR));
+  /** Whether the latest epoch in a node's record has it as a current or former witness. */
+  static boolean isWitness(byte[] old, String node) {
+    MembershipRecords copy = new MembershipRecords(old);
+    copy.copyThroughLatestMembers();
+    return copy.oldRoles.getOrDefault(node, ALL_ROLES) == WITNESS;
   }
 
   private byte[] finish() {
@@ -40,11 +53,15 @@ final class MembershipRecords {
     return to.toBytes();
   }
 
-  private void copyNodeRecord() {
+  private void copyThroughLatestMembers() {
     // The stage, the disk, the restored backup and the ignored clusters.
     to.oneByte(from.oneByte()).string(from.string()).string(from.string());
     copyList(() -> to.string(from.string()));
-    copyOptional(this::copyEpoch); // The latest members.
+    copyOptional(this::copyEpoch);
+  }
+
+  private void copyNodeRecord() {
+    copyThroughLatestMembers();
     copyOptional(this::copyEpoch); // The initial members.
     from.varint(); // Dropped: a slot.
     copyOptional(this::copyClaim);
@@ -74,11 +91,14 @@ final class MembershipRecords {
   }
 
   private void copyMember() {
-    // The name, the host, the peer port and the client port.
-    to.string(from.string()).string(from.string()).varint(from.varint()).varint(from.varint());
+    String name = from.string();
+    // The host, the peer port and the client port.
+    to.string(name).string(from.string()).varint(from.varint()).varint(from.varint());
     from.varint(); // Dropped: a second client port.
     from.bool(); // Dropped: whether that port was configured.
-    to.varint(from.varint()); // The roles.
+    long roles = from.varint();
+    oldRoles.putIfAbsent(name, roles);
+    to.varint(roles == WITNESS ? ALL_ROLES : roles);
   }
 
   private void copyVoterDisk() {
