@@ -189,6 +189,11 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private NodeApi startServices(StartServices start) {
     AkkaTransport remoting = peers.akka();
     if (remoting != null) {
+      getContext()
+          .spawn(
+              Supervision.resuming(remoting.inbox(roles)),
+              AkkaTransport.INBOX_NAME,
+              NodeDispatchers.LOOP);
       spawnResuming(wiring.akkaClusterActor(remoting, roles), AkkaTransport.CLUSTER_ACTOR_NAME);
     }
     ActorSystem<?> system = getContext().getSystem();

@@ -22,6 +22,7 @@ import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
 import synod.node.health.AkkaStatus;
 import synod.node.health.NodeMonitor;
+import synod.node.message.Bundle;
 import synod.node.message.FromAkka;
 import synod.node.message.MalformedMessage;
 import synod.node.peer.channel.PeerTraffic;
@@ -80,6 +81,30 @@ class AkkaTransportIT {
 
       await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
       assertThat(cluster.status("n2").promised().round()).isLessThan(2_000_000);
+      assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();
+    }
+  }
+
+  @Test
+  void eachPartOfABundleIsCheckedAndDeliveredOnItsOwn() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
+      awaitRoutes(cluster, List.of("n1", "n2"));
+      ActorRef<Bundle> inbox =
+          ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
+              .resolveActorRef(address(cluster, "n2") + "/user/inbox");
+      long ticket = status(cluster, "n1").peers().get("n2").ticket();
+      long epoch = cluster.members("n2").epoch();
+      var forged = new Bundle.Part(Role.ACCEPTOR, prepare(epoch, 2_000_000));
+      var misrouted = new Bundle.Part(Role.ACCEPTOR, new Message.ProgressQuery());
+      var valid = new Bundle.Part(Role.ACCEPTOR, prepare(epoch, 1_000_000));
+
+      inbox.<Object>unsafeUpcast().tell("a message of another type");
+      inbox.tell(new Bundle(ticket + 1, List.of(forged)));
+      inbox.tell(new Bundle(ticket, List.of(misrouted, valid)));
+
+      await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
+      assertThat(cluster.status("n2").promised().round()).isLessThan(2_000_000);
+      assertThat(status(cluster, "n2").peers().get("n1").misroutedMessages()).isOne();
       assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();
     }
   }

@@ -3,8 +3,8 @@ package synod.node.message;
 import synod.paxos.Message;
 
 /**
- * A Paxos message as Akka carries it between nodes. It belongs to no role's protocol, because
- * nothing in it has been checked. It reaches a role as a {@link PaxosEnvelope} if the ticket
- * identifies the sender and the message is one of that role's, and is dropped otherwise.
+ * A single Paxos message that Akka carries straight to a role's actor. It takes the place of a
+ * {@link Bundle} if one of the two nodes speaks only version 11 of the peer protocol, and is
+ * checked in the same way.
  */
 public record FromAkka(long ticket, Message message) {}

@@ -52,6 +52,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   private final NodeContext node;
   private final LocalRoles roles;
+  private final NodeLoop loop;
   private final PeerPort port;
   private final PeerChannels channels;
   private final ReportChannels reports;
@@ -89,6 +90,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   private ChannelTransport(NodeContext node, LocalRoles roles, NodeLoop loop) {
     this.node = node;
     this.roles = roles;
+    this.loop = loop;
     port = new PeerPort(loop, node.config().security().tls().map(tls -> tls));
     channels =
         new PeerChannels(port, node.name(), node.incarnation(), node.config().fingerprint(), this);
@@ -113,7 +115,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   /** Creates the transport through Akka, which relies on the handshakes of these channels. */
   public AkkaTransport akkaTransport(Fact<AdmissionLimits> limits) {
-    return new AkkaTransport(node, channels, limits);
+    return new AkkaTransport(node, channels, limits, loop);
   }
 
   @Override

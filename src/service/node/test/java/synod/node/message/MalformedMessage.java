@@ -50,28 +50,43 @@ public record MalformedMessage(String fault, byte[] bytes) {
         (VALUES + "\201Aa\1" + END).getBytes(ISO_8859_1));
   }
 
+  /** Turns the bytes of a {@link FromAkka} into those of a {@link Bundle} with one part. */
+  static byte[] bundled(byte[] single) {
+    return new String(single, ISO_8859_1)
+        .replace(START + "\202", START + "\201\202gLEARNER\202")
+        .getBytes(ISO_8859_1);
+  }
+
   private static MalformedMessage of(String fault, String bytes) {
     return new MalformedMessage(fault, bytes.getBytes(ISO_8859_1));
   }
 
   /** Sends a malformed message as it is, and encodes other messages as usual. */
   public static final class Forger extends JacksonSerializer {
+    private final BoundedJacksonSerializer usual;
+
     public Forger(ExtendedActorSystem system, String bindingName) {
       super(system, bindingName, new BoundedJacksonSerializer(system, bindingName).objectMapper());
+      usual = new BoundedJacksonSerializer(system, bindingName);
+    }
+
+    @Override
+    public Object fromBinary(byte[] bytes, String manifest) {
+      return usual.fromBinary(bytes, manifest);
     }
 
     @Override
     public String manifest(Object message) {
       return message instanceof MalformedMessage
           ? FromAkka.class.getName()
-          : super.manifest(message);
+          : usual.manifest(message);
     }
 
     @Override
     public byte[] toBinary(Object message) {
       return message instanceof MalformedMessage malformed
           ? malformed.bytes
-          : super.toBinary(message);
+          : usual.toBinary(message);
     }
   }
 }

@@ -7,6 +7,8 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
+import akka.serialization.Serializer;
+import akka.serialization.Serializers;
 import akka.serialization.jackson.JacksonSerializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,11 +22,13 @@ import java.io.NotSerializableException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.node.config.ConfigFiles;
 import synod.node.peer.channel.MessageCodec;
 import synod.node.peer.channel.Messages;
@@ -34,6 +38,7 @@ import synod.paxos.Configuration;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
+import synod.paxos.Role;
 
 /** Sends messages through Akka's serialization, as a node configures it. */
 class MessageSerializationTest {
@@ -44,6 +49,9 @@ class MessageSerializationTest {
   private static final Serialization SERIALIZATION =
       SerializationExtension.get(Adapter.toClassic(KIT.system()));
   private static final ObjectMapper CBOR = new CBORMapper();
+
+  /** The manifest of a bundle. */
+  private static final String BUNDLE = "B";
 
   @AfterAll
   static void end() {
@@ -105,6 +113,44 @@ class MessageSerializationTest {
                   .replace('"', '\''))
           .isEqualTo("[7," + pinned.json() + "]");
     }
+  }
+
+  @Test
+  void aBundleKeepsItsEncodingAndTheOrderOfItsParts() throws IOException {
+    List<PinnedMessage> all = PinnedMessage.all();
+    Bundle sent =
+        new Bundle(
+            7, all.stream().map(pin -> new Bundle.Part(Role.LEARNER, pin.message())).toList());
+    byte[] bytes = SERIALIZATION.serialize(sent).get();
+    Serializer serializer = SERIALIZATION.findSerializerFor(sent);
+
+    assertThat(serializer).isInstanceOf(JacksonSerializer.class);
+    assertThat(Serializers.manifestFor(serializer, sent)).isEqualTo(BUNDLE);
+    assertThat(CBOR.readTree(bytes).toString().replace('"', '\''))
+        .isEqualTo(
+            all.stream()
+                .map(pin -> "['LEARNER'," + pin.json() + "]")
+                .collect(Collectors.joining(",", "[7,[", "]]")));
+    assertThat(readBundle(bytes)).usingRecursiveComparison().isEqualTo(sent);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "null",
+        "[7]",
+        "[7,null]",
+        "[7,[null]]",
+        "[7,[['LEARNER']]]",
+        "[7,[['LEARNER',null]]]",
+        "[7,[[null,['FetchChosen',[7]]]]]",
+        "[7,[['JUDGE',['FetchChosen',[7]]]]]",
+        "[7,[['LEARNER',['FetchChosen',[]]]]]"
+      })
+  void anIncompleteBundleIsAnError(String json) throws IOException {
+    byte[] bytes = CBOR.writeValueAsBytes(new ObjectMapper().readTree(json.replace('\'', '"')));
+
+    assertRefused(json, bytes, BUNDLE);
   }
 
   /** Akka carries messages of up to 64 KiB, by an estimate that knows nothing of field names. */
@@ -169,21 +215,29 @@ class MessageSerializationTest {
   @Test
   void theMalformedMessagesAreDerivedFromValidOnes() {
     assertThat(MalformedMessage.originals()).map(bytes -> read(bytes).ticket()).containsOnly(1L);
+    assertThat(MalformedMessage.originals())
+        .map(bytes -> readBundle(MalformedMessage.bundled(bytes)).ticket())
+        .containsOnly(1L);
   }
 
   @Test
   void malformedBytesAreRefusedByEveryJacksonSerializer() {
     for (MalformedMessage malformed : MalformedMessage.all()) {
       assertRefused(malformed.fault(), malformed.bytes());
+      assertRefused(malformed.fault(), MalformedMessage.bundled(malformed.bytes()), BUNDLE);
     }
   }
 
-  /** Akka logs and drops a message after an exception, but ends the process after an error. */
   private static void assertRefused(String description, byte[] bytes) {
+    assertRefused(description, bytes, FromAkka.class.getName());
+  }
+
+  /** Akka logs and drops a message after an exception, but ends the process after an error. */
+  private static void assertRefused(String description, byte[] bytes, String manifest) {
     Config identifiers = CONFIG.getConfig("akka.actor.serialization-identifiers");
     for (String name : List.of("jackson-cbor", "jackson-cbor-264", "jackson-json")) {
       int serializer = identifiers.getInt(name);
-      assertThat(SERIALIZATION.deserialize(bytes, serializer, FromAkka.class.getName()).isFailure())
+      assertThat(SERIALIZATION.deserialize(bytes, serializer, manifest).isFailure())
           .as("%s refuses %s", name, description)
           .isTrue();
     }
@@ -191,6 +245,11 @@ class MessageSerializationTest {
 
   private static byte[] written(FromAkka message) {
     return SERIALIZATION.serialize(message).get();
+  }
+
+  private static Bundle readBundle(byte[] bytes) {
+    int serializer = CONFIG.getInt("akka.actor.serialization-identifiers.jackson-cbor");
+    return (Bundle) SERIALIZATION.deserialize(bytes, serializer, BUNDLE).get();
   }
 
   private static FromAkka read(byte[] bytes) {

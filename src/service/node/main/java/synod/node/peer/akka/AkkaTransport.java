@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import synod.node.config.AkkaSettings;
 import synod.node.health.AkkaStatus;
+import synod.node.message.Bundle;
 import synod.node.peer.akka.workaround.AkkaSockets;
 import synod.node.peer.akka.workaround.PlainEngines;
 import synod.node.peer.akka.workaround.RemotingExecutors;
@@ -31,13 +32,17 @@ public final class AkkaTransport {
   /** The name of the {@link #clusterActor}, which is part of a path that other nodes look up. */
   public static final String CLUSTER_ACTOR_NAME = AkkaClusterActor.NAME;
 
+  /** The name of the {@link #inbox}, which is part of a path that other nodes look up. */
+  public static final String INBOX_NAME = AkkaRoutes.INBOX_NAME;
+
   private final NodeContext node;
   private final AkkaRoutes routes;
 
   /** Creates a transport that identifies its peers by the handshakes of the given channels. */
-  public AkkaTransport(NodeContext node, PeerChannels channels, Fact<AdmissionLimits> limits) {
+  public AkkaTransport(
+      NodeContext node, PeerChannels channels, Fact<AdmissionLimits> limits, NodeLoop loop) {
     this.node = node;
-    routes = new AkkaRoutes(node, channels, limits);
+    routes = new AkkaRoutes(node, channels, limits, loop);
   }
 
   /** Completes the actor system's settings for the start of this process. */
@@ -59,6 +64,11 @@ public final class AkkaTransport {
   public Behavior<?> clusterActor(
       LocalRoles roles, Publisher<Optional<AkkaStatus>> published, Supplier<NodeSummary> summary) {
     return AkkaClusterActor.create(node, roles, routes, published, summary);
+  }
+
+  /** Returns the actor that receives the bundles of verified peers. It belongs on the loop. */
+  public Behavior<Bundle> inbox(LocalRoles roles) {
+    return routes.inbox(roles);
   }
 
   /** Wraps a role's behavior, so that it accepts messages through Akka only from verified peers. */

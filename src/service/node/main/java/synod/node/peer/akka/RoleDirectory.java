@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.log.Log;
+import synod.node.message.Bundle;
 import synod.node.message.FromAkka;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
@@ -42,6 +44,7 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
 
   private static final Log LOG = Log.of(RoleDirectory.class);
   private static final String PATH = "/user/" + AkkaClusterActor.NAME + "/" + NAME;
+  private static final String INBOX_PATH = "/user/" + AkkaRoutes.INBOX_NAME;
   private static final ServiceKey<Command> KEY = ServiceKey.create(Command.class, "synod-roles");
 
   sealed interface Command {}
@@ -189,10 +192,20 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
         .forEach(
             (peer, channel) -> {
               if (answer.ticket() != 0 && answer.ticket() == channel.ticket()) {
+                ActorRef<Bundle> inbox = channel.takesBundles() ? inboxBeside(answer) : null;
                 routes.confirm(
-                    peer, new AkkaRoutes.Route(answer.roles(), answer.ticket(), validUntil));
+                    peer, new AkkaRoutes.Route(answer.roles(), inbox, answer.ticket(), validUntil));
               }
             });
     return this;
+  }
+
+  /** Returns the inbox of the node that has answered, or null if that node runs no role. */
+  private @Nullable ActorRef<Bundle> inboxBeside(Roles answer) {
+    ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
+    return answer.roles().values().stream()
+        .findAny()
+        .map(role -> resolver.<Bundle>resolveActorRef(role.path().address() + INBOX_PATH))
+        .orElse(null);
   }
 }
