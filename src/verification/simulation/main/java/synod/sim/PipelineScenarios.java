@@ -71,6 +71,21 @@ final class PipelineScenarios extends LogScenarios {
     }
   }
 
+  void fiveVoters() {
+    List<SimNode> all = List.of(a, b, c, d, sim.node("e"));
+    all.forEach(node -> script.write(node, "first"));
+    // The leader must forget the round trips that it has measured before the network became slow.
+    script.pass(40 * ROUND_TRIP);
+    for (SimNode node : all) {
+      script.read(node, "first", true);
+      long began = sim.queue().now();
+      script.read(node, "first", true);
+      script.require("a read takes one round trip", sim.queue().now() - began < ROUND_TRIP * 5 / 4);
+      takesThreeHops(node);
+      settle();
+    }
+  }
+
   void twoMembers() {
     script.change(leader, nodes -> nodes.filter(node -> !node.name().equals(third.name())));
     learnsFirst(second);
@@ -80,7 +95,7 @@ final class PipelineScenarios extends LogScenarios {
   /** A majority of four needs a third vote, but a phase-2 quorum of two does not. */
   void fourMembers() {
     script.add(leader, d);
-    waitsForTheLeader(d);
+    takesThreeHops(d);
     script.change(leader, nodes -> nodes, 3, 2);
     learnsFirst(d);
     survivesTheLeader(d);
@@ -88,7 +103,7 @@ final class PipelineScenarios extends LogScenarios {
 
   void flexibleQuorums() {
     script.change(leader, nodes -> nodes, 2, 3);
-    waitsForTheLeader(second);
+    takesThreeHops(second);
     script.change(leader, nodes -> nodes, 3, 1);
     waitsForTheLeader(second);
     script.change(leader, nodes -> nodes, 3, 2);
@@ -275,6 +290,18 @@ final class PipelineScenarios extends LogScenarios {
 
   private void learnsFirst(SimNode follower) {
     requireFirst(follower, commitWhenSettled(follower));
+  }
+
+  /**
+   * The request goes to the leader and then to the acceptors, which report to the gateway's node.
+   */
+  private void takesThreeHops(SimNode gateway) {
+    commit(gateway, Script.put("key"));
+    settle();
+    long began = sim.queue().now();
+    commit(gateway, Script.put("key"));
+    script.require(
+        "a write takes one and a half round trips", sim.queue().now() - began < ROUND_TRIP * 7 / 4);
   }
 
   private void waitsForTheLeader(SimNode node) {

@@ -2,35 +2,164 @@ package synod.sim.mutant;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import synod.paxos.Ballot;
+import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
+import synod.sim.node.SimRole;
 
-/** Bugs in the nonces of reads, and in the answers that acceptors give unasked. */
+/** Bugs in the questions and answers with which a gateway confirms its reads. */
 final class ReadMutants {
   private ReadMutants() {}
 
-  /** The nonce lacks the gateway's incarnation, so a restarted gateway uses its nonces again. */
-  static final class ReusesNonces implements Mutant {
-    private final Map<Long, Long> idOfNonce = new HashMap<>();
-    private final Map<Long, Long> latestNonceOfId = new HashMap<>();
+  /** A gateway also counts an answer for a round that has not asked for it. */
+  private abstract static class MixesNonces implements Mutant {
+    /** The nonces of each incarnation of a gateway, in the order of their first use. */
+    final Map<SimRole, List<Long>> nonces = new HashMap<>();
+
+    /** Whether an answer with this nonce counts for the latest of a gateway's rounds. */
+    abstract boolean counts(long nonce, List<Long> own);
+
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.Send send
+            && send.message() instanceof Message.VotesQuery query
+            && !noncesOf(node).contains(query.nonce())) {
+          noncesOf(node).add(query.nonce());
+        }
+      }
+      return effects;
+    }
 
     @Override
     public void deliver(
         SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
       core.accept(from, message);
-      if (message instanceof Message.ReadIndexRequest request) {
-        idOfNonce.put(request.nonce(), request.id());
-        latestNonceOfId.put(request.id(), request.nonce());
-      } else if (message instanceof Message.HeartbeatAck ack && ack.confirmsReads()) {
-        long same = latestNonceOfId.get(idOfNonce.get(ack.nonce()));
-        core.accept(from, new Message.HeartbeatAck(ack.ballot(), same, ack.promised()));
+      List<Long> own = noncesOf(node);
+      if (message instanceof Message.LastVote vote && !own.isEmpty() && counts(vote.nonce(), own)) {
+        core.accept(
+            from,
+            new Message.LastVote(
+                own.get(own.size() - 1), vote.epoch(), vote.slot(), vote.promised()));
+      }
+    }
+
+    private List<Long> noncesOf(SimNode node) {
+      return nonces.computeIfAbsent(node.instance(Role.GATEWAY), any -> new ArrayList<>());
+    }
+  }
+
+  /** The nonce lacks the gateway's incarnation, so a restarted gateway uses its nonces again. */
+  static final class ReusesNonces extends MixesNonces {
+    @Override
+    boolean counts(long nonce, List<Long> own) {
+      return nonces.values().stream().anyMatch(used -> used.indexOf(nonce) == own.size() - 1);
+    }
+  }
+
+  /** A gateway ignores the nonce, so any late answer counts for its latest round. */
+  static final class MixesRoundsOfReads extends MixesNonces {
+    @Override
+    boolean counts(long nonce, List<Long> own) {
+      return true;
+    }
+  }
+
+  /** Reads join the round before theirs, whose questions were sent before they arrived. */
+  static final class SharesAnEarlierBarrier extends MixesNonces {
+    @Override
+    boolean counts(long nonce, List<Long> own) {
+      return own.size() > 1 && own.get(own.size() - 2) == nonce;
+    }
+  }
+
+  /** A gateway's read quorum is one acceptor too small. */
+  static final class AsksOneTooFew implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (role == Role.GATEWAY
+          && message instanceof Message.Progress progress
+          && progress.configuration() != null
+          && progress.configuration().quorums().readQuorum() > 1) {
+        Configuration members = progress.configuration();
+        Quorums real = members.quorums();
+        Quorums lax = new Quorums(real.acceptors(), real.phase1(), real.phase2() + 1);
+        core.accept(
+            from,
+            with(
+                progress,
+                new Configuration(
+                    members.epoch(),
+                    members.from(),
+                    lax,
+                    members.proposers(),
+                    members.learners())));
+      } else {
+        core.accept(from, message);
+      }
+    }
+  }
+
+  /** A node that has joined later takes the current quorums for those of the founders. */
+  static final class InventsQuorums implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (role == Role.GATEWAY
+          && message instanceof Message.Progress progress
+          && progress.configuration() != null
+          && progress.configuration().knownQuorums().isEmpty()) {
+        Configuration latest = node.view().members().configuration();
+        core.accept(
+            from,
+            with(
+                progress,
+                new Configuration(0, 1, latest.quorums(), latest.proposers(), latest.learners())));
+      } else {
+        core.accept(from, message);
+      }
+    }
+  }
+
+  private static Message with(Message.Progress progress, Configuration members) {
+    return new Message.Progress(progress.firstUnchosenSlot(), progress.chosenUpTo(), members);
+  }
+
+  /** A gateway counts the answers of another epoch. */
+  static final class ReadsAcrossEpochs implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      core.accept(
+          from,
+          message instanceof Message.LastVote vote
+              ? new Message.LastVote(vote.nonce(), node.epoch(), vote.slot(), vote.promised())
+              : message);
+    }
+  }
+
+  /** A leader answers a read with a new slot before that slot is chosen. */
+  static final class AnswersBeforeTheChoice implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      core.accept(from, message);
+      if (message instanceof Message.ReadIndexRequest request && node.isLeading()) {
+        long slot = node.disk().acceptorLog().lastSlot() + 1;
+        Message.ReadIndex index = new Message.ReadIndex(request.incarnation(), request.id(), slot);
+        node.proposer().orElseThrow().execute(List.of(new Effect.ToGateway(from, index)));
       }
     }
   }
@@ -46,71 +175,122 @@ final class ReadMutants {
     }
   }
 
-  /** The read index is the last slot that the leader has announced as chosen. */
-  static class ForgetsSharedVotes implements Mutant {
-    private final Map<String, Long> indexes = new HashMap<>();
-
-    /** Returns the slot to which a leader's message raises its read index, or 0. */
-    long covers(Message message) {
-      return message instanceof Message.Chosen notice ? notice.upTo() : 0;
-    }
+  /** An acceptor's answers omit the votes that it has cast before its start. */
+  static final class ReportsOnlyNewVotes implements Mutant {
+    private final Set<SimRole> haveVoted = new HashSet<>();
 
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
-      List<Effect> changed = new ArrayList<>(effects);
-      changed.replaceAll(effect -> effect instanceof Effect.Send send ? lower(node, send) : effect);
-      return changed;
-    }
-
-    private Effect lower(SimNode node, Effect.Send send) {
-      long highest = indexes.merge(node.name(), covers(send.message()), Math::max);
-      if (send.message() instanceof Message.ReadIndex index) {
-        long slot = Math.min(index.slot(), highest);
-        return new Effect.ToGateway(
-            send.node(), new Message.ReadIndex(index.incarnation(), index.id(), slot));
+      if (effects.stream().anyMatch(Effect.Persist.class::isInstance)) {
+        haveVoted.add(node.instance(role));
       }
-      return send;
+      return haveVoted.contains(node.instance(role))
+          ? effects
+          : effects.stream().map(ReportsOnlyNewVotes::withoutVotes).toList();
+    }
+
+    private static Effect withoutVotes(Effect effect) {
+      return effect instanceof Effect.Send send && send.message() instanceof Message.LastVote vote
+          ? new Effect.ToGateway(
+              send.node(), new Message.LastVote(vote.nonce(), vote.epoch(), 0, vote.promised()))
+          : effect;
     }
   }
 
-  /**
-   * The read index is the maximum of the chosen and the shared slot. That is too low if the
-   * leader's learner has fetched the shared slot, and has then applied the chosen slots after it.
-   */
-  static final class StopsAtTheSharedSlot extends ForgetsSharedVotes {
+  /** A disk answers reads although it may be an older copy. */
+  static class AnswersInDoubt implements Mutant {
     @Override
-    long covers(Message message) {
-      return message instanceof Message.LeaderVoted votes ? votes.upTo() : super.covers(message);
+    public boolean sendsAnyway(Message message) {
+      return message instanceof Message.LastVote;
     }
   }
 
-  /** An acceptor confirms its own node's reads even if its disk has no vote. */
-  static final class ConfirmsWithoutAVote implements Mutant {
+  /** An acceptor answers reads even if its disk is being checked, or has no vote. */
+  static final class ConfirmsWithoutAVote extends AnswersInDoubt {
     @Override
     public void deliver(
         SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
-      Ballot ballot = node.disk().acceptorLog().promised();
-      if (role == Role.ACCEPTOR
-          && message instanceof Message.ReadIndexRequest request
-          && !ballot.equals(Ballot.NONE)) {
+      if (message instanceof Message.VotesQuery query) {
+        long last = node.disk().acceptorLog().lastSlot();
+        Ballot promised = node.disk().acceptorLog().promised();
         node.send(
-            new Effect.ToProposer(
-                ballot.proposer(), new Message.HeartbeatAck(ballot, request.nonce(), ballot)));
+            new Effect.ToGateway(
+                from, new Message.LastVote(query.nonce(), node.epoch(), last, promised)));
       } else {
         core.accept(from, message);
       }
     }
   }
 
-  /** A leader takes an unasked answer as evidence that the acceptor hears it. */
-  static final class TakesReadsForContact implements Mutant {
+  /** A gateway believes a leader's statement although an acceptor has promised a higher ballot. */
+  static final class IgnoresHigherPromises implements Mutant {
     @Override
     public void deliver(
         SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
-      core.accept(from, message);
-      if (message instanceof Message.HeartbeatAck ack && ack.confirmsReads()) {
-        core.accept(from, new Message.HeartbeatAck(ack.ballot(), 0, ack.promised()));
+      core.accept(
+          from,
+          message instanceof Message.LastVote vote
+              ? new Message.LastVote(vote.nonce(), vote.epoch(), vote.slot(), Ballot.NONE)
+              : message);
+    }
+  }
+
+  /** A leader's statement about a silent acceptor names too low a slot. */
+  private abstract static class Understates implements Mutant {
+    /** Notes an effect of a proposer. */
+    abstract void note(Effect effect);
+
+    abstract long slotOf(Message.Unasked statement);
+
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      effects.forEach(this::note);
+      return effects.stream().map(this::lower).toList();
+    }
+
+    private Effect lower(Effect effect) {
+      return effect instanceof Effect.Send send && send.message() instanceof Message.Unasked said
+          ? new Effect.ToGateway(
+              send.node(),
+              new Message.Unasked(said.nonce(), said.ballot(), said.acceptor(), slotOf(said)))
+          : effect;
+    }
+  }
+
+  /** The statement omits the slots that the leader has proposed before the acceptor fell silent. */
+  static final class VouchesForAskedSlots extends Understates {
+    private long recovered;
+
+    @Override
+    void note(Effect effect) {
+      if (effect instanceof Effect.Publish publish
+          && publish.event() instanceof ProtocolEvent.LeaderElected elected) {
+        recovered = elected.recoverUpTo();
       }
+    }
+
+    @Override
+    long slotOf(Message.Unasked statement) {
+      return recovered;
+    }
+  }
+
+  /** The statement omits the slots that earlier leaders have chosen. */
+  static final class VouchesForEarlierBallots extends Understates {
+    private record Asked(Ballot ballot, String acceptor) {}
+
+    private final Map<Asked, Long> askedUpTo = new HashMap<>();
+
+    @Override
+    void note(Effect effect) {
+      if (effect instanceof Effect.Send send && send.message() instanceof Message.Accept accept) {
+        askedUpTo.merge(new Asked(accept.ballot(), send.node()), accept.slot(), Math::max);
+      }
+    }
+
+    @Override
+    long slotOf(Message.Unasked statement) {
+      return askedUpTo.getOrDefault(new Asked(statement.ballot(), statement.acceptor()), 0L);
     }
   }
 }
