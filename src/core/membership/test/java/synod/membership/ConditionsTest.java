@@ -116,6 +116,25 @@ class ConditionsTest {
     assertThat(mayPromise(3)).isFalse();
   }
 
+  @Test
+  void aReadIsConfirmedOnlyInTheNodesEpochAndByADiskBeyondDoubt() {
+    start(PRESENT, PRESENT.nodes(), 4);
+    receive(report(N2, PRESENT, progress(4, SLOT - 1, true)));
+    Stream.of(N3, REPLICA).map(ConditionsTest::healthy).forEach(this::receive);
+    receive(report(N2, PRESENT, progress(4, SLOT - 1, true)));
+    assertThat(mayPromise(4)).isTrue();
+    assertThat(mayConfirmRead(4, "n2")).as("while a witness lags").isFalse();
+    assertThat(mayConfirmRead(4, "n1")).as("for its own gateway").isFalse();
+
+    receive(healthy(N2));
+    assertThat(mayConfirmRead(4, "n2")).isTrue();
+    assertThat(mayConfirmRead(3, "n2")).isFalse();
+  }
+
+  private boolean mayConfirmRead(long epoch, String gateway) {
+    return core.view().maySend(gateway, new Message.LastVote(1, epoch, SLOT, Ballot.NONE));
+  }
+
   private boolean mayPromise(long epoch) {
     Message.VoteReport none = new Message.VoteReport(1, List.of(), 0, 1);
     return core.view().maySend("n2", new Message.Promise(new Ballot(epoch, 1, "n2", 2), none));
