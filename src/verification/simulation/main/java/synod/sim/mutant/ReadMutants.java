@@ -115,25 +115,27 @@ final class ReadMutants {
   /** A node that has joined later takes the current quorums for those of the founders. */
   static final class InventsQuorums implements Mutant {
     @Override
-    public void deliver(
-        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
-      if (role == Role.GATEWAY
-          && message instanceof Message.Progress progress
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      return effects.stream().map(effect -> invent(node, effect)).toList();
+    }
+
+    private static Effect invent(SimNode node, Effect effect) {
+      if (effect instanceof Effect.ToGateway send
+          && send.message() instanceof Message.Progress progress
           && progress.configuration() != null
           && progress.configuration().knownQuorums().isEmpty()) {
         Configuration latest = node.view().members().configuration();
-        core.accept(
-            from,
+        return new Effect.ToGateway(
+            send.node(),
             with(
                 progress,
                 new Configuration(0, 1, latest.quorums(), latest.proposers(), latest.learners())));
-      } else {
-        core.accept(from, message);
       }
+      return effect;
     }
   }
 
-  private static Message with(Message.Progress progress, Configuration members) {
+  private static Message.Progress with(Message.Progress progress, Configuration members) {
     return new Message.Progress(progress.firstUnchosenSlot(), progress.chosenUpTo(), members);
   }
 
