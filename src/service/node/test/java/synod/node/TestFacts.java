@@ -79,20 +79,27 @@ public final class TestFacts {
         new ProcessProbes(Optional::empty, hung, List::of, Map::of, () -> 0, Map.of(), Map.of()));
   }
 
+  /** Shows this traffic with the peers, as a real process does. */
+  public void showPeers(Map<String, PeerTraffic> peers) {
+    showPeers(wiring, peers);
+  }
+
   /** Makes a running node show this traffic with its peers. */
   public static void showPeers(NodeApi node, Map<String, PeerTraffic> peers) {
-    wiring(node)
-        .probes
-        .update(
-            real ->
-                new ProcessProbes(
-                    real.whyStuck(),
-                    real.hungRoles(),
-                    real.hangingFiles(),
-                    real.failingTasks(),
-                    real.writesQueued(),
-                    peers,
-                    real.refusals()));
+    showPeers(wiring(node), peers);
+  }
+
+  private static void showPeers(NodeWiring wiring, Map<String, PeerTraffic> peers) {
+    wiring.probes.update(
+        real ->
+            new ProcessProbes(
+                real.whyStuck(),
+                real.hungRoles(),
+                real.hangingFiles(),
+                real.failingTasks(),
+                real.writesQueued(),
+                peers,
+                real.refusals()));
   }
 
   /** Makes a running node's log time look older, and returns the published value. */

@@ -105,7 +105,9 @@ final class Methods {
         (request, call) ->
             completedFuture(
                 health(
-                    monitor.summary().ready() && resources.requests().whyNotServing().isEmpty())));
+                    monitor.summary().ready()
+                        && resources.readiness().whyNoLeader().isEmpty()
+                        && resources.requests().whyNotServing().isEmpty())));
     return table;
   }
 

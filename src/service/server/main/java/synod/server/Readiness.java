@@ -12,21 +12,23 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeMonitor;
 import synod.node.health.NotReadyReasons;
+import synod.node.peer.channel.PeerTraffic;
 import synod.node.state.NodeSummary;
 import synod.paxos.Role;
 
 /**
- * Determines whether this node can currently serve linearizable requests. Local state is not
- * enough, because the node may receive messages from a leader that it cannot reach. The check
- * therefore performs a linearizable read on demand. Callers share the read in flight, so that
- * unauthenticated clients cannot flood the gateway. A node without a gateway is ready if its local
- * state says so, because a rolling restart must be able to wait for it. Thread-safe.
+ * Determines whether this node can currently serve reads and writes. Local state is not enough,
+ * because the node may receive messages from peers that it cannot reach. The check therefore
+ * performs a linearizable read on demand. A read needs no leader, so the node must also hear a
+ * leader and be connected to it. Callers share the check in flight, so that unauthenticated clients
+ * cannot flood the gateway. A node without a gateway is ready if its local state says so, because a
+ * rolling restart must be able to wait for it. Thread-safe.
  */
 public final class Readiness {
-  /** How long {@link #whyNot} reuses a read's result, measured from the start of the read. */
+  /** How long {@link #whyNot} reuses a check's result, measured from the start of the check. */
   static final Duration FRESH = Duration.ofSeconds(1);
 
-  /** Timeout of the read. */
+  /** Timeout of the read, and of the wait for a leader. */
   public static final Duration DEADLINE = Duration.ofSeconds(1);
 
   /** Begins the reason of a node that is ready by its local state, but has not served the read. */
@@ -44,7 +46,7 @@ public final class Readiness {
   private final Submitter requests;
   private final LongSupplier nanoTime;
 
-  /** Why the latest read failed, or empty if it succeeded; null before the first read. */
+  /** Why the latest check failed, or empty if it succeeded; null before the first check. */
   private @Nullable CompletableFuture<Optional<String>> latest;
 
   private long startedAt;
@@ -61,8 +63,8 @@ public final class Readiness {
     return known.isEmpty() ? whyNotServed(FRESH) : CompletableFuture.completedFuture(known);
   }
 
-  /** Returns whether the read in flight is served. Starts a read if none is in flight. */
-  public CompletionStage<Boolean> servesRead() {
+  /** Returns whether the check in flight succeeds. Starts a check if none is in flight. */
+  public CompletionStage<Boolean> isServing() {
     return whyNotServed(Duration.ZERO).handle((why, failure) -> failure == null && why.isEmpty());
   }
 
@@ -74,9 +76,37 @@ public final class Readiness {
     long now = nanoTime.getAsLong();
     if (latest == null || (latest.isDone() && now - startedAt >= maxAge.toNanos())) {
       startedAt = now;
-      latest = requests.submit(READ, DEADLINE).thenApply(this::why).toCompletableFuture();
+      latest =
+          requests
+              .submit(READ, DEADLINE)
+              .thenApply(this::why)
+              .thenCombine(awaitLeader(), (unread, leaderless) -> unread.or(() -> leaderless))
+              .toCompletableFuture();
     }
     return latest;
+  }
+
+  /** Waits for a leader, so that a short election does not make every node unready. */
+  private CompletionStage<Optional<String>> awaitLeader() {
+    return whyNoLeader().isEmpty()
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : monitor
+            .waiters()
+            .until(() -> whyNoLeader().isEmpty(), DEADLINE)
+            .thenApply(ended -> whyNoLeader());
+  }
+
+  /** Returns why this node cannot send writes to a leader; empty if it can. Sends no request. */
+  public Optional<String> whyNoLeader() {
+    NodeSummary view = monitor.summary();
+    if (!view.leadership().isHeard()) {
+      return Optional.of("this node hears no leader");
+    }
+    String leader = view.leader().proposer();
+    PeerTraffic link = leader.equals(view.node()) ? null : monitor.peers().get(leader);
+    return link == null || link.isConnected()
+        ? Optional.empty()
+        : Optional.of("this node cannot connect to the leader " + leader);
   }
 
   private Optional<String> why(Outcome outcome) {

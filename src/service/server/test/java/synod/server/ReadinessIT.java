@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,9 +19,11 @@ import synod.model.request.Outcome;
 import synod.node.TestFacts;
 import synod.node.TestViews;
 import synod.node.health.NodeMonitor;
+import synod.node.peer.channel.PeerTraffic;
 import synod.paxos.Ballot;
 
 class ReadinessIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Outcome ANSWER = new Outcome.Answered(new Query.KeyAnswer(null, 3), 5);
 
   private final TestFacts facts = new TestFacts(ServerFixture.config(0));
@@ -90,13 +93,43 @@ class ReadinessIT {
   @Test
   void etcdsProbesShareTheReadInFlightButNeverAnEarlierResult() {
     ask();
-    CompletableFuture<Boolean> served = readiness.servesRead().toCompletableFuture();
+    CompletableFuture<Boolean> served = readiness.isServing().toCompletableFuture();
     reads.get(0).complete(ANSWER);
     assertThat(served).isCompletedWithValue(true);
 
-    served = readiness.servesRead().toCompletableFuture();
+    served = readiness.isServing().toCompletableFuture();
     reads.get(1).complete(new Outcome.Refused(Reason.UNAVAILABLE, "no quorum"));
     assertThat(served).isCompletedWithValue(false);
+  }
+
+  @Test
+  void aServedReadDoesNotMakeANodeWithoutALeaderHealthy() {
+    facts.learned(false, 11, 10, 9);
+    CompletableFuture<Boolean> served = readiness.isServing().toCompletableFuture();
+    reads.get(0).complete(ANSWER);
+
+    assertThat(served).succeedsWithin(TIMEOUT).isEqualTo(false);
+  }
+
+  @Test
+  void aCheckDuringAnElectionWaitsForTheLeader() {
+    facts.learned(false, 11, 10, 9);
+    CompletableFuture<Boolean> served = readiness.isServing().toCompletableFuture();
+    reads.get(0).complete(ANSWER);
+    facts.learned(true, 11, 10, 9);
+
+    assertThat(served).succeedsWithin(TIMEOUT).isEqualTo(true);
+  }
+
+  @Test
+  void aNodeThatHearsTheLeaderButCannotConnectToItIsNotReady() {
+    facts.showPeers(Map.of("n2", new PeerTraffic()));
+    CompletableFuture<Optional<String>> asked = ask();
+    reads.get(0).complete(ANSWER);
+
+    assertThat(asked)
+        .succeedsWithin(TIMEOUT)
+        .isEqualTo(Optional.of("this node cannot connect to the leader n2"));
   }
 
   @Test

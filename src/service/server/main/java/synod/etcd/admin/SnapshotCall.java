@@ -53,7 +53,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
     call.allowPause(Backups.MAX_PAUSE);
     Principal caller = call.principal();
     // A linearizable read ensures that this replica has applied all acknowledged writes.
-    // Without a leader the read times out, and the client must still be waiting then.
+    // Without a quorum the read times out, and the client must still be waiting then.
     long millis =
         Math.min(
             call.timeout().toMillis() / 2 + 1,
