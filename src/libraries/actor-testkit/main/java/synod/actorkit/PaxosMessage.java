@@ -48,8 +48,9 @@ public record PaxosMessage(
     /** The leader notifies a learner that slots are chosen. */
     CHOSEN,
     /**
-     * The leader reports its own vote to a follower that waits for a slot. It is sent only if two
-     * votes are a quorum, so that the follower learns the slot as soon as it has voted too.
+     * An acceptor reports its votes to a learner that waits for a slot, and counts them. If two
+     * votes are a quorum, the leader's acceptor does so for each write at a follower. Any acceptor
+     * may do so for a read, so the sender is not always the leader.
      */
     LEADER_VOTED,
     /** The leader shows that it is alive. */
@@ -124,7 +125,15 @@ public record PaxosMessage(
           case ACCEPT -> " ballot " + ballot + ", slot " + slot + ": " + values;
           case ACCEPTED -> " ballot " + ballot + ", slot " + slot;
           case REJECTED -> " because " + ballot + " was promised";
-          case CHOSEN, LEADER_VOTED -> " ballot " + ballot + ", up to slot " + slot;
+          case CHOSEN -> " ballot " + ballot + ", up to slot " + slot;
+          case LEADER_VOTED ->
+              " ballot "
+                  + ballot
+                  + ", up to slot "
+                  + slot
+                  + (from.equals(ballot.proposer())
+                      ? ""
+                      : " (the votes of " + from + ", not the leader's)");
           case HEARTBEAT -> " ballot " + ballot;
           case OTHER -> "";
         };

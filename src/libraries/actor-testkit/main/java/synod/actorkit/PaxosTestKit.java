@@ -268,8 +268,8 @@ public final class PaxosTestKit implements AutoCloseable {
   }
 
   /**
-   * Submits a linearizable read to a node's gateway. It needs a leader that reaches a quorum, and
-   * sees every write that was acknowledged before. Wait for it with {@link #await}.
+   * Submits a linearizable read to a node's gateway. It needs a quorum of acceptors, and sees every
+   * write that was acknowledged before. Wait for it with {@link #await}.
    *
    * @return the key's value, or empty if the key does not exist. It fails with an {@link
    *     IllegalStateException} if the gateway refuses the read or gives up after 30 seconds

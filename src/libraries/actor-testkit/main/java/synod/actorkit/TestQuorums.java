@@ -28,10 +28,4 @@ final class TestQuorums extends Quorums {
   public boolean isPhase2(Set<String> votes) {
     return votes.size() >= needed;
   }
-
-  /** A leader confirms a read with this test, so it must share the mistake. */
-  @Override
-  public boolean blocksPhase1(Set<String> votes) {
-    return votes.size() >= needed || super.blocksPhase1(votes);
-  }
 }

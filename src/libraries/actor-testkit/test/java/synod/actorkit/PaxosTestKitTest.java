@@ -251,6 +251,35 @@ class PaxosTestKitTest {
   }
 
   @Test
+  void aReadNeedsNoLeader() {
+    PaxosTestKit.run(
+        5,
+        paxos -> {
+          paxos.await(paxos.put("n2", "k", "v"));
+          paxos.crash("n1");
+          paxos.drop(m -> m.is(Kind.PREPARE));
+
+          assertThat(paxos.await(paxos.get("n2", "k"))).contains("v");
+        });
+  }
+
+  @Test
+  void theTraceShowsWhoseVotesAReaderHasCounted() {
+    PaxosTestKit.run(
+        5,
+        paxos -> {
+          paxos.drop(m -> m.is(Kind.CHOSEN) && m.isTo("n5"));
+          paxos.await(paxos.put("n1", "k", "v"));
+          assertThat(paxos.valueAt("n5", "k")).isEmpty();
+
+          assertThat(paxos.await(paxos.get("n5", "k"))).contains("v");
+          assertThat(paxos.trace().toString())
+              .containsPattern(
+                  "(n[234]) -> n5  LEADER_VOTED .* \\(the votes of \\1, not the leader's\\)");
+        });
+  }
+
+  @Test
   void aCrashedLeaderIsReplacedOnlyAfterATimeout() {
     PaxosTestKit.run(
         3,

@@ -13,8 +13,8 @@ import synod.model.request.Outcome;
 
 /**
  * Reports whether a client can use the store. The monitor sends one linearizable read per second,
- * which succeeds only if a node is reachable and has a quorum. A failover that completes within the
- * client's request timeout is not reported.
+ * which succeeds only if a node is reachable and has a quorum for reads. A read needs no leader, so
+ * writes may still fail. An outage shorter than the client's request timeout is not reported.
  *
  * <p>Use the state for health checks and logs. Locks, elections and ephemeral keys detect losses
  * and recover without it. Thread-safe.

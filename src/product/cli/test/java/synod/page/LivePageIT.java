@@ -379,7 +379,7 @@ class LivePageIT {
             return `${from} to [${to}]: ${text}`;
             """);
 
-    assertThat(step).startsWith("n2 to []: ").endsWith("from the leader's vote and its own.");
+    assertThat(step).startsWith("n2 to []: ").endsWith("by counting the votes itself.");
   }
 
   @Test

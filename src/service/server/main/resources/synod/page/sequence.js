@@ -78,10 +78,8 @@ function phase2(model, reported, leader) {
   const votes = voters.map((name) => ({ from: name, to: [leader], label: 'accepted', kind: 'answer',
     text: isLate(name) ? `${name} votes too${when(name)}, but the leader has counted a quorum before this reply arrives.` : `${name} has the value on disk and votes for it${when(name)}.` }));
   const [learner] = applied.keys();
-  // If two votes are a quorum, a follower can learn a slot that the leader announces later, or never.
-  const isPair = model.config?.quorums?.phase2 === 2;
-  const early = isPair ? ' A follower that waits for this slot can learn it first, from the leader\'s vote and its own.' : '';
-  const announcer = isPair ? null : leader;
+  // A follower that counts the votes itself can learn a slot that the leader announces later, or never.
+  const early = model.config?.quorums?.phase2 > 1 ? ' A follower that waits for this slot may learn it first, by counting the votes itself.' : '';
   const learners = (model.config?.nodes ?? []).filter(({ roles }) => roles.includes('learner')).map(({ name }) => name);
   // A learner that catches up reports many slots in one event, which the page may have skipped.
   const caughtUp = learners.filter((name) => !applied.has(name) && model.node(name).status?.slots.applied >= slot);
@@ -92,7 +90,7 @@ function phase2(model, reported, leader) {
     ...votes.filter(({ from }) => !isLate(from)),
     chosen && { from: leader, to: learners, label: 'chosen', kind: 'chosen',
       text: `A quorum has accepted: slot ${slot} is chosen (${since(chosen.atMicros)}). ${leader} notifies every learner.${early}` },
-    !chosen && learner && { from: announcer ?? learner, to: announcer ? learners : [], label: 'chosen', kind: 'chosen',
+    !chosen && learner && { from: learner, to: [], label: 'chosen', kind: 'chosen',
       text: `A quorum has accepted slot ${slot}, but the page has not received the leader's report, so votes may be missing here.${early}` },
     ...votes.filter(({ from }) => isLate(from)),
     ...inOrder(applied).map(([name, at]) => ({ from: name, to: [], label: 'applied', kind: 'mark', text: `The learner of ${name} applies it (${since(at)}).` })),

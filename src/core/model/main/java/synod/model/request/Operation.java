@@ -27,7 +27,7 @@ public sealed interface Operation {
 
   /**
    * A read of the local replica's current state, which may be out of date. A newly started node
-   * serves such reads only after it has caught up with a leader.
+   * serves such reads only after it has caught up with a quorum.
    *
    * @param minRevision the revision that the replica must reach before it answers; 0 to answer
    *     immediately

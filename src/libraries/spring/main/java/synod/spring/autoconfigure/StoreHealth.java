@@ -9,7 +9,7 @@ import synod.client.exception.RefusedException;
 
 /**
  * The health check that the indicators of Boot 3 and Boot 4 share. The store is healthy if a
- * linearizable read succeeds, which requires a leader with a quorum, and if no contributor reports
+ * linearizable read succeeds, which requires a quorum of acceptors, and if no contributor reports
  * an error. Thread-safe.
  */
 final class StoreHealth {

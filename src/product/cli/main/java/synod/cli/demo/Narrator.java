@@ -60,7 +60,7 @@ final class Narrator {
   private final Set<Ballot> endedByStop = new HashSet<>();
   private final Map<Long, Choice> chosen = new HashMap<>();
 
-  /** The ballot of each slot that a follower has learned without the leader's notice. */
+  /** The ballot of each slot whose votes a learner has counted itself. */
   private final Map<Long, Ballot> learnedByFollower = new HashMap<>();
 
   private Followed followed = new Followed("");

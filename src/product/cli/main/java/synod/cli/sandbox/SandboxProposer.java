@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
+import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.ValueInspector;
@@ -44,7 +45,7 @@ final class SandboxProposer {
             0,
             configuration,
             settings,
-            () -> batch -> batch.get(0),
+            () -> batch -> batch.isEmpty() ? Entry.NO_OP : batch.get(0),
             values,
             bound -> 0,
             0);

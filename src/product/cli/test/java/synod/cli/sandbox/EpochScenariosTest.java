@@ -130,8 +130,8 @@ class EpochScenariosTest {
     assertThat(readAtTheEnd(right)).isEmpty();
 
     Cluster wrong = new Cluster("a", "b", "c").unawareOfEpochs();
-    assertThat(readAtTheEnd(wrong)).containsExactly(1L);
-    assertThat(wrong.chosen(2)).containsExactly("new");
+    assertThat(readAtTheEnd(wrong)).containsExactly(2L);
+    assertThat(wrong.chosen(2)).containsExactlyInAnyOrder("new", "");
   }
 
   /**
@@ -241,7 +241,7 @@ class EpochScenariosTest {
     List<Long> readIndex(String leader, String... heardBy) {
       sent(leader).clear();
       proposer(leader).receive("client", new Message.ReadIndexRequest(0, 1));
-      deliver(leader, Message.Heartbeat.class::isInstance, heardBy);
+      deliver(leader, Message.Accept.class::isInstance, heardBy);
       return sent(leader).stream()
           .filter(Message.ReadIndex.class::isInstance)
           .map(index -> ((Message.ReadIndex) index).slot())

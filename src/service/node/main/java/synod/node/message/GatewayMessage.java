@@ -22,7 +22,7 @@ public sealed interface GatewayMessage extends RoleProtocol
         GatewayMessage.LearnerResumed,
         GatewayMessage.ResultsLost {
   /**
-   * The leader's {@link Message.ReadIndex}, or another message for a gateway, such as the learner's
+   * An acceptor's {@link Message.LastVote}, or another message for a gateway, such as the learner's
    * {@link Message.LeaderKnown}.
    */
   record Paxos(String from, Message.ForGateway message) implements GatewayMessage, PaxosEnvelope {}

@@ -28,8 +28,8 @@
  *   <li>The acceptor's mailbox (each acceptor's node; {@code synod-NODE}). {@code Written} releases
  *       {@code Accepted} to the leader, and the entry to the local learner.
  *   <li>The transport, and the proposer's mailbox (the leader's node; {@code synod-NODE}). With a
- *       quorum of votes, the proposer sends {@code Chosen}. If two votes are a quorum, its own vote
- *       already releases {@code LeaderVoted} to the client's node.
+ *       quorum of votes, the proposer sends {@code Chosen}. The learner of the client's node need
+ *       not wait for it, if enough acceptors have sent it {@code Voted}.
  *   <li>The transport, and the learner's mailbox (each learner's node; {@code synod-NODE}, or
  *       {@code synod.storage-dispatcher} if the entry is large or reads the disk). The learner
  *       applies the entry. The changes wait in {@code WriteQueue} for RocksDB, but the response

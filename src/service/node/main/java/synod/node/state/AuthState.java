@@ -94,7 +94,7 @@ public final class AuthState {
   }
 
   /**
-   * Whether the replica has caught up with a leader since startup. Stale reads wait until then. A
+   * Whether the replica has caught up with a quorum since startup. Stale reads wait until then. A
    * quorum's answer to a request confirms it. A node that cannot send requests relies on reports.
    */
   public boolean hasBeenCurrent() {

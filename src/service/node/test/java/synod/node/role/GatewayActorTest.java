@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.model.Reason;
@@ -20,6 +21,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.TestCluster;
+import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.GatewayMessage.Paxos;
 import synod.node.message.ProposerMessage;
@@ -27,8 +29,10 @@ import synod.node.message.RoleMessage;
 import synod.node.state.RequestQueue;
 import synod.node.state.RequestQueue.Call;
 import synod.paxos.Ballot;
+import synod.paxos.Configuration;
 import synod.paxos.Entry;
 import synod.paxos.Message;
+import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.store.InMemoryReplica;
 import synod.store.KvStateMachine;
@@ -43,13 +47,18 @@ class GatewayActorTest {
   @RegisterExtension final SingleNode node = new SingleNode();
   private final RequestQueue queue = node.facts.queue;
   private final TestProbe<ProposerMessage> leader = node.probe(node.roles.proposer());
+  private final TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
 
   private final ActorRef<GatewayMessage> gateway =
       node.start(Role.GATEWAY, node.facts.wiring.gatewayActor(node.env));
 
+  @BeforeEach
+  void reportTheMembers() {
+    learnerHasApplied(0);
+  }
+
   @Test
   void aCallerThatThrowsDoesNotKeepAStoppingGatewayFromAnsweringTheOthers() {
-    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     List<CompletableFuture<Outcome>> reads =
         List.of(new CompletableFuture<>(), new CompletableFuture<>());
     for (CompletableFuture<Outcome> read : reads) {
@@ -60,7 +69,7 @@ class GatewayActorTest {
                 read.complete(outcome);
                 throw new IllegalStateException("a faulty caller");
               }));
-      next(leader, Message.ReadIndexRequest.class);
+      next(acceptor, Message.VotesQuery.class);
     }
 
     gateway.tell(new RoleMessage.Stop(Duration.ofSeconds(1)));
@@ -115,14 +124,13 @@ class GatewayActorTest {
   }
 
   @Test
-  void asksTheLeaderForAReadIndexAndReadsTheFirstViewThatHasIt() {
+  void asksTheAcceptorsAndReadsTheFirstViewThatHasTheirVotes() {
     KvStateMachine replica =
         new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
-    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     CompletableFuture<Outcome> read = offer(GET);
 
-    Message.ReadIndexRequest request = next(leader, Message.ReadIndexRequest.class);
-    gateway.tell(new Paxos("n1", new Message.ReadIndex(request.incarnation(), request.id(), 1)));
+    answer(next(acceptor, Message.VotesQuery.class), 1);
+    learnerHasApplied(1);
 
     leader.expectNoMessage(Duration.ofMillis(100));
     assertThat(read).isNotDone();
@@ -137,31 +145,29 @@ class GatewayActorTest {
   @Test
   void aReadDoesNotShareABarrierThatStartedBeforeItArrived() {
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
-    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     CompletableFuture<Outcome> early = offer(GET);
-    Message.ReadIndexRequest first = next(leader, Message.ReadIndexRequest.class);
+    Message.VotesQuery first = next(acceptor, Message.VotesQuery.class);
     CompletableFuture<Outcome> late = offer(GET);
-    Message.ReadIndexRequest second = next(leader, Message.ReadIndexRequest.class);
+    Message.VotesQuery second = next(acceptor, Message.VotesQuery.class);
 
-    gateway.tell(new Paxos("n1", new Message.ReadIndex(first.incarnation(), first.id(), 0)));
+    answer(first, 0);
     assertThat(early).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Answered.class);
     assertThat(late).isNotDone();
 
-    gateway.tell(new Paxos("n1", new Message.ReadIndex(second.incarnation(), second.id(), 0)));
+    answer(second, 0);
     assertThat(late).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Answered.class);
   }
 
   @Test
   void readsThatArriveWhileTheGatewayIsBusyShareOneBarrier() {
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
-    gateway.tell(new Paxos("n1", new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     List<CompletableFuture<Outcome>> reads = new CopyOnWriteArrayList<>();
     // A caller is answered on the gateway's thread, so the gateway cannot take these reads yet.
     Request stale = new Request(0, new Operation.StaleRead(new Query.Revisions(), 0), null, 5_000);
     queue.offer(new Call(stale, done -> reads.addAll(List.of(offer(GET), offer(GET), offer(GET)))));
 
-    Message.ReadIndexRequest only = next(leader, Message.ReadIndexRequest.class);
-    gateway.tell(new Paxos("n1", new Message.ReadIndex(only.incarnation(), only.id(), 0)));
+    Message.VotesQuery only = next(acceptor, Message.VotesQuery.class);
+    answer(only, 0);
 
     assertThat(reads).hasSize(3).allSatisfy(read -> assertThat(read).succeedsWithin(TIMEOUT));
   }
@@ -185,7 +191,7 @@ class GatewayActorTest {
     CompletableFuture<Outcome> sent = offer(write);
     next(leader, Message.Submit.class);
     CompletableFuture<Outcome> read = offer(GET);
-    next(leader, Message.ReadIndexRequest.class);
+    next(acceptor, Message.VotesQuery.class);
     CompletableFuture<CompletableFuture<Outcome>> untaken = new CompletableFuture<>();
     Request invalid = new Request(0, GET, null, 0);
     queue.offer(
@@ -214,7 +220,7 @@ class GatewayActorTest {
     CompletableFuture<Outcome> write = offer(new Operation.Write(new Command.OpenSession(60_000)));
     next(leader, Message.Submit.class);
     CompletableFuture<Outcome> read = offer(GET);
-    next(leader, Message.ReadIndexRequest.class);
+    next(acceptor, Message.VotesQuery.class);
     assertThat(write).isNotDone();
 
     // Each step takes 100 ms of real time, so only the last steps before the timeout are small.
@@ -230,6 +236,16 @@ class GatewayActorTest {
     assertThat(read.join()).isInstanceOf(Outcome.Refused.class);
     assertThat(Duration.ofNanos(node.context.now() - start))
         .isGreaterThanOrEqualTo(Duration.ofSeconds(5));
+  }
+
+  private void learnerHasApplied(long slot) {
+    List<String> nodes = List.of("n1");
+    Configuration members = Configuration.first(Quorums.majority(nodes), nodes, nodes);
+    gateway.tell(new Paxos("n1", new Message.Progress(slot + 1, slot, members)));
+  }
+
+  private void answer(Message.VotesQuery query, long lastSlot) {
+    gateway.tell(new Paxos("n1", new Message.LastVote(query.nonce(), 0, lastSlot, Ballot.NONE)));
   }
 
   private CompletableFuture<Outcome> offer(Operation operation) {

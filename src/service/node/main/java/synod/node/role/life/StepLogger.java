@@ -101,13 +101,15 @@ final class StepLogger {
           choice.ballot(),
           String.join(", ", new TreeSet<>(choice.acceptedBy())));
       chosen = Optional.empty();
-    } else if (event instanceof ProtocolEvent.VotesCounted counted) {
+    } else if (event instanceof ProtocolEvent.VotesCounted counted
+        && !counted.entry().ballot().proposer().equals(node)) {
+      // On the leader's node, the proposer reports the slot.
       Entry entry = counted.entry();
       Descriptions.writes(entry.value())
           .ifPresent(
               text ->
                   LOG.debug(
-                      "{} learns that {} is chosen in slot {} at {}, from its own vote and the leader's report",
+                      "{} learns that {} is chosen in slot {} at {}, by counting the votes itself",
                       node,
                       text,
                       entry.slot(),

@@ -45,6 +45,10 @@ class StepLoggerTest {
     assertThat(
             CapturedLog.during(Log.VERBOSE, Level.DEBUG, () -> new StepLogger("n2").log(learned)))
         .containsExactly(
-            "n2 learns that PUT k is chosen in slot 4 at 1.n1, from its own vote and the leader's report");
+            "n2 learns that PUT k is chosen in slot 4 at 1.n1, by counting the votes itself");
+    assertThat(
+            CapturedLog.during(Log.VERBOSE, Level.DEBUG, () -> new StepLogger("n1").log(learned)))
+        .as("the leader's proposer reports the slot")
+        .isEmpty();
   }
 }
