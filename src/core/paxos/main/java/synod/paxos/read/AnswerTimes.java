@@ -16,40 +16,57 @@ final class AnswerTimes {
   /** The shortest wait for an answer. Load alone causes shorter delays. */
   static final long MIN_TIMEOUT = Duration.ofMillis(10).toNanos();
 
+  /** How long an acceptor may go unasked before it is measured again. */
+  static final long PROBE_INTERVAL = Duration.ofSeconds(1).toNanos();
+
   /** The weight of the earlier measurements against the latest one. */
   private static final int HISTORY = 3;
 
   private final String node;
+  private final long maxTimeout;
+  private final Map<String, Long> lastAskedAt = new HashMap<>();
   private final Map<String, Long> roundTrips = new HashMap<>();
 
   /** When each acceptor was first asked since its latest answer. */
   private final Map<String, Long> awaitedSince = new HashMap<>();
 
-  AnswerTimes(String node) {
+  /**
+   * @param maxTimeout bounds waits and measurements, so that one very late answer does little harm
+   */
+  AnswerTimes(String node, long maxTimeout) {
     this.node = node;
+    this.maxTimeout = maxTimeout;
   }
 
   void asked(String acceptor, long now) {
     awaitedSince.putIfAbsent(acceptor, now);
+    lastAskedAt.put(acceptor, now);
+  }
+
+  /** The time since an acceptor was last asked; 0 if it has never been asked. */
+  long sinceAsked(String acceptor, long now) {
+    return now - lastAskedAt.getOrDefault(acceptor, now);
   }
 
   /** Notes an answer, even if its round has ended. */
   void answered(String acceptor, long now) {
     Long since = awaitedSince.remove(acceptor);
     if (since != null) {
-      roundTrips.putIfAbsent(acceptor, now - since);
+      roundTrips.putIfAbsent(acceptor, Math.min(now - since, maxTimeout));
     }
   }
 
   /** Notes the exact round trip of a question. */
   void measured(String acceptor, long roundTrip) {
     roundTrips.merge(
-        acceptor, roundTrip, (old, latest) -> (HISTORY * old + latest) / (HISTORY + 1));
+        acceptor,
+        Math.min(roundTrip, maxTimeout),
+        (old, latest) -> (HISTORY * old + latest) / (HISTORY + 1));
   }
 
   /** How long an answer of this acceptor may take before others are asked. */
   long timeout(String acceptor) {
-    return Math.max(MIN_TIMEOUT, 2 * roundTrips.getOrDefault(acceptor, 0L));
+    return Math.max(MIN_TIMEOUT, Math.min(2 * roundTrips.getOrDefault(acceptor, 0L), maxTimeout));
   }
 
   boolean isOverdue(String acceptor, long now) {

@@ -33,6 +33,9 @@ public final class QuorumReads {
   /** The retransmit intervals without a confirmed round after which requests go to the leader. */
   private static final int INTERVALS_BEFORE_FALLBACK = 3;
 
+  /** The nonce of a question that only measures an acceptor. No round has a negative nonce. */
+  static final long PROBE = -1;
+
   private final String node;
   private final long retransmit;
   private final AnswerTimes times;
@@ -54,7 +57,7 @@ public final class QuorumReads {
   public QuorumReads(String node, PaxosSettings settings) {
     this.node = node;
     retransmit = settings.retransmitInterval().toNanos();
-    times = new AnswerTimes(node);
+    times = new AnswerTimes(node, INTERVALS_BEFORE_FALLBACK * retransmit);
   }
 
   /** Begins a round. No read may join it afterwards. */
@@ -65,8 +68,19 @@ public final class QuorumReads {
     waitingSince = OptionalLong.of(waitingSince.orElse(now));
     if (position != null) {
       askEnough(round, position, now, effects);
+      probe(position, now, effects);
     }
     fallBackIfDue(round, now, effects);
+  }
+
+  /** Without these questions, an acceptor that was once slow or down would be avoided forever. */
+  private void probe(Position at, long now, List<Effect.Send> effects) {
+    for (String acceptor : at.quorums.acceptors()) {
+      if (times.sinceAsked(acceptor, now) >= AnswerTimes.PROBE_INTERVAL) {
+        times.asked(acceptor, now);
+        effects.add(new Effect.ToAcceptor(acceptor, new Message.VotesQuery(PROBE, at.applied)));
+      }
+    }
   }
 
   /** Forgets a round that the leader has answered, or that nobody waits for. */
@@ -95,6 +109,9 @@ public final class QuorumReads {
   /** Handles an acceptor's answer. */
   public void answered(
       String acceptor, Message.LastVote answer, long now, List<Effect.Send> effects) {
+    if (answer.nonce() == PROBE) {
+      times.measured(acceptor, times.sinceAsked(acceptor, now));
+    }
     times.answered(acceptor, now);
     ReadRound round = rounds.get(answer.nonce());
     if (round != null && position != null && answer.epoch() == position.epoch) {
