@@ -1,7 +1,9 @@
 package synod.explore;
 
 import static synod.explore.world.Worlds.CONTESTED_CHANGE;
+import static synod.explore.world.Worlds.FALLBACK;
 import static synod.explore.world.Worlds.FOLLOWER_FIRST;
+import static synod.explore.world.Worlds.SILENT_ACCEPTOR;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +45,7 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
   private static final String LEADS = "leaders have their promises";
   private static final String ENDS = "a change ends its epoch";
   private static final String CALLS = "what a proposer calls chosen is chosen";
+  private static final String COVERS = "a read index covers every applied slot";
 
   /** The bugs that are found quickly enough for every test run. */
   static final List<Mutants> SMALL =
@@ -70,14 +73,30 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
   static final List<Mutants> LEARNING =
       List.of(
           new Mutants(
-              "the chosen or the shared slot as the read index",
+              "a read quorum that is too small",
               FOLLOWER_FIRST,
-              new ChosenOrShared(),
-              7,
-              "a read index covers every applied slot",
+              new CountsTwice(Message.LastVote.class),
+              3,
+              COVERS,
               0),
           new Mutants(
-              "the leader's vote for the wrong ballot",
+              "a statement despite a higher promise",
+              SILENT_ACCEPTOR,
+              new IgnoresPromises(),
+              9,
+              COVERS,
+              0),
+          new Mutants(
+              "a statement that omits a proposal",
+              SILENT_ACCEPTOR,
+              new OmitsProposal(),
+              4,
+              COVERS,
+              0),
+          new Mutants(
+              "a read index before its slot is chosen", FALLBACK, new EarlyIndex(), 9, COVERS, 0),
+          new Mutants(
+              "votes of different ballots counted together",
               FOLLOWER_FIRST,
               new SharesAcrossBallots(),
               7,
@@ -109,18 +128,47 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
     return name;
   }
 
-  /**
-   * The read index is the maximum of the chosen and the shared slot. It misses the later slots that
-   * the leader's learner applies after fetching a shared slot.
-   */
-  private static final class ChosenOrShared implements Mutant {
+  /** A gateway trusts a leader's statement, whatever the acceptors have promised since. */
+  private static final class IgnoresPromises implements Mutant {
     @Override
-    public long readIndex(long index, long chosen, long shared) {
-      return Math.max(chosen, shared);
+    public void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
+      core.accept(
+          from,
+          message instanceof Message.LastVote vote
+              ? new Message.LastVote(vote.nonce(), vote.epoch(), vote.slot(), Ballot.NONE)
+              : message);
     }
   }
 
-  /** A follower counts the second leader's vote together with its own for the first leader. */
+  /** A leader's statement omits the last slot that it has proposed to a silent acceptor. */
+  private static final class OmitsProposal implements Mutant {
+    @Override
+    public void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
+      core.accept(
+          from,
+          message instanceof Message.Unasked said
+              ? new Message.Unasked(said.nonce(), said.ballot(), said.acceptor(), said.slot() - 1)
+              : message);
+    }
+  }
+
+  /** The first leader, which has no writes, answers a read as soon as it proposes a slot for it. */
+  private static final class EarlyIndex implements Mutant {
+    @Override
+    public List<Effect> effects(List<Effect> effects) {
+      List<Effect> changed = new ArrayList<>(effects);
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.ToAcceptor send
+            && send.message() instanceof Message.Accept accept
+            && accept.ballot().proposer().equals("a")) {
+          changed.add(new Effect.ToGateway("b", new Message.ReadIndex(0, 2, accept.slot())));
+        }
+      }
+      return changed;
+    }
+  }
+
+  /** A follower counts the votes for the second leader together with its own for the first. */
   private static final class SharesAcrossBallots implements Mutant {
     @Override
     public List<Effect> effects(List<Effect> effects) {
@@ -129,9 +177,9 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
 
     private static Effect withFirstBallot(Effect effect) {
       return effect instanceof Effect.ToLearner send
-              && send.message() instanceof Message.LeaderVoted votes
+              && send.message() instanceof Message.Voted votes
           ? new Effect.ToLearner(
-              send.node(), new Message.LeaderVoted(new Ballot(1, "a", 0), votes.upTo()))
+              send.node(), new Message.Voted(new Ballot(1, "a", 0), votes.from(), votes.upTo()))
           : effect;
     }
   }

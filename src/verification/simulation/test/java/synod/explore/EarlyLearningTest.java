@@ -11,7 +11,7 @@ import synod.explore.world.Mutant;
 import synod.explore.world.World;
 import synod.explore.world.Worlds;
 
-/** Model-checks the worlds in which a follower can learn a slot before the leader does. */
+/** Model-checks the worlds in which learners count votes and gateways read from a quorum. */
 class EarlyLearningTest {
   private static final int LIMIT = 5_000_000;
 

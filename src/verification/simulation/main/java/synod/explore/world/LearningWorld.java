@@ -1,6 +1,7 @@
 package synod.explore.world;
 
 import static synod.explore.world.NodeRole.NODES;
+import static synod.explore.world.NodeRole.READER;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,9 +19,10 @@ import synod.paxos.Role;
 
 /**
  * The states of a world with {@link World.Option#LEARNERS}. Nodes a, b and c run all three roles.
- * At the start, a leads and has proposed a write in each slot, and the first write is from b. At
- * any time, any node may read, and either b or c may campaign once. Two rules are checked: a
- * learner applies only chosen values, and a read index covers every slot that has been applied.
+ * At the start, a leads and has proposed a write in each slot. At any time, a gateway may read, and
+ * either b or c may campaign once. The learner of b counts the reported votes. Two rules are
+ * checked: a learner applies only chosen values, and a read index covers every slot that had been
+ * applied when the read began.
  *
  * <p>As in every {@link World}, messages stay in the network, and refusals are lost. Further
  * simplifications keep the number of states small:
@@ -29,8 +31,9 @@ import synod.paxos.Role;
  *   <li>Learners are not part of a state. After each step, every learner receives its messages in
  *       every order, and whatever it can apply counts as applied. That is the worst case for both
  *       rules, and it includes a restart of the learner.
- *   <li>A read is one step. A slower read finds no more acceptors that confirm the leader, and no
- *       lower index.
+ *   <li>A read from a quorum is a {@linkplain ReadCheck check} of each state, in which every leader
+ *       vouches for every acceptor. A slower read gets no lower slots or promises from these roles.
+ *       It could also hear from a leader that is elected meanwhile, which is not explored.
  *   <li>A proposer's unobservable steps are deferred, as in {@link Successors}.
  * </ul>
  *
@@ -41,8 +44,9 @@ public final class LearningWorld {
   /**
    * @param roles the states of the acceptors, followed by those of the proposers
    * @param network every message that has been sent; never modified
+   * @param appliedAtRead the highest applied slot when the read went to the leader; -1 until then
    */
-  public record State(List<Integer> roles, BitSet network) {}
+  public record State(List<Integer> roles, BitSet network, long appliedAtRead) {}
 
   /** Receives the successors of a state, each with a description of its step. */
   public interface Sink {
@@ -60,21 +64,24 @@ public final class LearningWorld {
   /** For each inbox of a learner, the values that the learner can offer to its peers. */
   private final Map<BitSet, BitSet> offers = new HashMap<>();
 
-  /** For each proposer, the request for a read index from each node. */
-  private final int[][] reads = new int[NODES.size()][];
+  private final ReadCheck reads;
+
+  /** The messages of a read for each node's acceptor, and for each node's proposer. */
+  private final int[] queries =
+      toEachNode(Role.ACCEPTOR, new Message.VotesQuery(NodeRole.READ.nonce(), Long.MAX_VALUE));
+
+  private final int[] requests = toEachNode(Role.PROPOSER, NodeRole.READ);
 
   public LearningWorld(World world, Mutant mutant) {
     this.world = world;
     acceptors = onEachNode(node -> new NodeRole.OfAcceptor(node, world, mutant, envelopes));
     proposers = onEachNode(node -> new NodeRole.OfProposer(node, world, mutant, envelopes));
     learners = onEachNode(node -> new NodeRole.OfLearner(node, world, mutant, envelopes));
-    Arrays.setAll(
-        reads,
-        to ->
-            NODES.stream()
-                .mapToInt(
-                    from -> envelopes.number(from, NODES.get(to), Role.PROPOSER, NodeRole.READ))
-                .toArray());
+    reads = new ReadCheck(world, mutant, envelopes);
+  }
+
+  private int[] toEachNode(Role role, Message message) {
+    return NODES.stream().mapToInt(to -> envelopes.number(READER, to, role, message)).toArray();
   }
 
   private static List<RoleTransitionCache> onEachNode(Function<String, NodeRole> birth) {
@@ -98,7 +105,7 @@ public final class LearningWorld {
       network.or(sent(counted));
     }
     roles.addAll(List.of(leader, RoleTransitionCache.ROOT, RoleTransitionCache.ROOT));
-    return new State(List.copyOf(roles), network);
+    return new State(List.copyOf(roles), network, -1);
   }
 
   /**
@@ -107,6 +114,10 @@ public final class LearningWorld {
    * @throws RuleBroken if a step from this state breaks a rule
    */
   public void expand(State state, Sink sink) {
+    reads.check(repliesToRead(state), applied(state.network()));
+    if (world.has(World.Option.FALLBACK) && state.appliedAtRead() < 0) {
+      fallBack(state, sink);
+    }
     boolean mayCampaign =
         state.roles().stream().skip(PROPOSERS + 1).allMatch(at -> at == RoleTransitionCache.ROOT);
     for (int node = 0; node < NODES.size(); node++) {
@@ -154,9 +165,6 @@ public final class LearningWorld {
   private void proposerMoves(
       State state, int node, int local, Supplier<String> deferred, BitSet seen, Sink sink) {
     seen.set(local);
-    for (int request : reads[node]) {
-      read(state, node, local, request, sink);
-    }
     for (int message : inbox(state, node, Role.PROPOSER)) {
       Step step = checked(proposers.get(node).step(local, message));
       Supplier<String> taken = () -> deferred.get() + text(message);
@@ -170,38 +178,35 @@ public final class LearningWorld {
     }
   }
 
-  /** Runs a read to its end. A read without an answer leaves no trace, as if it had been lost. */
-  private void read(State state, int node, int local, int request, Sink sink) {
-    Step step = checked(proposers.get(node).step(local, request));
-    BitSet questions = sent(step);
-    for (int asked = 0; asked < NODES.size() && step.claims().length == 0; asked++) {
-      int question = envelopes.inbox(questions, asked, Role.ACCEPTOR).nextSetBit(0);
-      if (question >= 0) {
-        for (int answer : acceptors.get(asked).step(state.roles().get(asked), question).sent()) {
-          step = checked(proposers.get(node).step(step.to(), answer));
-        }
-      }
+  /** Returns what the acceptors and the leaders would now reply to a read. */
+  private List<Integer> repliesToRead(State state) {
+    BitSet replies = new BitSet();
+    for (int node = 0; node < NODES.size(); node++) {
+      replies.or(sent(acceptors.get(node).step(state.roles().get(node), queries[node])));
+      Step vouched = proposers.get(node).step(state.roles().get(PROPOSERS + node), requests[node]);
+      replies.or(sent(checked(vouched)));
     }
-    for (int index : step.claims()) {
-      Supplier<String> read =
-          () ->
-              "%s gets index %d from %s"
-                  .formatted(envelopes.get(request).from(), index, NODES.get(node));
-      long applied = applied(state.network());
-      if (index < applied) {
-        throw new RuleBroken(
-            "a read index covers every applied slot",
-            "%s, after slot %d was applied",
-            read.get(),
-            applied);
-      }
-      if (Arrays.stream(step.sent()).anyMatch(message -> !state.network().get(message))) {
-        sink.next(after(state, PROPOSERS + node, step), read);
-      }
-    }
+    return envelopes.inbox(replies, NODES.indexOf(READER), Role.GATEWAY).stream().boxed().toList();
+  }
+
+  /** The read begins as late as possible, which is when its request arrives. */
+  private void fallBack(State state, Sink sink) {
+    int request = envelopes.number(READER, NODES.get(0), Role.PROPOSER, NodeRole.FALLBACK);
+    Step step = checked(proposers.get(0).step(state.roles().get(PROPOSERS), request));
+    State reading = new State(state.roles(), state.network(), applied(state.network()));
+    sink.next(after(reading, PROPOSERS, step), () -> "proposer a takes " + text(request));
   }
 
   private State after(State state, int role, Step step) {
+    for (int index : step.claims()) {
+      if (index < state.appliedAtRead()) {
+        throw new RuleBroken(
+            ReadCheck.RULE,
+            "a leader gives index %d to a read that began after slot %d was applied",
+            index,
+            state.appliedAtRead());
+      }
+    }
     List<Integer> roles = new ArrayList<>(state.roles());
     roles.set(role, step.to());
     BitSet network = sent(step);
@@ -213,7 +218,7 @@ public final class LearningWorld {
         learn(network, node);
       }
     }
-    return new State(List.copyOf(roles), network);
+    return new State(List.copyOf(roles), network, state.appliedAtRead());
   }
 
   /** Adds the values that a learner can apply to the network. */

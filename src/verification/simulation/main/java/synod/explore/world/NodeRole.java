@@ -2,6 +2,8 @@ package synod.explore.world;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
@@ -16,11 +18,20 @@ import synod.paxos.proposer.Proposer;
 
 /**
  * A role in a {@link LearningWorld}. Unlike the roles of other worlds, it belongs to a node,
- * because a follower counts the votes of the leader's node and its own.
+ * because a follower counts its own node's votes together with those of the leader's node.
  */
 abstract class NodeRole extends LocalRole {
   static final List<String> NODES = World.ACCEPTORS.subList(0, World.USUAL_ACCEPTORS);
+
+  /** The node whose gateway reads, and whose learner gets reports of votes. */
+  static final String READER = "b";
+
+  /** The read that only collects replies, and leaves no trace in a state. */
   static final Message.ReadIndexRequest READ = new Message.ReadIndexRequest(0, 1);
+
+  /** The read that gets a slot. */
+  static final Message.ReadIndexRequest FALLBACK = new Message.ReadIndexRequest(0, 2);
+
   static final Configuration MEMBERS = Configuration.first(Quorums.majority(NODES), NODES, NODES);
 
   final String node;
@@ -46,8 +57,10 @@ abstract class NodeRole extends LocalRole {
     return false;
   }
 
-  /** An acceptor whose writes complete immediately. */
+  /** An acceptor whose writes complete immediately, and that reports its votes after each step. */
   static final class OfAcceptor extends NodeRole {
+    private static final Message.VotesQuery ALL_VOTES = new Message.VotesQuery(0, 0);
+
     private GatedAcceptor core;
 
     OfAcceptor(String node, World world, Mutant mutant, Envelopes envelopes) {
@@ -67,6 +80,21 @@ abstract class NodeRole extends LocalRole {
     }
 
     @Override
+    void proceed() {
+      execute(reports());
+    }
+
+    private List<Effect> reports() {
+      return core.receive(READER, ALL_VOTES, 0).stream().filter(this::isReported).toList();
+    }
+
+    private boolean isReported(Effect effect) {
+      return world.has(World.Option.ALL_REPORT)
+          || !(effect instanceof Effect.Send send && send.message() instanceof Message.Voted run)
+          || run.ballot().proposer().equals(node);
+    }
+
+    @Override
     void persisted(long id) {
       core.persisted(id);
     }
@@ -75,34 +103,33 @@ abstract class NodeRole extends LocalRole {
     void release(Effect.Deferrable effect, Outcome to) {
       if (effect instanceof Effect.ToLearner vote) {
         send(vote.node(), Role.LEARNER, vote.message(), to);
-      } else if (effect instanceof Effect.ToProposer reply && !isRefusal(reply.message())) {
+      } else if (effect instanceof Effect.ToProposer reply
+          && !(reply.message() instanceof Message.Rejected)) {
         send(reply.node(), Role.PROPOSER, reply.message(), to);
+      } else if (effect instanceof Effect.ToGateway reply
+          && reply.message() instanceof Message.LastVote answer
+          && answer.nonce() == READ.nonce()) {
+        send(reply.node(), Role.GATEWAY, answer, to);
       }
-    }
-
-    private static boolean isRefusal(Message reply) {
-      return reply instanceof Message.Rejected
-          || (reply instanceof Message.HeartbeatAck ack && ack.promised().isAbove(ack.ballot()));
     }
 
     @Override
     List<Object> state() {
-      return List.of(core);
+      return List.of(core, reports());
     }
   }
 
   /** A proposer that receives a write for each free slot as soon as it leads. */
   static final class OfProposer extends NodeRole {
+    private static final byte[] READ_VALUE = {'r'};
+
     private Proposer core;
 
     /** The next slot that needs a write; 0 unless this proposer has just been elected. */
     private long freeSlot;
 
-    private long announced;
-    private long shared;
-
-    /** The value of {@code shared} before the current step, which may itself share more slots. */
-    private long sharedBefore;
+    /** The highest slot that was proposed to each acceptor. */
+    private final Map<String, Long> asked = new TreeMap<>();
 
     OfProposer(String node, World world, Mutant mutant, Envelopes envelopes) {
       super(node, world, mutant, envelopes);
@@ -118,7 +145,7 @@ abstract class NodeRole extends LocalRole {
               disk.round(),
               MEMBERS,
               world.settings(),
-              () -> batch -> batch.get(0),
+              () -> batch -> batch.isEmpty() ? READ_VALUE : batch.get(0),
               mutant.values(),
               bound -> 0,
               0);
@@ -126,12 +153,14 @@ abstract class NodeRole extends LocalRole {
 
     @Override
     void act(int input) {
-      sharedBefore = shared;
       if (Input.isCampaign(input)) {
         receive(node, new Message.Progress(Input.campaignFrom(input), 0, MEMBERS));
         receive(node, new Message.Handover(core.leader(), 0));
       } else {
         Envelopes.Envelope in = envelopes.get(input);
+        if (in.message().equals(READ)) {
+          NODES.forEach(this::silence);
+        }
         receive(in.from(), (Message.ForProposer) in.message());
       }
     }
@@ -140,22 +169,35 @@ abstract class NodeRole extends LocalRole {
       execute(core.receive(from, message, 0));
     }
 
-    @Override
-    void proceed() {
-      for (long slot = freeSlot; slot > 0 && slot <= world.slots(); slot++) {
-        byte[] command = (node + slot).getBytes(StandardCharsets.US_ASCII);
-        receive(gateway(slot), new Message.Submit(0, slot, command));
-      }
-      freeSlot = 0;
-      while (core.wantsFlush()) {
-        execute(core.flush(0));
+    /** The clock is stopped, so an acceptor becomes silent by an answer from the distant past. */
+    private void silence(String acceptor) {
+      if (core.phase() == Proposer.Phase.LEADING) {
+        long past = -world.settings().electionTimeoutMax().multipliedBy(100).toNanos();
+        Message.HeartbeatAck ack = new Message.HeartbeatAck(core.ballot(), 0, core.ballot());
+        execute(core.receive(acceptor, ack, past));
       }
     }
 
-    /** The first write comes from the node after the leader's. */
-    private String gateway(long slot) {
-      long distance = slot == 1 || world.has(World.Option.TWO_FOLLOWERS) ? slot : 0;
-      return NODES.get((NODES.indexOf(node) + (int) distance) % NODES.size());
+    @Override
+    void proceed() {
+      boolean leavesRoom = world.has(World.Option.FALLBACK) && node.equals(NODES.get(0));
+      long last = world.slots() - (leavesRoom ? 2 : 0);
+      for (long slot = freeSlot; slot > 0 && slot <= last; slot++) {
+        byte[] command = (node + slot).getBytes(StandardCharsets.US_ASCII);
+        receive(READER, new Message.Submit(0, slot, command));
+        flush();
+      }
+      freeSlot = 0;
+      flush();
+    }
+
+    private void flush() {
+      while (core.wantsFlush()) {
+        if (world.has(World.Option.SILENCE) && !asked.isEmpty()) {
+          silence(NODES.get(Math.floorMod(NODES.indexOf(node) - 1, NODES.size())));
+        }
+        execute(core.flush(0));
+      }
     }
 
     @Override
@@ -174,26 +216,26 @@ abstract class NodeRole extends LocalRole {
     }
 
     private void release(String receiver, Message message, Outcome to) {
-      if (message instanceof Message.Prepare || message instanceof Message.Accept) {
+      if (message instanceof Message.Prepare) {
         send(receiver, Role.ACCEPTOR, message, to);
-      } else if (message instanceof Message.Heartbeat asked && asked.nonce() == READ.nonce()) {
-        NODES.forEach(each -> send(each, Role.ACCEPTOR, message, to)); // As after a timeout.
-      } else if (message instanceof Message.Chosen notice) {
-        announced = notice.upTo();
+      } else if (message instanceof Message.Accept accept) {
+        asked.merge(receiver, accept.slot(), Math::max);
+        send(receiver, Role.ACCEPTOR, message, to);
+      } else if (message instanceof Message.Chosen) {
         NODES.forEach(each -> send(each, Role.LEARNER, message, to)); // As with a heartbeat.
-      } else if (message instanceof Message.LeaderVoted votes) {
-        shared = Math.max(shared, votes.upTo());
-        send(receiver, Role.LEARNER, message, to);
       } else if (message instanceof Message.ChosenHere) {
         send(receiver, Role.LEARNER, message, to);
+      } else if (message instanceof Message.Unasked statement
+          && statement.nonce() == READ.nonce()) {
+        send(receiver, Role.GATEWAY, message, to);
       } else if (message instanceof Message.ReadIndex index) {
-        to.claims.add((int) mutant.readIndex(index.slot(), announced, sharedBefore));
+        to.claims.add((int) index.slot());
       }
     }
 
     @Override
     List<Object> state() {
-      return List.of(core, announced, shared);
+      return List.of(core, asked);
     }
   }
 

@@ -38,7 +38,6 @@ class EncoderTest {
             "proposer.PiecewisePhase1",
             "proposer.PipelinedPhase2",
             "proposer.PipelinedPhase2$InFlight",
-            "proposer.ReadRounds",
             "proposer.ChosenNotices",
             "learner.FetchingLearner",
             "Effect$Persist")) {
