@@ -207,9 +207,9 @@ class MessageSerializationTest {
     }
   }
 
-  /** A list may be empty. Each list in a pinned message holds a single value or entry. */
+  /** A list may be empty. Each list in a pinned message holds a single value, name or entry. */
   private static boolean isListElement(JsonNode removed, ArrayNode rest) {
-    return rest.isEmpty() && (removed.isBinary() || removed.has("value"));
+    return rest.isEmpty() && (removed.isBinary() || removed.isTextual() || removed.has("value"));
   }
 
   @Test
