@@ -28,7 +28,7 @@ import synod.torture.upgrade.MixedCluster.Node;
 /** The life of one cluster, from its first member on the old build to the finalized upgrade. */
 final class UpgradeRun {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final int MEMBERS = 3;
+  private static final int MEMBERS = 5;
   private static final Pattern SNAPSHOT_INSTALLED =
       Pattern.compile("(?m)^synod_snapshots_installed_total\\S* [1-9]");
 
@@ -114,11 +114,12 @@ final class UpgradeRun {
       if (launcher == NodeStart.ETCD && size > 1) {
         Map<String, Object> member = Map.of("peerURLs", List.of(node.peerUrl()));
         await(() -> post("/v3/cluster/member/add", member));
-      } else if (launcher == NodeStart.EMBEDDED && size == 2) {
-        // A cluster does not grow while its only voter lists only itself.
-        Node first = cluster.nodes().get(0);
-        cluster.stop(first);
-        cluster.start(first, old);
+      } else if (launcher == NodeStart.EMBEDDED) {
+        // A cluster does not outgrow a voter's list, which a replica reads only at its start.
+        for (Node member : cluster.nodes().subList(0, size - 1)) {
+          cluster.stop(member);
+          cluster.start(member, old);
+        }
       }
       cluster.start(node, old);
       await(this::unhealthy);
