@@ -3,8 +3,11 @@ package synod.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.NodeRecord;
@@ -13,6 +16,13 @@ import synod.storage.TestRecords;
 
 class IdentityTest {
   @TempDir Path directory;
+
+  /** A node opens its log before it joins a cluster, and the identity refers to the log's mark. */
+  @BeforeEach
+  void createTheMarkOfTheLog() throws IOException {
+    Path log = Files.createDirectory(directory.resolve(Identity.LOG_DIRECTORY));
+    Files.createFile(log.resolve(AcknowledgedMark.FILE));
+  }
 
   @Test
   void aSavedRecordIsReadAgain() {
