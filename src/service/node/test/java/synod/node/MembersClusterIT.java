@@ -33,6 +33,7 @@ import synod.node.health.NodeEvent;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembershipMessage;
 import synod.node.state.MemberAdvice;
+import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.testsupport.Background;
@@ -168,7 +169,9 @@ class MembersClusterIT {
       // No snapshot is needed while the log is untrimmed, or for a change that adds no node.
       nodes.add(asLearner(TestCluster.newNode("n2")));
       assertDone(cluster.change("n1", nodes));
-      put(cluster, "n1", "before");
+      for (int slot = 0; slot <= PaxosSettings.CAUGHT_UP_SLOTS; slot++) {
+        put(cluster, "n1", "before");
+      }
       TestFacts.actors(nodeApi).learner().tell(new LearnerMessage.ReclaimSpace(null));
       TestCluster.await(() -> !taken.isEmpty(), "the log is trimmed");
       assertDone(cluster.change("n1", nodes));

@@ -43,6 +43,8 @@ class OutgrownDiskTest {
   void theDiskKnowsTheOtherMembersAsReplicas() {
     run(
         others -> {
+          // The cluster grows again only if the configuration of a still lists three voters.
+          script.sim.operator().pin(a, b.member(), c.member());
           Set<Role> replica = Set.of(Role.LEARNER, Role.GATEWAY);
           script.change(
               a,

@@ -425,8 +425,8 @@ class ConsoleIT {
               CommandLine.Help::commandList)
           .run(List.of("member", "add", "a"));
     }
-    // The command announces the file, and then asks for the members' ports.
-    assertThat(requestsAtMessage).containsExactly(node.received.size() - 1);
+    // The command announces the file, asks for the members' ports, and ends with its advice.
+    assertThat(requestsAtMessage).containsExactly(node.received.size() - 1, node.received.size());
   }
 
   @Test

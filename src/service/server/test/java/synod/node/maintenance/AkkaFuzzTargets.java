@@ -15,7 +15,8 @@ import synod.testsupport.FuzzTarget;
 public final class AkkaFuzzTargets implements AutoCloseable {
   /** The message types. The first byte of an input selects one of them. */
   private static final List<Class<?>> MESSAGES =
-      List.of(directoryMessage("Roles"), directoryMessage("GetRoles"), FromAkka.class, Bundle.class);
+      List.of(
+          directoryMessage("Roles"), directoryMessage("GetRoles"), FromAkka.class, Bundle.class);
 
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;
