@@ -258,10 +258,15 @@ class ArchitectureTest {
           "synod.store..",
           "synod.bytes..",
           "synod.model..",
+          "synod.node.loop",
           "synod.node.metrics",
           "io.prometheus..",
           "io.netty..",
           "synod.log..");
+
+  @ArchTest
+  static final ArchRule theLoopsUseNoActor =
+      usesOnly("synod.node.loop", "io.netty..", "synod.log..");
 
   /**
    * The rest of a node must also work with the transport {@code direct}, which has only local
@@ -353,6 +358,7 @@ class ArchitectureTest {
               "synod.node.role..",
               "synod.node.replica..",
               "synod.node.request..",
+              "synod.node.advice..",
               "synod.node.state..",
               "synod.node.runtime..")
           .should()
@@ -443,7 +449,7 @@ class ArchitectureTest {
               DescribedPredicate.<JavaAccess<?>>describe(
                   "a request is queued",
                   access ->
-                      access.getTargetOwner().getName().equals("synod.node.state.RequestQueue")
+                      access.getTargetOwner().getName().equals("synod.node.request.RequestQueue")
                           && access.getName().equals("offer")));
 
   /** An appender may block, so nodes and clients log only through {@code synod.log}. */

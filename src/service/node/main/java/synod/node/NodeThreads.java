@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import synod.node.peer.channel.NodeLoops;
+import synod.node.loop.NodeLoops;
 import synod.node.runtime.ReaderThreads;
 
 /** The threads of a running node, and the order in which they stop. Thread-safe. */

@@ -19,11 +19,13 @@
  *   <li>{@code peer.akka}: Akka's remoting and cluster, behind {@code AkkaTransport}.
  *   <li>{@code runtime}: {@code NodeContext}, and the addresses and lifecycles of the roles.
  *   <li>{@code health}: {@code NodeMonitor}, the cluster's health, and events.
- *   <li>{@code state}, {@code message}: The facts that the actors publish, and their protocols.
+ *   <li>{@code state}, {@code message}, {@code advice}: The facts that the actors publish, their
+ *       protocols, and the advice for operators.
  *   <li>{@code admin}: {@code NodeAdmin} and its results.
  *   <li>{@code config}, {@code security}, {@code peer.channel}: The settings, TLS and tokens, and
  *       the peer connections.
- *   <li>{@code metrics}: The settings that all counters and histograms share.
+ *   <li>{@code loop}, {@code metrics}: The event loops, and the settings that all counters and
+ *       histograms share.
  * </ul>
  *
  * <p>Internal API: may change in any release.

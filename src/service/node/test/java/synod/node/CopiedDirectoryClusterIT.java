@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.MemberState;
 import synod.model.request.Outcome;
-import synod.node.state.MemberAdvice;
+import synod.node.advice.MemberAdvice;
 import synod.storage.Directories;
 
 class CopiedDirectoryClusterIT {

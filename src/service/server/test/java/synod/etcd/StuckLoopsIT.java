@@ -84,7 +84,7 @@ class StuckLoopsIT {
     Ballot before = view(leader).leader();
     String thread = "clients-n" + (leader + 1);
 
-    try (CapturedLog log = new CapturedLog("synod.node.peer.channel.EventLoopWatchdog")) {
+    try (CapturedLog log = new CapturedLog("synod.node.loop.EventLoopWatchdog")) {
       ENDPOINTS.get(leader).server().resources().loop().execute(resumed::join);
       ServerFixture.await(
           TIMEOUT, () -> send(other, "GET", "/v1/health").body().contains(thread + " is stuck"));

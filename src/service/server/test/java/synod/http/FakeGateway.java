@@ -18,7 +18,7 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.TestFacts;
 import synod.node.message.GatewayMessage;
-import synod.node.state.RequestQueue;
+import synod.node.request.RequestQueue;
 import synod.store.KvStateMachine;
 import synod.store.backend.OrderedStore;
 import synod.store.log.AppliedCommand;

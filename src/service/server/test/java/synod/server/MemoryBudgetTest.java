@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.loop.NodeLoop;
 import synod.server.net.FakeNetwork;
 
 /** Large responses share a memory budget, and slow readers cannot monopolize it. */

@@ -32,7 +32,7 @@ import synod.model.internal.Selection;
 import synod.model.internal.Transaction;
 import synod.model.request.Outcome;
 import synod.node.config.HeapBudget;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.loop.NodeLoop;
 import synod.node.runtime.ReaderThreads;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;

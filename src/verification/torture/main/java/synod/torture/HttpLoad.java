@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import synod.checker.history.HistoryWriter;
-import synod.cli.io.Http;
+import synod.cli.http.Http;
 import synod.cli.workload.FailoverSender;
 import synod.cli.workload.OperationPacer;
 import synod.cli.workload.RunReport;

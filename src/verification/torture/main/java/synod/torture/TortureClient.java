@@ -8,7 +8,7 @@ import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
 import synod.checker.history.Response;
-import synod.cli.io.HttpNode;
+import synod.cli.http.HttpNode;
 import synod.cli.workload.Availability;
 import synod.cli.workload.OperationPacer;
 import synod.cli.workload.StoreClient;

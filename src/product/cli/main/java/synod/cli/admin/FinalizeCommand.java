@@ -1,7 +1,7 @@
 package synod.cli.admin;
 
 import picocli.CommandLine.Command;
-import synod.cli.io.HttpAnswer;
+import synod.cli.http.HttpAnswer;
 import synod.cli.remote.StoreCommand;
 import synod.http.admin.FinalizeHandler.Finalized;
 

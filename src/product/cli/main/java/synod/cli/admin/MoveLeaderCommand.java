@@ -2,7 +2,7 @@ package synod.cli.admin;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.HttpAnswer;
+import synod.cli.http.HttpAnswer;
 import synod.cli.io.Text;
 import synod.cli.remote.StoreCommand;
 import synod.http.admin.LeaderHandler;

@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.cli.io.Http;
-import synod.cli.io.HttpNode;
+import synod.cli.http.Http;
+import synod.cli.http.HttpNode;
 import synod.cli.workload.NodeStatuses;
 import synod.paxos.Quorums;
 

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
-import synod.cli.io.HttpNode;
+import synod.cli.http.HttpNode;
 import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
 import synod.cli.workload.StoreClient;

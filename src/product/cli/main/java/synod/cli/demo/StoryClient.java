@@ -21,7 +21,7 @@ import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
 import synod.checker.history.ObservedKey;
 import synod.checker.history.Response;
-import synod.cli.io.HttpNode;
+import synod.cli.http.HttpNode;
 import synod.cli.workload.Acknowledged;
 import synod.client.GetResult;
 import synod.client.WriteResult;

@@ -18,7 +18,7 @@ public final class JsonOutput {
 
   private JsonOutput() {}
 
-  static JsonNode parse(byte[] json) throws IOException {
+  public static JsonNode parse(byte[] json) throws IOException {
     return Mapper.INSTANCE.readTree(json);
   }
 

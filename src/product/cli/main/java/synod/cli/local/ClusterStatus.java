@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import synod.cli.io.HttpAnswer;
+import synod.cli.http.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
-import synod.cli.io.HttpAnswer;
+import synod.cli.http.HttpAnswer;
 import synod.cli.io.UsageException;
 import synod.cli.remote.HttpNodes;
 import synod.http.admin.MembersHandler.MemberJson;

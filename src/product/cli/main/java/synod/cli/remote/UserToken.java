@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import synod.cli.io.Http;
-import synod.cli.io.HttpAnswer;
+import synod.cli.http.Http;
+import synod.cli.http.HttpAnswer;
 import synod.client.exception.RefusedException;
 import synod.model.Reason;
 

@@ -11,9 +11,9 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import synod.cli.io.Http;
-import synod.cli.io.HttpAnswer;
-import synod.cli.io.HttpNode;
+import synod.cli.http.Http;
+import synod.cli.http.HttpAnswer;
+import synod.cli.http.HttpNode;
 
 /**
  * Sends a request to random nodes, one after another, until a node returns a definite result. Not

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
-import synod.cli.io.HttpNode;
+import synod.cli.http.HttpNode;
 
 /** Translates the operations of a history into requests to Synod's HTTP API. */
 record StoreRequests(FailoverSender.Timeouts timeouts) {

@@ -3,6 +3,7 @@ package synod.cli.io;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import synod.cli.http.Samples;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
 

@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import synod.cli.io.Samples;
+import synod.cli.http.Samples;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;

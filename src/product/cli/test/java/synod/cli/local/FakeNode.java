@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.cli.io.Samples;
+import synod.cli.http.Samples;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
 

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.cli.io.Http;
+import synod.cli.http.Http;
 import synod.client.exception.RefusedException;
 import synod.node.security.Tls;
 import synod.testsupport.Certificates;

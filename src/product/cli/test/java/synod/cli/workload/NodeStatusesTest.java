@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import synod.cli.io.Samples;
+import synod.cli.http.Samples;
 import synod.http.live.StatusJson;
 import synod.paxos.Quorums;
 

@@ -27,7 +27,7 @@ import synod.checker.history.HistoryWriter;
 import synod.checker.history.Invocation;
 import synod.checker.history.OperationHistory;
 import synod.checker.history.Response;
-import synod.cli.io.Http;
+import synod.cli.http.Http;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import synod.membership.MemberState;
-import synod.node.state.MemberAdvice;
+import synod.node.advice.MemberAdvice;
 import synod.node.state.NodeSummary;
 import synod.node.state.NotReadyReason;
 import synod.node.state.RoleState;

@@ -22,7 +22,7 @@ import synod.membership.MembershipEffect;
 import synod.membership.NodeRecord;
 import synod.membership.PeerReport;
 import synod.node.config.NodeConfig;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.loop.NodeLoop;
 import synod.node.peer.channel.PeerPort;
 import synod.node.peer.channel.ReportChannels;
 import synod.storage.DataQuarantine;

@@ -16,14 +16,14 @@ import synod.membership.Members;
 import synod.membership.MembershipSettings;
 import synod.membership.MembershipView;
 import synod.membership.StateReason;
+import synod.node.advice.ChangeAdvice;
+import synod.node.advice.MemberAdvice;
 import synod.node.config.ConfigFiles;
 import synod.node.health.ClusterHealth;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeMonitor;
 import synod.node.health.Reachability;
 import synod.node.runtime.NodeContext;
-import synod.node.state.ChangeAdvice;
-import synod.node.state.MemberAdvice;
 import synod.node.state.Publisher;
 
 /**

@@ -10,7 +10,6 @@ import synod.node.state.Fact;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaSize;
 import synod.node.state.ReplicaStats;
-import synod.node.state.RequestQueue;
 import synod.node.state.RoleStatus;
 import synod.paxos.Role;
 import synod.store.ReadViews;

@@ -1,8 +1,7 @@
 /**
  * The facts that a node's actors publish. Each fact is an immutable value with one owner, which
  * holds its {@link synod.node.state.Publisher}. Any other code receives only a {@link
- * synod.node.state.Fact}, which any thread may read. Two classes word the reasons of the membership
- * core for operators.
+ * synod.node.state.Fact}, which any thread may read.
  *
  * <p>{@code NodeWiring} creates all facts, and shows the owner and the readers of each. Before the
  * actors start, {@code Node} publishes the first values on their behalf, from what the disk holds.

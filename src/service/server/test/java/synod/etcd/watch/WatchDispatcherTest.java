@@ -43,7 +43,7 @@ import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Transaction;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.loop.NodeLoop;
 import synod.server.ConnectionMemoryPool;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;

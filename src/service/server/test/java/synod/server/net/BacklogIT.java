@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.node.health.Refusal;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.loop.NodeLoop;
 
 /** The order in which waiting connections start or are closed, with manual time. */
 class BacklogIT {

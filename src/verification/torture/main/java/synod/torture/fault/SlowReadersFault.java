@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import synod.cli.io.Http;
+import synod.cli.http.Http;
 import synod.cli.local.LocalNode;
 import synod.torture.fault.Fault.Effect;
 import synod.torture.machine.Lab;

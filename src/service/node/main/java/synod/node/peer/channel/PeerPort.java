@@ -27,6 +27,7 @@ import synod.io.HostLookups;
 import synod.io.TcpKeepAlive;
 import synod.log.Log;
 import synod.membership.Hosts;
+import synod.node.loop.NodeLoop;
 
 /**
  * The port on which a node accepts the channels of other nodes ({@link InboundConnection}).

@@ -20,6 +20,7 @@ import synod.io.AddressRotation;
 import synod.log.Log;
 import synod.membership.Address;
 import synod.membership.Membership;
+import synod.node.loop.NodeLoop;
 
 /**
  * This node's connection to one address, on which it receives reports. It reconnects until it is

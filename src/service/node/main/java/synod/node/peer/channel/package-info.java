@@ -1,6 +1,6 @@
 /**
- * The peer transport: the peer port, the channels that carry all messages needed to serve requests,
- * and the event loop that serves them.
+ * The peer transport: the peer port, and the channels that carry all messages needed to serve
+ * requests.
  *
  * <p>Internal API: may change in any release.
  */

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 import synod.bytes.ByteWriter;
 import synod.concurrent.Poll;
 import synod.membership.Address;
+import synod.node.loop.NodeLoop;
 import synod.node.security.AllowedNames;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings;

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import synod.bytes.ByteReader;
 import synod.membership.Address;
 import synod.node.config.FreePorts;
+import synod.node.loop.NodeLoop;
 import synod.paxos.Message;
 import synod.paxos.Role;
 

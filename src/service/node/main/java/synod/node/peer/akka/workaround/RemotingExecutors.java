@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.loop.NodeLoop;
 
 /**
  * The executors of Akka's remoting, which passes each message through about ten actors. Waking a

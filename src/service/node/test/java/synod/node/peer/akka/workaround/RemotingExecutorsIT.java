@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
-import synod.node.peer.channel.NodeLoop;
+import synod.node.loop.NodeLoop;
 
 /** Tests on which threads the dispatchers that {@code actor-system.conf} gives to Artery run. */
 class RemotingExecutorsIT {

@@ -1,4 +1,4 @@
-package synod.node.state;
+package synod.node.advice;
 
 import java.util.List;
 import java.util.Locale;

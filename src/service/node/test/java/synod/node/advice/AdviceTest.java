@@ -1,4 +1,4 @@
-package synod.node.state;
+package synod.node.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package synod.node.peer.channel;
+package synod.node.loop;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

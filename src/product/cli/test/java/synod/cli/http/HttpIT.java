@@ -1,4 +1,4 @@
-package synod.cli.io;
+package synod.cli.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

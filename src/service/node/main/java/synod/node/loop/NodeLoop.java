@@ -1,4 +1,4 @@
-package synod.node.peer.channel;
+package synod.node.loop;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ServerChannel;
@@ -101,7 +101,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   }
 
   /** Writes to a connection and flushes at the end of this turn. Call only on the loop's thread. */
-  void write(Channel channel, Object message) {
+  public void write(Channel channel, Object message) {
     channel.write(message, channel.voidPromise());
     written.add(channel);
   }
@@ -154,7 +154,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
    * Returns a listening socket that stays open until this loop stops. Netty logs a stack trace if
    * it registers a connection during the shutdown, so none is accepted then.
    */
-  ServerChannel acceptUntilStopped() {
+  public ServerChannel acceptUntilStopped() {
     return new NioServerSocketChannel() {
       /** Passes the connection on itself, because Netty would do so after the lock is released. */
       @Override

@@ -1,4 +1,4 @@
-package synod.node.state;
+package synod.node.request;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package synod.cli.io;
+package synod.cli.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,6 +11,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Map;
+import synod.cli.io.JsonOutput;
 
 /** Builds a node's answers for tests, which then need to spell out only the fields that matter. */
 public final class Samples {

@@ -1,4 +1,4 @@
-package synod.cli.io;
+package synod.cli.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

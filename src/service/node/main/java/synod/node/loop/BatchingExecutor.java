@@ -1,4 +1,4 @@
-package synod.node.peer.channel;
+package synod.node.loop;
 
 import java.util.ArrayList;
 import java.util.List;

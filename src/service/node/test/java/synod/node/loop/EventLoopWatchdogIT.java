@@ -1,4 +1,4 @@
-package synod.node.peer.channel;
+package synod.node.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.node.CapturedLog;
-import synod.node.peer.channel.EventLoopWatchdog.Finding;
+import synod.node.loop.EventLoopWatchdog.Finding;
 
 class EventLoopWatchdogIT {
   private final EventLoopWatchdog watchdog = new EventLoopWatchdog();

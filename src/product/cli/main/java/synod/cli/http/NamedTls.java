@@ -1,4 +1,4 @@
-package synod.cli.io;
+package synod.cli.http;
 
 import java.security.SecureRandom;
 import javax.net.ssl.KeyManager;

@@ -1,4 +1,4 @@
-package synod.cli.io;
+package synod.cli.http;
 
 /** A local or remote node that is reachable over HTTP. */
 public interface HttpNode {

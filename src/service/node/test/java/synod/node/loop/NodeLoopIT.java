@@ -1,4 +1,4 @@
-package synod.node.peer.channel;
+package synod.node.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

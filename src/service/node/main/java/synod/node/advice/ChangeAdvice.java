@@ -1,4 +1,4 @@
-package synod.node.state;
+package synod.node.advice;
 
 import static java.util.stream.Collectors.joining;
 

@@ -1,4 +1,4 @@
-package synod.cli.io;
+package synod.cli.http;
 
 import static java.util.Objects.requireNonNullElse;
 

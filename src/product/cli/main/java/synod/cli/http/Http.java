@@ -1,4 +1,4 @@
-package synod.cli.io;
+package synod.cli.http;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +26,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
+import synod.cli.io.CancelledException;
+import synod.cli.io.JsonOutput;
 import synod.concurrent.Causes;
 import synod.io.AddressRotation;
 import synod.io.HostLookups;
