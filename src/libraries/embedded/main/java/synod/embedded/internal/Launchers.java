@@ -38,6 +38,7 @@ public final class Launchers {
       checkVersion("synod-client", SynodClient.class);
       checkVersion("synod-model", KeyValue.class);
       checkVersion("synod-logging", Log.class);
+      checkVersion("synod-platform", Causes.class);
       // The logging library must find its configuration before the context class loader changes.
       LoggerFactory.getILoggerFactory();
       try {

@@ -47,7 +47,8 @@ record Build(String label, Path root) {
   /** The class path of an application that embeds a replica of this build. */
   String embeddedClassPath() throws IOException {
     List<String> jars = new ArrayList<>();
-    String libraries = "{synod-client,synod-model,synod-logging,slf4j-api,logback}-*.jar";
+    String libraries =
+        "{synod-client,synod-model,synod-logging,synod-platform,slf4j-api,logback}-*.jar";
     try (DirectoryStream<Path> found =
         Files.newDirectoryStream(root.resolve("target/lib"), libraries)) {
       for (Path jar : found) {
