@@ -11,7 +11,9 @@ import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
+import synod.paxos.Message;
 import synod.paxos.Snapshot;
+import synod.storage.file.DiskUse;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.WalAppender;
 import synod.storage.snapshot.SnapshotStore;
@@ -20,8 +22,9 @@ import synod.storage.task.TaskFailures;
 import synod.store.KvStateMachine;
 
 /**
- * Takes the learner's snapshots, and stores and verifies the snapshots that it fetches. The work
- * runs on another thread, which notifies the learner's actor when it is done.
+ * Takes the learner's snapshots and releases the log below them, and stores and verifies the
+ * snapshots that it fetches. The work on a snapshot runs on another thread, which notifies the
+ * learner's actor when it is done.
  */
 final class LearnerSnapshots {
   /** Approximate disk overhead of an entry. */
@@ -35,6 +38,7 @@ final class LearnerSnapshots {
   private final SnapshotStore store;
   private final WalAppender log;
   private final TaskFailures failures;
+  private final SnapshotReceivers receivers = new SnapshotReceivers();
 
   /** When the latest snapshot was started or has failed. The snapshot thread sets it too. */
   private volatile long attemptedAt;
@@ -129,6 +133,27 @@ final class LearnerSnapshots {
     if (log.range().from() > 1 && !store.isTaking()) {
       take();
     }
+  }
+
+  /** See {@link SnapshotReceivers#heard}. */
+  void heard(String peer, Message message, long applied, long now) {
+    receivers.heard(peer, message, applied, now);
+  }
+
+  /**
+   * Releases the chosen values up to the oldest snapshot, once the acceptor has trimmed them. A
+   * node that fetches the oldest snapshot needs only later entries. The same is true of replay
+   * after a restart, because the state was flushed before the snapshot was taken. The {@link
+   * SnapshotReceivers} may need earlier entries. So does a replica that is only slightly behind,
+   * which would otherwise fetch the whole state. Its entries are kept unless the disk is nearly
+   * full.
+   */
+  void releaseLog(KvStateMachine machine, DiskUse use) {
+    long margin = use.nearlyFull() ? 0 : store.keptSlots();
+    long below = Math.min(store.oldestSlot(), machine.applied()) + 1 - margin;
+    long needed = receivers.firstNeededSlot(use, node.now());
+    log.releaseApplied(
+        Math.min(below, needed), node.membership().get().mayHoldVotesIn(machine.epoch()));
   }
 
   /** Stores bytes of the snapshot that is being fetched. */
