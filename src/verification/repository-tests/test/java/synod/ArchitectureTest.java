@@ -394,6 +394,7 @@ class ArchitectureTest {
           entry("Finding", "MembershipPublishers|MembershipLogger"),
           entry("MembershipPublishers", "MembershipActor"),
           entry("AkkaStatus", "AkkaTransport|AkkaClusterActor|RouteMonitor"),
+          entry("DiskStatus", "DiskMonitorActor"),
           entry("BackupStatus", "ScheduledBackups"),
           entry("ReadConfirmation", "RequestService"),
           // Whether the quota is exceeded.

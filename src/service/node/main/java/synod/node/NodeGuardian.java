@@ -13,23 +13,18 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.membership.Membership;
 import synod.node.admin.NodeAdmin;
-import synod.node.health.NodeEvent;
 import synod.node.loop.NodeLoops;
+import synod.node.maintenance.DiskMonitorActor;
 import synod.node.maintenance.HousekeepingActor;
 import synod.node.membership.LeaderTransferActor;
 import synod.node.membership.MembershipActor;
-import synod.node.message.AcceptorMessage;
 import synod.node.message.ChaosMessage;
 import synod.node.message.MembershipMessage;
 import synod.node.peer.Peers;
@@ -44,23 +39,17 @@ import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
-import synod.node.state.DiskStatus;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Role;
-import synod.storage.file.DiskUse;
 
 /**
- * The root of a node's actors. It spawns all other actors, and monitors disk usage. A role that has
- * stopped permanently is not restarted. If the learner stops permanently, the proposer is stopped
- * too. A violated invariant, or a failure of the membership actor, stops the whole node.
+ * The root of a node's actors. It spawns all other actors. A role that has stopped permanently is
+ * not restarted. If the learner stops permanently, the proposer is stopped too. A violated
+ * invariant, or a failure of the membership actor, stops the whole node.
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private static final Log LOG = Log.of(NodeGuardian.class);
-  private static final Duration SPACE_INTERVAL = Duration.ofSeconds(1);
-
-  /** The number of intervals after which a pending check of the free space is logged. */
-  private static final int SLOW_CHECK_INTERVALS = 10;
 
   interface Command {}
 
@@ -69,14 +58,6 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** Spawns the actors that need the real network. */
   record StartServices(NodeLoops loops, CompletableFuture<NodeApi> api) implements Command {}
-
-  private record SpaceChecked(DiskUse use) implements Command {}
-
-  private record SpaceCheckFailed(Throwable cause) implements Command {}
-
-  private enum Timer implements Command {
-    CHECK_SPACE
-  }
 
   /** The objects that the guardian creates for use by non-actor code. */
   record Started(
@@ -98,14 +79,6 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    * Completes when all roles and their blocking work have ended and storage is no longer in use.
    */
   private final CompletableFuture<Done> rolesEnded = new CompletableFuture<>();
-
-  /**
-   * The number of intervals that the pending check of the free space has begun; 0 if none is
-   * pending.
-   */
-  private long spaceCheckAge;
-
-  private boolean hasSpaceCheckFailed;
 
   private NodeGuardian(
       ActorContext<Command> context,
@@ -145,25 +118,19 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       Peers peers,
       CompletableFuture<Started> started) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  NodeGuardian guardian;
-                  try {
-                    guardian = new NodeGuardian(context, wiring, node, roles, core, peers);
-                  } catch (RuntimeException | Error e) {
-                    started.completeExceptionally(e);
-                    throw e;
-                  }
-                  started.complete(
-                      new Started(
-                          guardian.requests,
-                          guardian.membership,
-                          guardian.chaos,
-                          guardian.rolesEnded));
-                  timers.startTimerWithFixedDelay(Timer.CHECK_SPACE, SPACE_INTERVAL);
-                  return guardian;
-                }));
+        context -> {
+          NodeGuardian guardian;
+          try {
+            guardian = new NodeGuardian(context, wiring, node, roles, core, peers);
+          } catch (RuntimeException | Error e) {
+            started.completeExceptionally(e);
+            throw e;
+          }
+          started.complete(
+              new Started(
+                  guardian.requests, guardian.membership, guardian.chaos, guardian.rolesEnded));
+          return guardian;
+        });
   }
 
   private void spawnRolesAndHelpers(RoleEnvironment env) {
@@ -175,6 +142,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         .spawn(
             Supervision.restarting(wiring.housekeepingActor(env, requests)),
             HousekeepingActor.NAME);
+    spawnResuming(wiring.diskMonitorActor(env), DiskMonitorActor.NAME);
   }
 
   private Behavior<Command> onStartServices(StartServices start) {
@@ -239,9 +207,6 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     return newReceiveBuilder()
         .onMessage(StartServices.class, this::onStartServices)
         .onMessage(StorageFailed.class, this::onStorageFailed)
-        .onMessageEquals(Timer.CHECK_SPACE, this::onCheckSpace)
-        .onMessage(SpaceChecked.class, this::onSpaceChecked)
-        .onMessage(SpaceCheckFailed.class, this::onSpaceCheckFailed)
         .onSignal(Terminated.class, this::onTerminated)
         .onSignal(PostStop.class, stopped -> onPostStop())
         .build();
@@ -312,59 +277,6 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                 .map(role -> roles.restartState(role).lastBlocking().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .whenComplete((ended, failure) -> rolesEnded.complete(Done.done()));
-    return this;
-  }
-
-  /** At most one check is pending, because slow checks would otherwise hold all storage threads. */
-  private Behavior<Command> onCheckSpace() {
-    if (spaceCheckAge == 0) {
-      Executor threads = getContext().getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
-      getContext()
-          .pipeToSelf(
-              CompletableFuture.supplyAsync(this::measureDisk, threads),
-              (use, failure) ->
-                  failure == null ? new SpaceChecked(use) : new SpaceCheckFailed(failure));
-    } else if (spaceCheckAge == SLOW_CHECK_INTERVALS) {
-      LOG.warn(
-          "{}: the check of the free space hangs, so its last result stays in use", node.name());
-    }
-    spaceCheckAge++;
-    return this;
-  }
-
-  /** Runs on a storage thread. */
-  private DiskUse measureDisk() {
-    Optional<String> whyNoRepair = node.storage().whyNoRepair();
-    wiring.disk.update(last -> new DiskStatus(last.use(), last.isLow(), whyNoRepair));
-    return node.storage().diskUse();
-  }
-
-  /** The node keeps serving, because the cause may pass, as a lack of file descriptors does. */
-  private Behavior<Command> onSpaceCheckFailed(SpaceCheckFailed failed) {
-    if (!hasSpaceCheckFailed) {
-      LOG.warn(
-          "{}: the check of the free space has failed, so its last result stays in use: {}",
-          node.name(),
-          Causes.message(Causes.root(failed.cause())));
-    }
-    hasSpaceCheckFailed = true;
-    spaceCheckAge = 0;
-    return this;
-  }
-
-  private Behavior<Command> onSpaceChecked(SpaceChecked checked) {
-    if (hasSpaceCheckFailed || spaceCheckAge > SLOW_CHECK_INTERVALS) {
-      LOG.info("{}: the check of the free space works again", node.name());
-    }
-    hasSpaceCheckFailed = false;
-    spaceCheckAge = 0;
-    boolean low = checked.use().low();
-    boolean wasLow = wiring.disk.get().isLow();
-    wiring.disk.update(last -> new DiskStatus(checked.use(), low, last.whyNoRepair()));
-    if (low != wasLow) {
-      node.events().publish(new NodeEvent.SpaceChanged(node.name(), low));
-      roles.acceptor().send(new AcceptorMessage.SpaceChanged(low));
-    }
     return this;
   }
 }

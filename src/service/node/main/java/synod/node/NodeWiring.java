@@ -21,6 +21,7 @@ import synod.node.health.BackupStatus;
 import synod.node.health.LimitUse;
 import synod.node.health.NodeEvents;
 import synod.node.health.NodeMonitor;
+import synod.node.maintenance.DiskMonitorActor;
 import synod.node.maintenance.HousekeepingActor;
 import synod.node.membership.MembershipActor;
 import synod.node.membership.MembershipPublishers;
@@ -289,6 +290,10 @@ public final class NodeWiring {
       RoleEnvironment env, RequestService requests) {
     return HousekeepingActor.create(
         env, requests, exceedsQuota, monitor, learner.replica().fact(), report::fire);
+  }
+
+  Behavior<DiskMonitorActor.Command> diskMonitorActor(RoleEnvironment env) {
+    return DiskMonitorActor.create(env.node(), env.roles().acceptor(), disk);
   }
 
   Behavior<?> akkaClusterActor(AkkaTransport remoting, LocalRoles local) {

@@ -4,7 +4,7 @@ import java.util.Optional;
 import synod.storage.file.DiskUse;
 
 /**
- * What the node's guardian publishes about the data directory. It measures once a second.
+ * What {@code DiskMonitorActor} publishes about the data directory. It measures once a second.
  *
  * @param isLow whether the disk is so full that the acceptor asks for no new values
  * @param whyNoRepair why the data cannot be moved aside for a repair; empty if it can
