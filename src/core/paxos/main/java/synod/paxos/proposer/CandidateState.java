@@ -49,7 +49,7 @@ final class CandidateState implements ProposerState {
     Ballot ballot = context.nextBallot();
     PiecewisePhase1 phase1 =
         new PiecewisePhase1(
-            ballot, from, configuration.quorums(), context.values, context.newWitnessWait());
+            ballot, from, configuration.quorums(), context.values, context.newWitnessWait(now));
     List<Effect.Deferrable> release = new ArrayList<>();
     release.add(
         new Effect.Publish(new ProtocolEvent.CampaignStarted(ballot, from, context.cause())));

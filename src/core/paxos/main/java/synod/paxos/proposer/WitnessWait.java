@@ -2,7 +2,6 @@ package synod.paxos.proposer;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,8 +18,12 @@ final class WitnessWait {
   /** When each optional witness was first missed, unless it has answered since. */
   private final Map<String, Long> missedSince = new HashMap<>();
 
-  /** The optional witnesses that have not answered in time. Later pieces do not wait again. */
-  private final Set<String> abandoned = new HashSet<>();
+  /**
+   * The optional witnesses that have not answered in time, and when this was found. Later pieces do
+   * not wait for them again, and neither does a ballot that follows within one timeout. Each failed
+   * campaign would otherwise prolong the outage by a whole wait.
+   */
+  private final Map<String, Long> abandonedAt = new HashMap<>();
 
   /**
    * @param current returns the witnesses that the named acceptor needs now
@@ -28,6 +31,17 @@ final class WitnessWait {
   WitnessWait(Function<String, Witnesses> current, Duration timeout) {
     this.current = current;
     this.timeout = timeout.toNanos();
+  }
+
+  /** Continues the wait of the same proposer's previous ballot. */
+  void follow(WitnessWait previous, long now) {
+    previous.abandonedAt.forEach(
+        (witness, at) -> {
+          if (now - at < timeout && previous.missedSince.containsKey(witness)) {
+            abandonedAt.put(witness, at);
+            missedSince.put(witness, at);
+          }
+        });
   }
 
   void promised(String acceptor) {
@@ -46,7 +60,7 @@ final class WitnessWait {
     Set<String> missing = new TreeSet<>(witnesses.acceptors());
     missing.removeAll(reported);
     if (!witnesses.areMandatory() && !missing.isEmpty()) {
-      missing.removeAll(abandoned);
+      missing.removeAll(abandonedAt.keySet());
       missing.retainAll(current.apply(acceptor).acceptors());
     }
     return missing;
@@ -60,7 +74,7 @@ final class WitnessWait {
   void expire(Set<String> missing, long now) {
     for (String witness : missing) {
       if (now - missedSince.computeIfAbsent(witness, first -> now) >= timeout) {
-        abandoned.add(witness);
+        abandonedAt.putIfAbsent(witness, now);
       }
     }
   }

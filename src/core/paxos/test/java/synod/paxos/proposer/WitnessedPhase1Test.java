@@ -108,6 +108,27 @@ class WitnessedPhase1Test {
   }
 
   @Test
+  void theNextBallotWaitsAgainOnlyAfterAPauseOrAnAnswer() {
+    WitnessWait first = new WitnessWait(needs::get, TIMEOUT);
+    first.expire(Set.of("c"), 1_000);
+    assertThat(missingAfter(first, 1_050)).containsExactly("c");
+
+    first.expire(Set.of("c"), 1_100);
+    assertThat(missingAfter(first, 1_199)).isEmpty();
+    assertThat(missingAfter(first, 1_200)).containsExactly("c");
+
+    first.answered("c");
+    assertThat(missingAfter(first, 1_199)).containsExactly("c");
+  }
+
+  private Set<String> missingAfter(WitnessWait previous, long now) {
+    WitnessWait next = new WitnessWait(needs::get, TIMEOUT);
+    next.follow(previous, now);
+    next.promised("b");
+    return next.missing("b", Set.of("a", "b"));
+  }
+
+  @Test
   void anOptionalWitnessIsAbandonedWhenItsNodeIsGone() {
     promise("a", 5);
     promise("b", 5);

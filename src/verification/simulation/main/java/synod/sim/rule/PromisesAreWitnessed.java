@@ -15,17 +15,19 @@ import synod.paxos.proposer.Witnesses;
 import synod.sim.base.SimulationFailure;
 import synod.sim.node.Epochs;
 import synod.sim.node.SimNode;
+import synod.sim.node.SimRole;
 import synod.sim.node.Watcher;
 
 /**
  * Checks that a candidate counts the promise of a disk that may be an older copy only after it has
  * read the logs of that disk's witnesses. It may do without an optional witness that has stopped
- * answering, or for which it has waited long enough.
+ * answering, or for which it has waited long enough, if need be in its previous campaign.
  */
 public final class PromisesAreWitnessed implements Watcher {
   private final Epochs epochs;
   private final long timeoutNanos;
   private final Map<Ballot, Campaign> campaigns = new HashMap<>();
+  private final Map<SimRole, Campaign> latest = new HashMap<>();
   private final Set<Ballot> elected = new HashSet<>();
 
   /**
@@ -58,8 +60,22 @@ public final class PromisesAreWitnessed implements Watcher {
   }
 
   private Campaign campaign(SimNode node, Ballot ballot) {
-    return campaigns.computeIfAbsent(
-        ballot, any -> new Campaign(node.now(), new HashMap<>(), new HashSet<>()));
+    return campaigns.computeIfAbsent(ballot, any -> begin(node));
+  }
+
+  private Campaign begin(SimNode node) {
+    SimRole proposer = node.instance(Role.PROPOSER);
+    Campaign previous = latest.get(proposer);
+    long since =
+        previous != null && hasWaited(previous, node.now()) ? previous.since() : node.now();
+    Campaign next = new Campaign(since, new HashMap<>(), new HashSet<>());
+    latest.put(proposer, next);
+    return next;
+  }
+
+  private boolean hasWaited(Campaign campaign, long now) {
+    return now - campaign.since() >= timeoutNanos
+        && campaign.promises().values().stream().anyMatch(each -> !each.acceptors().isEmpty());
   }
 
   @Override
