@@ -86,8 +86,11 @@ public final class Readiness {
     return latest;
   }
 
-  /** Waits for a leader, so that a short election does not make every node unready. */
-  private CompletionStage<Optional<String>> awaitLeader() {
+  /**
+   * Waits for a leader, so that a short election does not make every node unready. The result is
+   * that of {@link #whyNoLeader}.
+   */
+  public CompletionStage<Optional<String>> awaitLeader() {
     return whyNoLeader().isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
         : monitor

@@ -131,7 +131,18 @@ public final class MaintenanceService {
     }
     List<String> raised = List.copyOf(nodeApi.monitor().admission().overQuota());
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
-      return completedFuture(alarms(raised));
+      // As in etcd, this needs a leader. "etcdctl endpoint health" has no other call that does.
+      return resources
+          .readiness()
+          .awaitLeader()
+          .thenApplyAsync(
+              whyNoLeader -> {
+                if (whyNoLeader.isPresent()) {
+                  throw EtcdError.NO_LEADER;
+                }
+                return alarms(raised);
+              },
+              resources.loop());
     }
     return SpaceReclaimWaiter.await(resources, call)
         .thenApply(

@@ -92,6 +92,16 @@ class MemberStatusIT {
     assertThat(status()).contains("\"errors\":[\"etcdserver: no leader\"]");
   }
 
+  /** After a read, which needs no leader, this is the only call of "etcdctl endpoint health". */
+  @Test
+  void theAlarmsAreListedOnlyWithALeader() throws Exception {
+    assertThat(post("/v3/maintenance/alarm", "{}")).contains("header");
+
+    node.facts.learned(false, 0, 0, 0);
+
+    assertThat(post("/v3/maintenance/alarm", "{}")).contains("etcdserver: no leader");
+  }
+
   @Test
   void aMemberThatHasFailedSaysWhy() throws Exception {
     node.facts.confirmByRead(false);
