@@ -32,7 +32,7 @@ import synod.text.Durations;
 @Command(
     name = "status",
     description = "Show each node's health, the leader, and each replica's progress.",
-    exitCodeList = {"0:at least one node serves", "1:no node serves", "2:wrong usage"})
+    exitCodeList = {"0:at least one node is ready", "1:no node is ready", "2:wrong usage"})
 public final class StatusCommand extends StoreCommand {
   private static final List<String> HEADINGS =
       List.of(
@@ -53,7 +53,7 @@ public final class StatusCommand extends StoreCommand {
       return ExitCode.SOFTWARE;
     }
     boolean serves = statuses(answers).stream().anyMatch(StatusJson::ready);
-    return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
+    return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node is ready");
   }
 
   /** Returns the table, and below it the details that it leaves out. */

@@ -32,9 +32,13 @@ final class StoryFilter implements Predicate<LogFile.Line> {
   private static final Pattern REACH =
       Pattern.compile("(\\S+) can reach all members(?: except (.*))?");
 
-  /** Every node reports these events: a chosen write that had no effect, and a new epoch. */
+  /**
+   * Several nodes report these events: a chosen write that had no effect, a new epoch, and counted
+   * votes.
+   */
   private static final Pattern COMMON =
-      Pattern.compile("\\S+ ((skips|evaluates|epoch \\d+ begins,) .*)");
+      Pattern.compile(
+          "\\S+ ((skips|evaluates|epoch \\d+ begins,) .*|learns that .* the votes itself)");
 
   /**
    * These lines only repeat what the start has printed, or what the stopped acceptors have logged.

@@ -603,7 +603,7 @@ class OneShotIT {
     assertThat(run("status")).isOne();
 
     assertThat(printed()).contains(" none ").doesNotContain("n2");
-    assertThat(complaint()).isEqualTo("synod: no node serves\n");
+    assertThat(complaint()).isEqualTo("synod: no node is ready\n");
   }
 
   @ParameterizedTest

@@ -26,7 +26,7 @@ import synod.storage.backup.BackupWriter;
 
 /**
  * Streams a backup of the whole store: the same file as {@code GET /v1/snapshot}. It contains every
- * write that was acknowledged before the call. As in etcd, a member without a leader sends the data
+ * write that was acknowledged before the call. As in etcd, a member without a quorum sends the data
  * that it has, which is the first step of a disaster recovery. Confined to the event loop.
  */
 final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<SnapshotResponse> {

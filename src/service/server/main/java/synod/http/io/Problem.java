@@ -37,7 +37,7 @@ public final class Problem extends RuntimeException {
     OVERLOADED(503, "Too many requests: certainly not applied"),
     UNAVAILABLE(503, "Not available now: certainly not applied"),
     NOT_LIVE(503, "A role of this node has failed permanently"),
-    NOT_READY(503, "This node cannot serve linearizable requests now"),
+    NOT_READY(503, "This node is not ready"),
     TOO_MANY_SESSIONS(503, "Too many sessions are open"),
     OUTCOME_UNKNOWN(504, "Outcome unknown: may or may not be applied"),
     QUOTA_EXCEEDED(507, "A disk quota is used up: certainly not applied");
