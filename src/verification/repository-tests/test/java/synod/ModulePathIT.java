@@ -44,7 +44,12 @@ class ModulePathIT {
     Path slf4j = Path.of(Logger.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     String path =
         String.join(
-            File.pathSeparator, jar("client"), jar("model"), jar("logging"), slf4j.toString());
+            File.pathSeparator,
+            jar("client"),
+            jar("model"),
+            jar("logging"),
+            jar("platform"),
+            slf4j.toString());
     String[] javac = {"-p", path, "-d", classes.toString(), module.toString(), main.toString()};
     assertThat(ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, javac))
         .isZero();

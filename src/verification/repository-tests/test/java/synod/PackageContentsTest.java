@@ -35,6 +35,7 @@ class PackageContentsTest {
           "node",
           "storage",
           "paxos",
+          "platform",
           "server",
           "store");
 
