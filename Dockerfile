@@ -4,11 +4,12 @@
 #   docker run --rm --publish 127.0.0.1:2379:2379 --env ETCD_ALLOW_INSECURE=true synod      # a single node, without TLS or users
 
 FROM debian:trixie-slim AS java
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-21-jre-headless etcd-client \
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-25-jre-headless etcd-client \
   && apt-get clean && rm -rf /var/lib/apt/lists/*
 
 FROM java AS build
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-21-jdk-headless maven
+# Debian's Maven is too old, so the wrapper downloads one.
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless curl unzip
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 bash -c '. scripts/lib.sh && ensure_package' \

@@ -10,6 +10,8 @@ updates:
     ignore:
       # Akka is pinned by its licence: see docs/reference/dependencies.md.
       - dependency-name: "com.typesafe.akka:*"
+      # pom.xml gives the reason.
+      - dependency-name: "net.jqwik:*"
       # Agrona 2 needs access to the JDK's internal packages.
       - dependency-name: "org.agrona:agrona"
         update-types: ["version-update:semver-major"]

@@ -44,9 +44,9 @@ die() { say "$@"; exit 1; }
 # Prints a script's opening comment, which is its help, with the launcher's name in quoted commands.
 show_help() { sed -n -e '1d' -e '/^#/!q' -e "s|\"synod |\"$(command_name | sed 's/[\\&|]/\\&/g') |g" -e 's/^# \{0,1\}//p' "$1"; }
 
-NEEDED_JAVA='Java 17 or newer (Debian: apt install openjdk-17-jre-headless)'
+NEEDED_JAVA='Java 25 or newer (Debian 13: apt install openjdk-25-jre-headless)'
 
-# Sets JAVA, JAVA_HOME (so that child processes use the same Java), and JAVA_COMMAND, which is java with the flags that its version needs.
+# Sets JAVA, JAVA_HOME (so that child processes use the same Java), and JAVA_COMMAND, which is java with the flags that Synod needs.
 find_java() {
   local found home version properties
   if [[ -n "${JAVA_HOME:-}" ]]; then
@@ -67,13 +67,12 @@ find_java() {
     version="$(sed -n 's/^ *java\.version = //p' <<<"$properties")"
   fi
   local major="${version%%[!0-9]*}"
-  if [[ -z "$major" || "$major" -lt 17 ]]; then
+  if [[ -z "$major" || "$major" -lt 25 ]]; then
     die "$JAVA is version ${version:-unknown}: install $NEEDED_JAVA"
   fi
   export JAVA_HOME="$home"
-  JAVA_COMMAND=("$JAVA")
-  # Akka uses sun.misc.Unsafe and RocksDB a native library. JDK 24 and newer warn about both unless they are allowed.
-  if [[ "$major" -ge 24 ]]; then JAVA_COMMAND+=(--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED); fi
+  # Akka uses sun.misc.Unsafe and RocksDB a native library. Java warns about both unless they are allowed.
+  JAVA_COMMAND=("$JAVA" --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED)
 }
 
 # choose_flags USER_FLAGS FLAG|@FILE...: sets JVM_FLAGS to those that do not conflict with the user's, including the user's flags that Java

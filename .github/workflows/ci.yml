@@ -22,13 +22,12 @@ concurrency:
 
 jobs:
   test:
-    name: ${{ matrix.part }}, JDK ${{ matrix.jdk }}
+    name: ${{ matrix.part }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ matrix.part == '--nightly' && 360 || 60 }}
     strategy:
       fail-fast: false
       matrix:
-        jdk: [17, 25]
         part: ${{ fromJSON((github.event_name == 'schedule' || inputs.nightly) && '["--nightly"]' || '["core", "packaging", "browser", "projects", "etcd"]') }}
     # .ci/run installs Debian packages. The tests create network namespaces and mount disks (--privileged), and wait for
     # orphaned processes to end (--init).
@@ -44,7 +43,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.jdk }}
+          java-version: 25
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository
@@ -61,7 +60,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: failure-logs-${{ matrix.part }}-jdk-${{ matrix.jdk }}
+          name: failure-logs-${{ matrix.part }}
           path: |
             target/failure-logs
             target/etcd-suites/logs
@@ -119,7 +118,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./mvnw -B -ntp package
       - run: java -jar target/synod.jar demo

@@ -11,16 +11,16 @@
 
 # shellcheck shell=bash disable=SC2034 # The scripts that source this file use its variables.
 
-NEEDED_JAVA='a JDK, 17 or newer (Debian: apt install openjdk-17-jdk-headless)'
+NEEDED_JAVA='a JDK, 25 or newer (Debian 13: apt install openjdk-25-jdk-headless)'
 # Has the start time of the last successful build, so that sources changed during it are built again.
 SYNOD_STAMP="$SYNOD_ROOT/target/synod.built"
 
-# Checks for the additional tools of a build, Maven and a compiler, and sets MAVEN. If Maven is not installed, the wrapper downloads it.
+# Checks for the additional tools of a build, Maven and a compiler, and sets MAVEN. If Maven is missing or too old, the wrapper downloads it.
 find_build_tools() {
-  if ! MAVEN="$(command -v mvn)"; then
+  if ! MAVEN="$(command -v mvn)" || [[ "$("$MAVEN" --version 2>/dev/null)" == *"Apache Maven 3."[0-9].* ]]; then
     # Without unzip, the wrapper downloads a different archive, which fails its checksum test.
     command -v unzip >/dev/null ||
-      die "mvn is not installed: install Maven, 3.8 or newer (Debian: apt install maven), or unzip, which the Maven wrapper needs"
+      die "Maven 3.10 or newer is not installed: install it, or unzip, which the Maven wrapper needs"
     MAVEN="$SYNOD_ROOT/mvnw"
   fi
   [[ -x "$JAVA_HOME/bin/javac" ]] ||

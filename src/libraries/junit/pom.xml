@@ -13,7 +13,7 @@
 
   <artifactId>synod-junit</artifactId>
   <name>Synod: JUnit extension</name>
-  <description>A cluster in the JVM of an application's tests, as a JUnit 5 extension.</description>
+  <description>A cluster in the JVM of an application's tests, as a JUnit extension.</description>
 
   <properties>
     <module.name>synod.junit</module.name>

@@ -106,11 +106,11 @@
 
   <build>
     <plugins>
-      <!-- This POM has no parent, and the default version of Maven 3.8 does not accept the options of scripts/dev/release. -->
+      <!-- This POM has no parent that would choose the version. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
       </plugin>
     </plugins>
   </build>

@@ -10,16 +10,13 @@ import java.util.List;
 import java.util.concurrent.Future;
 
 /**
- * Deploys an embedded replica three times, each time with a new class loader, as an application
- * server does. The arguments are a data directory and a directory with the application's jars.
+ * Deploys an embedded replica twice, each time with a new class loader, as an application server
+ * does. The arguments are a data directory and a directory with the application's jars.
  */
 public class Redeployments {
   public static void main(String[] arguments) throws Exception {
     deploy(Path.of(arguments[0]), Path.of(arguments[1]));
     Reference<?> second = deploy(Path.of(arguments[0]), Path.of(arguments[1]));
-    // JDK 17 keeps the last record class that has linked equals in a cache of one entry
-    // (MethodHandle.asTypeCache), so a deployment can be collected only after the next one.
-    deploy(Path.of(arguments[0]), Path.of(arguments[1]));
     long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
     while (second.get() != null && deadline - System.nanoTime() > 0) {
       System.gc();

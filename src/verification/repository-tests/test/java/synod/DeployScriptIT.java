@@ -437,11 +437,11 @@ class DeployScriptIT {
   void anOldJavaIsNamedWithAdviceThatNeedsNoRoot() throws IOException {
     Path java = Files.createDirectories(directory.resolve("old/bin")).resolve("java");
     assertThat(Files.createFile(java).toFile().setExecutable(true)).isTrue();
-    Files.writeString(directory.resolve("old/release"), "JAVA_VERSION=\"11.0.22\"\n");
+    Files.writeString(directory.resolve("old/release"), "JAVA_VERSION=\"21.0.8\"\n");
     String line = Files.readAllLines(hosts).get(1) + " java-home=" + path("old");
 
     assertThat(deploy(Files.writeString(directory.resolve("one.txt"), line), secured()).said())
-        .contains("is version 11.0.22", "Java 17 or newer", "java-home=DIR")
+        .contains("is version 21.0.8", "Java 25 or newer", "java-home=DIR")
         .doesNotContain("apt install");
   }
 

@@ -36,7 +36,7 @@ class PackageScriptsIT {
           -XX:ArchiveClassesAtExit=*) echo classes >"${flag#*=}" ;;
           -XX:SharedArchiveFile=*) echo "starts with ${flag#*=}" ;;
           -XX:?Use*GC) [ -z "$SYNOD_JAVA_OPTS" ] || echo "$flag" ;;
-          -XshowSettings:properties) printf '    java.home = %s\\n    java.version = 17.0.1\\n' "$JAVA_HOME" ;;
+          -XshowSettings:properties) printf '    java.home = %s\\n    java.version = 25.0.1\\n' "$JAVA_HOME" ;;
           name) echo "$SYNOD_COMMAND" ;;
           node) echo "runs a node${SYNOD_ARCHIVER:+ that creates the archive}" ;;
         esac
@@ -74,8 +74,8 @@ class PackageScriptsIT {
     Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
     Files.writeString(java, JAVA);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
-    Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
-    Files.writeString(Files.createDirectory(directory.resolve("jdk/lib")).resolve("modules"), "17");
+    Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
+    Files.writeString(Files.createDirectory(directory.resolve("jdk/lib")).resolve("modules"), "25");
     Files.createDirectory(directory.resolve("bin"));
     run(
         new ProcessBuilder(

@@ -34,8 +34,8 @@ import java.util.regex.Pattern;
  * truncated file is invalid, so that a file is not used while it is being rewritten. Every {@link
  * IOException} names the file and says what is wrong with it.
  *
- * <p>Java 17 has no API for keys in PEM files, such as the traditional RSA and EC keys of kubeadm
- * and cfssl. A library would become a dependency of every client.
+ * <p>Java has no API for the traditional RSA and EC keys that kubeadm and cfssl write. A library
+ * would become a dependency of every client.
  */
 public final class PemFiles {
   private static final Pattern KEY =

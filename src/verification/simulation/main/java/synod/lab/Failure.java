@@ -24,8 +24,7 @@ record Failure(Throwable cause) {
     long began = System.nanoTime();
     thread.start();
     for (thread.join(100); thread.isAlive(); thread.join(100)) {
-      @SuppressWarnings("deprecation") // JDK 17 does not have threadId.
-      long used = ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+      long used = ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
       if (Math.max(used, (System.nanoTime() - began) / 20) > limit.toNanos()) {
         Throwable endless = new TimeoutException("No result after " + limit.toSeconds() + " s.");
         endless.setStackTrace(thread.getStackTrace());

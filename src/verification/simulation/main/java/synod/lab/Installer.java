@@ -27,7 +27,7 @@ final class Installer {
     List<String> arguments =
         new ArrayList<>(List.of("-g", "-encoding", "UTF-8", "-proc:none", "-Xmaxerrs", "5"));
     // The machines to which the code is deployed may have an older Java than the student's.
-    arguments.addAll(List.of("--release", "17", "-d", OUTPUT, "-cp", args[0]));
+    arguments.addAll(List.of("--release", "25", "-d", OUTPUT, "-cp", args[0]));
     Skeleton.EMPTIED.keySet().stream()
         .sorted()
         .forEach(type -> arguments.add("src/" + type + ".java"));

@@ -178,7 +178,7 @@ public sealed interface Query {
       long readAt,
       long revision)
       implements Answer {
-    // Not a compact constructor, because javac 17 would omit @Nullable from its parameter.
+    // Not a compact constructor, because javac would omit @Nullable from its parameter.
     public RangeAnswer(
         List<KeyValue> entries,
         boolean more,

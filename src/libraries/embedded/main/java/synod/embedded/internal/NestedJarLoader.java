@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLStreamHandler;
@@ -212,7 +214,6 @@ final class NestedJarLoader extends ClassLoader {
     return Collections.enumeration(found);
   }
 
-  @SuppressWarnings("deprecation") // The replacement for this constructor requires JDK 20.
   private static URL url(Library library, JarEntry entry) {
     URLStreamHandler handler =
         new URLStreamHandler() {
@@ -230,8 +231,9 @@ final class NestedJarLoader extends ClassLoader {
           }
         };
     try {
-      return new URL("synod", null, -1, "/" + library.name() + "!/" + entry.getName(), handler);
-    } catch (MalformedURLException e) {
+      return URL.of(
+          new URI("synod", null, "/" + library.name() + "!/" + entry.getName(), null), handler);
+    } catch (MalformedURLException | URISyntaxException e) {
       throw new IllegalStateException(e);
     }
   }

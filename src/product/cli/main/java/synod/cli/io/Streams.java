@@ -61,14 +61,6 @@ public record Streams(@Nullable InputStream in, OutputStream out, Format format)
   /** Whether both input and output are a terminal. */
   static boolean isTerminal() {
     Console console = System.console();
-    if (console == null) {
-      return false;
-    }
-    try {
-      // Since JDK 22, a Console always exists, so call isTerminal to detect a real terminal.
-      return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (ReflectiveOperationException e) {
-      return true;
-    }
+    return console != null && console.isTerminal();
   }
 }

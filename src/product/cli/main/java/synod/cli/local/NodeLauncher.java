@@ -126,10 +126,8 @@ public record NodeLauncher(
     List<String> flags = new ArrayList<>(flagsFromFile("node.jvmopts"));
     // scripts/lib.sh knows whether this machine needs the flag.
     flags.addAll(words(System.getenv(), "SYNOD_HUGE_PAGES_FLAG"));
-    if (Runtime.version().feature() >= 24) {
-      flags.add("--sun-misc-unsafe-memory-access=allow");
-      flags.add("--enable-native-access=ALL-UNNAMED");
-    }
+    flags.add("--sun-misc-unsafe-memory-access=allow");
+    flags.add("--enable-native-access=ALL-UNNAMED");
     archive()
         .filter(Files::isReadable)
         .ifPresent(file -> flags.add("-XX:SharedArchiveFile=" + file));

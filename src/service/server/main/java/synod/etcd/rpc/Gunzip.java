@@ -13,12 +13,9 @@ import java.util.zip.Inflater;
 /**
  * Decompresses one message in the gzip format (RFC 1952). Not thread-safe.
  *
- * <p>Invariant: zlib gets only direct buffers. While it works on an array, as it does for the JDK's
- * {@code GZIPInputStream}, Java 17 cannot begin a full garbage collection, and an allocation that
- * needs one fails after three attempts. A client could use input that is slow to decompress to end
- * the node with an {@link OutOfMemoryError}, although most of the heap is garbage.
- *
- * <p>The JDK's decoder also overflows the stack on 100,000 empty gzip members.
+ * <p>The JDK's {@code GZIPInputStream} overflows the stack on 100,000 empty gzip members. It also
+ * gives zlib arrays, during which the serial collector has to wait, so input that is slow to
+ * decompress would stall a node. Here zlib gets only direct buffers.
  */
 final class Gunzip {
   /** The first three bytes of a member, which include its compression method. */

@@ -52,7 +52,10 @@ final class Walk {
   /** Searches for the next token. Returns false if a scan needs another step to find it. */
   boolean isReady() {
     Frame frame = open.peek();
-    while (frame != null) {
+    if (frame == null) {
+      return true;
+    }
+    while (true) {
       if (frame.elements != null) {
         if (!frame.elements.isReady()) {
           return false;
@@ -68,7 +71,6 @@ final class Walk {
       frame.field = field.descriptor();
       frame.elements = field.elements().get();
     }
-    return true;
   }
 
   /** Returns the token that {@link #isReady} has found. */

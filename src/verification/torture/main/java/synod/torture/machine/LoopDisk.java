@@ -15,9 +15,8 @@ final class LoopDisk {
   private static final long OVERHEAD_BYTES = 32L << 20;
 
   /**
-   * A Perl script that issues EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH, because Java 17
-   * cannot call ioctl. The script compares device numbers first, to protect the host's file system
-   * if the disk is not mounted.
+   * A Perl script that issues EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH. The script
+   * compares device numbers first, to protect the host's file system if the disk is not mounted.
    */
   private static final String SHUT_DOWN =
       """
