@@ -152,22 +152,17 @@ public final class ReadView implements AutoCloseable {
 
   /** Answers a query, which must be within {@link KvLimits}. */
   public Query.Answer read(Query query) {
-    if (query instanceof Query.Revisions) {
-      return new Query.RevisionsAnswer(compactedThrough(), revision());
-    } else if (query instanceof Query.Get get) {
-      return KeyQueries.get(keys(), get);
-    } else if (query instanceof Query.Range range) {
-      return new RangePage(keys(), range).read();
-    } else if (query instanceof Query.ListChanges list) {
-      return KeyQueries.changes(keys(), list);
-    }
-    ExpiryQueries expiring = expiring();
-    if (query instanceof Query.ListSessions list) {
-      return expiring.sessions(list);
-    } else if (query instanceof Query.GetLease get) {
-      return expiring.lease(get);
-    }
-    return expiring.leases((Query.ListLeases) query);
+    return switch (query) {
+      case Query.Revisions _ -> new Query.RevisionsAnswer(compactedThrough(), revision());
+      case Query.Get get -> KeyQueries.get(keys(), get);
+      case Query.Range range -> new RangePage(keys(), range).read();
+      case Query.ListChanges list -> KeyQueries.changes(keys(), list);
+      case Query.ListSessions list -> expiring().sessions(list);
+      case Query.GetLease get -> expiring().lease(get);
+      case Query.ListLeases list -> expiring().leases(list);
+      case Query.OfCluster _ ->
+          throw new IllegalArgumentException("the store cannot answer " + query);
+    };
   }
 
   /** Prepares the evaluation of a read-only transaction. Does not check permissions. */

@@ -227,16 +227,16 @@ final class NamespacedClient extends ForwardingClient {
   }
 
   private Step stored(Step step) {
-    if (step instanceof Transaction.Put put) {
-      return new Transaction.Put(
-          stored(put.key()), put.value(), put.keepsValue(), put.lease(), put.wantPrevious());
-    } else if (step instanceof Transaction.Delete delete) {
-      return new Transaction.Delete(stored(delete.range()), delete.wantPrevious());
-    } else if (step instanceof Transaction.Read read) {
-      return new Transaction.Read(stored(read.selection()), read.revision());
-    }
-    return new Transaction.NestedTransaction(
-        stored(((Transaction.NestedTransaction) step).transaction()));
+    return switch (step) {
+      case Transaction.Put put ->
+          new Transaction.Put(
+              stored(put.key()), put.value(), put.keepsValue(), put.lease(), put.wantPrevious());
+      case Transaction.Delete delete ->
+          new Transaction.Delete(stored(delete.range()), delete.wantPrevious());
+      case Transaction.Read read -> new Transaction.Read(stored(read.selection()), read.revision());
+      case Transaction.NestedTransaction transaction ->
+          new Transaction.NestedTransaction(stored(transaction.transaction()));
+    };
   }
 
   private byte[] stripPrefix(byte[] key) {

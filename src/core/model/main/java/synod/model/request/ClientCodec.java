@@ -178,14 +178,12 @@ public final class ClientCodec {
   }
 
   private static void writeOperation(ByteWriter to, Operation operation) {
-    if (operation instanceof Operation.Write write) {
-      KvCommandCodec.writeCommand(to.oneByte(WRITE), write.command());
-    } else if (operation instanceof Operation.LinearizableRead read) {
-      QueryCodec.writeQuery(to.oneByte(LINEARIZABLE_READ), read.query());
-    } else if (operation instanceof Operation.StaleRead read) {
-      QueryCodec.writeQuery(to.oneByte(STALE_READ).varint(read.minRevision()), read.query());
-    } else {
-      throw FieldCodec.unknown(operation);
+    switch (operation) {
+      case Operation.Write write -> KvCommandCodec.writeCommand(to.oneByte(WRITE), write.command());
+      case Operation.LinearizableRead read ->
+          QueryCodec.writeQuery(to.oneByte(LINEARIZABLE_READ), read.query());
+      case Operation.StaleRead read ->
+          QueryCodec.writeQuery(to.oneByte(STALE_READ).varint(read.minRevision()), read.query());
     }
   }
 
@@ -205,20 +203,20 @@ public final class ClientCodec {
   private static void writeReply(ByteWriter to, Reply reply) {
     to.varint(reply.id());
     Outcome outcome = reply.outcome();
-    if (outcome instanceof Outcome.Written written) {
-      ResultCodec.writeResult(to.oneByte(WRITTEN).varint(written.slot()), written.result());
-      to.list(written.reads(), ClientCodec::writePart);
-    } else if (outcome instanceof Outcome.Partial partial) {
-      to.oneByte(PARTIAL).list(partial.reads(), ClientCodec::writePart);
-    } else if (outcome instanceof Outcome.Answered answered) {
-      to.oneByte(ANSWERED).varint(answered.appliedSlot());
-      QueryCodec.writeAnswer(to, answered.answer());
-    } else if (outcome instanceof Outcome.Refused refused) {
-      to.oneByte(REFUSED).oneByte(REASONS.indexOf(refused.reason())).string(refused.detail());
-    } else if (outcome instanceof Outcome.Unknown unknown) {
-      to.oneByte(UNKNOWN).string(unknown.detail());
-    } else {
-      throw FieldCodec.unknown(outcome);
+    switch (outcome) {
+      case Outcome.Written written -> {
+        ResultCodec.writeResult(to.oneByte(WRITTEN).varint(written.slot()), written.result());
+        to.list(written.reads(), ClientCodec::writePart);
+      }
+      case Outcome.Partial partial ->
+          to.oneByte(PARTIAL).list(partial.reads(), ClientCodec::writePart);
+      case Outcome.Answered answered -> {
+        to.oneByte(ANSWERED).varint(answered.appliedSlot());
+        QueryCodec.writeAnswer(to, answered.answer());
+      }
+      case Outcome.Refused refused ->
+          to.oneByte(REFUSED).oneByte(REASONS.indexOf(refused.reason())).string(refused.detail());
+      case Outcome.Unknown unknown -> to.oneByte(UNKNOWN).string(unknown.detail());
     }
   }
 

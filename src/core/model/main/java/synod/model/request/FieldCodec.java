@@ -99,8 +99,4 @@ public final class FieldCodec {
   public static SessionId readSessionId(ByteReader from) {
     return new SessionId(from.varint(), from.intVarint());
   }
-
-  static IllegalArgumentException unknown(Object value) {
-    return new IllegalArgumentException("no binary form for " + value.getClass().getName());
-  }
 }

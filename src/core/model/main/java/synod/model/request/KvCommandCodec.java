@@ -221,21 +221,23 @@ public final class KvCommandCodec {
   }
 
   private static void writeStep(ByteWriter to, Transaction.Step step) {
-    if (step instanceof Transaction.Put put) {
-      to.oneByte(STEP_PUT).bytes(put.key());
-      to.optional(put.keepsValue() ? null : put.value(), ByteWriter::bytes);
-      // Subtract an offset, so that both "no lease" and "keep the lease" are encoded in one byte.
-      to.varint(put.lease() - Transaction.Put.KEEP_LEASE).bool(put.wantPrevious());
-    } else if (step instanceof Transaction.Delete delete) {
-      FieldCodec.writeRange(to.oneByte(STEP_DELETE), delete.range());
-      to.bool(delete.wantPrevious());
-    } else if (step instanceof Transaction.Read read) {
-      FieldCodec.writeSelection(to.oneByte(STEP_READ), read.selection());
-      to.varint(read.revision());
-    } else if (step instanceof Transaction.NestedTransaction nested) {
-      writeTransaction(to.oneByte(STEP_NESTED), nested.transaction());
-    } else {
-      throw FieldCodec.unknown(step);
+    switch (step) {
+      case Transaction.Put put -> {
+        to.oneByte(STEP_PUT).bytes(put.key());
+        to.optional(put.keepsValue() ? null : put.value(), ByteWriter::bytes);
+        // Subtract an offset, so that both "no lease" and "keep the lease" are encoded in one byte.
+        to.varint(put.lease() - Transaction.Put.KEEP_LEASE).bool(put.wantPrevious());
+      }
+      case Transaction.Delete delete -> {
+        FieldCodec.writeRange(to.oneByte(STEP_DELETE), delete.range());
+        to.bool(delete.wantPrevious());
+      }
+      case Transaction.Read read -> {
+        FieldCodec.writeSelection(to.oneByte(STEP_READ), read.selection());
+        to.varint(read.revision());
+      }
+      case Transaction.NestedTransaction nested ->
+          writeTransaction(to.oneByte(STEP_NESTED), nested.transaction());
     }
   }
 
@@ -257,16 +259,11 @@ public final class KvCommandCodec {
   }
 
   private static void writeCondition(ByteWriter to, Condition condition) {
-    if (condition instanceof Condition.None) {
-      to.oneByte(ALWAYS);
-    } else if (condition instanceof Condition.ModRevision expected) {
-      to.oneByte(MOD_REVISION).varint(expected.revision());
-    } else if (condition instanceof Condition.Absent) {
-      to.oneByte(ABSENT);
-    } else if (condition instanceof Condition.Present) {
-      to.oneByte(PRESENT);
-    } else {
-      throw FieldCodec.unknown(condition);
+    switch (condition) {
+      case Condition.None _ -> to.oneByte(ALWAYS);
+      case Condition.ModRevision expected -> to.oneByte(MOD_REVISION).varint(expected.revision());
+      case Condition.Absent _ -> to.oneByte(ABSENT);
+      case Condition.Present _ -> to.oneByte(PRESENT);
     }
   }
 

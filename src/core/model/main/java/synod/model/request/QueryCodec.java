@@ -49,29 +49,31 @@ public final class QueryCodec {
   private QueryCodec() {}
 
   public static void writeQuery(ByteWriter to, Query query) {
-    if (query instanceof Query.Get get) {
-      to.oneByte(GET).bytes(get.key());
-    } else if (query instanceof Query.ListChanges list) {
-      FieldCodec.writeRange(to.oneByte(LIST_CHANGES), list.keys());
-      to.bool(list.wantPrevious()).varint(list.from()).varint(list.position()).varint(list.limit());
-    } else if (query instanceof Query.ListSessions list) {
-      to.oneByte(LIST_SESSIONS).string(list.client());
-      to.optional(list.after(), FieldCodec::writeSessionId).varint(list.limit());
-    } else if (query instanceof Query.Range range) {
-      FieldCodec.writeSelection(to.oneByte(RANGE), range.selection());
-      to.varint(range.revision() + 1).varint(range.changes());
-    } else if (query instanceof Query.GetLease get) {
-      to.oneByte(GET_LEASE).varint(get.id()).bytes(get.after()).varint(get.limit());
-    } else if (query instanceof Query.ListLeases list) {
-      to.oneByte(LIST_LEASES).varint(list.after()).varint(list.limit());
-    } else if (query instanceof Query.Revisions revisions) {
-      FieldCodec.writeRange(to.oneByte(GET_REVISIONS), revisions.keys());
-    } else if (query instanceof Query.ListMembers) {
-      to.oneByte(LIST_MEMBERS);
-    } else if (query instanceof Query.GetHealth) {
-      to.oneByte(GET_HEALTH);
-    } else {
-      throw FieldCodec.unknown(query);
+    switch (query) {
+      case Query.Get get -> to.oneByte(GET).bytes(get.key());
+      case Query.ListChanges list -> {
+        FieldCodec.writeRange(to.oneByte(LIST_CHANGES), list.keys());
+        to.bool(list.wantPrevious())
+            .varint(list.from())
+            .varint(list.position())
+            .varint(list.limit());
+      }
+      case Query.ListSessions list -> {
+        to.oneByte(LIST_SESSIONS).string(list.client());
+        to.optional(list.after(), FieldCodec::writeSessionId).varint(list.limit());
+      }
+      case Query.Range range -> {
+        FieldCodec.writeSelection(to.oneByte(RANGE), range.selection());
+        to.varint(range.revision() + 1).varint(range.changes());
+      }
+      case Query.GetLease get ->
+          to.oneByte(GET_LEASE).varint(get.id()).bytes(get.after()).varint(get.limit());
+      case Query.ListLeases list ->
+          to.oneByte(LIST_LEASES).varint(list.after()).varint(list.limit());
+      case Query.Revisions revisions ->
+          FieldCodec.writeRange(to.oneByte(GET_REVISIONS), revisions.keys());
+      case Query.ListMembers _ -> to.oneByte(LIST_MEMBERS);
+      case Query.GetHealth _ -> to.oneByte(GET_HEALTH);
     }
   }
 
@@ -102,38 +104,43 @@ public final class QueryCodec {
   }
 
   public static void writeAnswer(ByteWriter to, Query.Answer answer) {
-    if (answer instanceof Query.KeyAnswer key) {
-      to.oneByte(KEY).optional(key.found(), FieldCodec::writeKeyValue).varint(key.revision());
-    } else if (answer instanceof Query.ChangesAnswer page) {
-      to.oneByte(CHANGES).list(page.changes(), QueryCodec::writeChange);
-      to.varint(page.next())
-          .varint(page.position())
-          .varint(page.compacted())
-          .varint(page.revision());
-    } else if (answer instanceof Query.SessionsAnswer page) {
-      to.oneByte(SESSIONS).list(page.sessions(), QueryCodec::writeOpenSession);
-      to.bool(page.more()).varint(page.revision());
-    } else if (answer instanceof Query.RangeAnswer part) {
-      to.oneByte(PART_OF_RANGE).list(part.entries(), FieldCodec::writeKeyValue);
-      to.bool(part.more()).varint(part.count()).optional(part.next(), ByteWriter::bytes);
-      to.varint(part.readAt()).varint(part.revision());
-    } else if (answer instanceof Query.Unreadable unreadable) {
-      to.oneByte(UNREADABLE).varint(unreadable.oldest()).varint(unreadable.revision());
-    } else if (answer instanceof Query.LeaseAnswer lease) {
-      to.oneByte(LEASE).optional(lease.found(), QueryCodec::writeOpenLease);
-      to.list(lease.keys(), ByteWriter::bytes).bool(lease.more()).varint(lease.revision());
-    } else if (answer instanceof Query.LeasesAnswer page) {
-      to.oneByte(LEASES).list(page.leases(), QueryCodec::writeOpenLease);
-      to.bool(page.more()).varint(page.revision());
-    } else if (answer instanceof Query.RevisionsAnswer now) {
-      to.oneByte(REVISIONS).varint(now.compacted()).varint(now.revision());
-    } else if (answer instanceof Query.MembersAnswer all) {
-      to.oneByte(MEMBERS).list(all.members(), QueryCodec::writeMember).varint(all.revision());
-    } else if (answer instanceof Query.HealthAnswer health) {
-      writeHealth(to.oneByte(HEALTH), health.report());
-      to.varint(health.revision());
-    } else {
-      throw FieldCodec.unknown(answer);
+    switch (answer) {
+      case Query.KeyAnswer key ->
+          to.oneByte(KEY).optional(key.found(), FieldCodec::writeKeyValue).varint(key.revision());
+      case Query.ChangesAnswer page -> {
+        to.oneByte(CHANGES).list(page.changes(), QueryCodec::writeChange);
+        to.varint(page.next())
+            .varint(page.position())
+            .varint(page.compacted())
+            .varint(page.revision());
+      }
+      case Query.SessionsAnswer page -> {
+        to.oneByte(SESSIONS).list(page.sessions(), QueryCodec::writeOpenSession);
+        to.bool(page.more()).varint(page.revision());
+      }
+      case Query.RangeAnswer part -> {
+        to.oneByte(PART_OF_RANGE).list(part.entries(), FieldCodec::writeKeyValue);
+        to.bool(part.more()).varint(part.count()).optional(part.next(), ByteWriter::bytes);
+        to.varint(part.readAt()).varint(part.revision());
+      }
+      case Query.Unreadable unreadable ->
+          to.oneByte(UNREADABLE).varint(unreadable.oldest()).varint(unreadable.revision());
+      case Query.LeaseAnswer lease -> {
+        to.oneByte(LEASE).optional(lease.found(), QueryCodec::writeOpenLease);
+        to.list(lease.keys(), ByteWriter::bytes).bool(lease.more()).varint(lease.revision());
+      }
+      case Query.LeasesAnswer page -> {
+        to.oneByte(LEASES).list(page.leases(), QueryCodec::writeOpenLease);
+        to.bool(page.more()).varint(page.revision());
+      }
+      case Query.RevisionsAnswer now ->
+          to.oneByte(REVISIONS).varint(now.compacted()).varint(now.revision());
+      case Query.MembersAnswer all ->
+          to.oneByte(MEMBERS).list(all.members(), QueryCodec::writeMember).varint(all.revision());
+      case Query.HealthAnswer health -> {
+        writeHealth(to.oneByte(HEALTH), health.report());
+        to.varint(health.revision());
+      }
     }
   }
 

@@ -34,14 +34,12 @@ public final class MemberAdvice {
   }
 
   static String of(StateReason reason) {
-    if (reason instanceof StateReason.Forming forming) {
-      return forming(forming);
-    } else if (reason instanceof StateReason.Joining joining) {
-      return joining(joining);
-    } else if (reason instanceof StateReason.Disk disk) {
-      return disk(disk);
-    }
-    return plain((StateReason.Simple) reason);
+    return switch (reason) {
+      case StateReason.Forming forming -> forming(forming);
+      case StateReason.Joining joining -> joining(joining);
+      case StateReason.Disk disk -> disk(disk);
+      case StateReason.Simple simple -> plain(simple);
+    };
   }
 
   private static String plain(StateReason.Simple reason) {
@@ -69,36 +67,36 @@ public final class MemberAdvice {
   }
 
   private static String forming(StateReason.Forming reason) {
-    if (reason instanceof StateReason.NoCluster none) {
-      return "waiting for a running cluster at " + none.peers();
-    } else if (reason instanceof StateReason.SilentFounders silent) {
-      return String.format(
-          Locale.ROOT,
-          "waiting for %1$s. A new cluster needs all of its initial members, not only a majority. Start %1$s%2$s (docs/operate/recovery.md)",
-          String.join(", ", silent.names()),
-          silent.bootstrap().map(MemberAdvice::bootstrap).orElse(""));
-    } else if (reason instanceof StateReason.FounderHasOtherName other) {
-      return String.format(
-          Locale.ROOT,
-          "the node at %s is named %s, not %s",
-          other.listed().address(),
-          other.found(),
-          other.listed().name());
-    } else if (reason instanceof StateReason.FounderHasOtherCluster other) {
-      return other.name() + " belongs to another cluster, or waits for one; see its log";
-    } else if (reason instanceof StateReason.FounderHasOtherList other) {
-      return String.format(
-          Locale.ROOT,
-          "the acceptors or quorums in the configuration of %s differ from those of this node. All nodes of a new cluster need the same list",
-          other.name());
-    }
-    var other = (StateReason.FounderHasOtherOrigin) reason;
-    return String.format(
-        Locale.ROOT,
-        "this node %s, but %s %s; restore all nodes from the same backup, with the same options",
-        origin(other.ownOrigin()),
-        other.name(),
-        origin(other.restoredFrom()));
+    return switch (reason) {
+      case StateReason.NoCluster none -> "waiting for a running cluster at " + none.peers();
+      case StateReason.SilentFounders silent ->
+          String.format(
+              Locale.ROOT,
+              "waiting for %1$s. A new cluster needs all of its initial members, not only a majority. Start %1$s%2$s (docs/operate/recovery.md)",
+              String.join(", ", silent.names()),
+              silent.bootstrap().map(MemberAdvice::bootstrap).orElse(""));
+      case StateReason.FounderHasOtherName other ->
+          String.format(
+              Locale.ROOT,
+              "the node at %s is named %s, not %s",
+              other.listed().address(),
+              other.found(),
+              other.listed().name());
+      case StateReason.FounderHasOtherCluster other ->
+          other.name() + " belongs to another cluster, or waits for one; see its log";
+      case StateReason.FounderHasOtherList other ->
+          String.format(
+              Locale.ROOT,
+              "the acceptors or quorums in the configuration of %s differ from those of this node. All nodes of a new cluster need the same list",
+              other.name());
+      case StateReason.FounderHasOtherOrigin other ->
+          String.format(
+              Locale.ROOT,
+              "this node %s, but %s %s; restore all nodes from the same backup, with the same options",
+              origin(other.ownOrigin()),
+              other.name(),
+              origin(other.restoredFrom()));
+    };
   }
 
   private static String bootstrap(StateReason.BootstrapQuorum quorum) {
@@ -113,42 +111,44 @@ public final class MemberAdvice {
   }
 
   private static String joining(StateReason.Joining reason) {
-    if (reason instanceof StateReason.RestoredAlone restored) {
-      return String.format(
-          Locale.ROOT,
-          "this node was restored from %s, but its peers belong to a running cluster with other data. To use the backup, stop that cluster and restore every voter. To join that cluster without the backup's data, keep the backup, and start this node with a new data directory",
-          restored.restoredFrom());
-    } else if (reason instanceof StateReason.Misplaced misplaced) {
-      Member self = misplaced.self();
-      return String.format(
-          Locale.ROOT,
-          "the member %1$s is recorded at %2$s, not at %3$s. If it has moved, run \"synod member update %1$s %4$s\"; otherwise two nodes have the same name",
-          self.name(),
-          misplaced.recorded(),
-          self.address(),
-          options(self));
-    } else if (reason instanceof StateReason.AddressIsTaken taken) {
-      return String.format(
-          Locale.ROOT,
-          "the member at %s is named %s. Start this node with that name",
-          taken.member().address(),
-          taken.member().name());
-    } else if (reason instanceof StateReason.WasRemoved removed) {
-      return "an operator has removed a member with this name or address, so this node is not added automatically. "
-          + add(removed.self());
-    } else if (reason instanceof StateReason.NotAMember outsider) {
-      return "this node is not a member of the running cluster. "
-          + add(outsider.self())
-          + (outsider.admitsListed()
-              ? ", or list it in the configuration of a majority of the members"
-              : "");
-    }
-    var unconfirmed = (StateReason.NoQuorum) reason;
-    return (unconfirmed.hasLostDisk()
-            ? "this acceptor has lost its data, and waits"
-            : "this node waits")
-        + " until a quorum of the acceptors of its cluster have confirmed that it is a member. "
-        + LOST_MAJORITY;
+    return switch (reason) {
+      case StateReason.RestoredAlone restored ->
+          String.format(
+              Locale.ROOT,
+              "this node was restored from %s, but its peers belong to a running cluster with other data. To use the backup, stop that cluster and restore every voter. To join that cluster without the backup's data, keep the backup, and start this node with a new data directory",
+              restored.restoredFrom());
+      case StateReason.Misplaced misplaced -> {
+        Member self = misplaced.self();
+        yield String.format(
+            Locale.ROOT,
+            "the member %1$s is recorded at %2$s, not at %3$s. If it has moved, run \"synod member update %1$s %4$s\"; otherwise two nodes have the same name",
+            self.name(),
+            misplaced.recorded(),
+            self.address(),
+            options(self));
+      }
+      case StateReason.AddressIsTaken taken ->
+          String.format(
+              Locale.ROOT,
+              "the member at %s is named %s. Start this node with that name",
+              taken.member().address(),
+              taken.member().name());
+      case StateReason.WasRemoved removed ->
+          "an operator has removed a member with this name or address, so this node is not added automatically. "
+              + add(removed.self());
+      case StateReason.NotAMember outsider ->
+          "this node is not a member of the running cluster. "
+              + add(outsider.self())
+              + (outsider.admitsListed()
+                  ? ", or list it in the configuration of a majority of the members"
+                  : "");
+      case StateReason.NoQuorum unconfirmed ->
+          (unconfirmed.hasLostDisk()
+                  ? "this acceptor has lost its data, and waits"
+                  : "this node waits")
+              + " until a quorum of the acceptors of its cluster have confirmed that it is a member. "
+              + LOST_MAJORITY;
+    };
   }
 
   private static String add(Member node) {
@@ -166,47 +166,48 @@ public final class MemberAdvice {
   }
 
   private static String disk(StateReason.Disk reason) {
-    if (reason instanceof StateReason.UnknownListed unknown) {
-      return "this node's data belongs to a cluster of one, but --initial-cluster also lists "
-          + String.join(", ", unknown.names())
-          + ". The data may be left over from another cluster, so the node waits for them. No other node has a copy of this data."
-          + " To serve it, list only this node in --initial-cluster."
-          + " To join the others without it, keep this directory, and start the node with a new --data-dir";
-    } else if (reason instanceof StateReason.CopyAwaits copy) {
-      return String.format(
-          Locale.ROOT,
-          "this node's data directory is a copy, which may lack acknowledged writes, so the node waits for %1$s. Start %1$s."
-              + " If that is impossible, and the copy is current or you accept the loss, stop this node,"
-              + " run \"synod trust-copy DIR\" with its data directory, and start it",
-          String.join(", ", copy.names()));
-    } else if (reason instanceof StateReason.FoundersAreOutgrown founders) {
-      return "this member gets no vote yet. " + outgrown(founders.names());
-    } else if (reason instanceof StateReason.DiskIsNotNamed disk) {
-      return notNamed(disk);
-    } else if (reason instanceof StateReason.Claimed claim) {
-      return String.format(
+    return switch (reason) {
+      case StateReason.UnknownListed unknown ->
+          "this node's data belongs to a cluster of one, but --initial-cluster also lists "
+              + String.join(", ", unknown.names())
+              + ". The data may be left over from another cluster, so the node waits for them. No other node has a copy of this data."
+              + " To serve it, list only this node in --initial-cluster."
+              + " To join the others without it, keep this directory, and start the node with a new --data-dir";
+      case StateReason.CopyAwaits copy ->
+          String.format(
               Locale.ROOT,
-              "cluster ID mismatch: this node's data belongs to cluster %s, but cluster %s (%s) lists it as a voter, so this node does not serve",
-              claim.ownCluster(),
-              claim.cluster(),
-              String.join(", ", claim.members()))
-          + ". The data is kept, and may be the only copy; see \"Nodes of two clusters\" in docs/operate/recovery.md."
-          + " To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory."
-          + " To join the other cluster instead, "
-          + SAVE_AND_MOVE_ASIDE;
-    } else if (reason instanceof StateReason.DamageWithoutCopy found) {
-      return found.damage()
-          + ". No other node has a copy. Restore a backup (docs/operate/recovery.md)";
-    } else if (reason instanceof StateReason.DamageNeedsOperator found) {
-      return found.damage()
-          + ". Automatic repairs are off, and the cluster may still need this node's votes. Once \"synod health --can-stop "
-          + found.name()
-          + "\" succeeds, stop the node, move its data directory aside without deleting it, start the node, and "
-          + replace(found.name());
-    }
-    var found = (StateReason.DamageAwaitsRepair) reason;
-    String waits = "The node repairs itself as soon as the other acceptors have a quorum. ";
-    return found.damage() + ". " + found.cannotDiscard().orElse(waits + LOST_MAJORITY);
+              "this node's data directory is a copy, which may lack acknowledged writes, so the node waits for %1$s. Start %1$s."
+                  + " If that is impossible, and the copy is current or you accept the loss, stop this node,"
+                  + " run \"synod trust-copy DIR\" with its data directory, and start it",
+              String.join(", ", copy.names()));
+      case StateReason.FoundersAreOutgrown founders ->
+          "this member gets no vote yet. " + outgrown(founders.names());
+      case StateReason.DiskIsNotNamed disk -> notNamed(disk);
+      case StateReason.Claimed claim ->
+          String.format(
+                  Locale.ROOT,
+                  "cluster ID mismatch: this node's data belongs to cluster %s, but cluster %s (%s) lists it as a voter, so this node does not serve",
+                  claim.ownCluster(),
+                  claim.cluster(),
+                  String.join(", ", claim.members()))
+              + ". The data is kept, and may be the only copy; see \"Nodes of two clusters\" in docs/operate/recovery.md."
+              + " To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory."
+              + " To join the other cluster instead, "
+              + SAVE_AND_MOVE_ASIDE;
+      case StateReason.DamageWithoutCopy found ->
+          found.damage()
+              + ". No other node has a copy. Restore a backup (docs/operate/recovery.md)";
+      case StateReason.DamageNeedsOperator found ->
+          found.damage()
+              + ". Automatic repairs are off, and the cluster may still need this node's votes. Once \"synod health --can-stop "
+              + found.name()
+              + "\" succeeds, stop the node, move its data directory aside without deleting it, start the node, and "
+              + replace(found.name());
+      case StateReason.DamageAwaitsRepair found -> {
+        String waits = "The node repairs itself as soon as the other acceptors have a quorum. ";
+        yield found.damage() + ". " + found.cannotDiscard().orElse(waits + LOST_MAJORITY);
+      }
+    };
   }
 
   /** Explains why a cluster must not outgrow the list of these members, and what to change. */

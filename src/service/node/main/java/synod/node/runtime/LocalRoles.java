@@ -75,14 +75,11 @@ public final class LocalRoles {
 
   /** Passes a Paxos message to the role for which its envelope was made. */
   public void deliver(PaxosEnvelope envelope) {
-    if (envelope instanceof AcceptorMessage.Paxos paxos) {
-      acceptor.send(paxos);
-    } else if (envelope instanceof ProposerMessage.Paxos paxos) {
-      proposer.send(paxos);
-    } else if (envelope instanceof LearnerMessage.Paxos paxos) {
-      learner.send(paxos);
-    } else {
-      gateway.send((GatewayMessage.Paxos) envelope);
+    switch (envelope) {
+      case AcceptorMessage.Paxos paxos -> acceptor.send(paxos);
+      case ProposerMessage.Paxos paxos -> proposer.send(paxos);
+      case LearnerMessage.Paxos paxos -> learner.send(paxos);
+      case GatewayMessage.Paxos paxos -> gateway.send(paxos);
     }
   }
 

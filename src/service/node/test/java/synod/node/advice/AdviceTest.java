@@ -37,7 +37,6 @@ class AdviceTest {
               MemberState.class,
               new MemberState(MemberState.Kind.FORMING, StateReason.Simple.STARTING)));
 
-  /** Java 17 cannot check that a chain of {@code instanceof} covers a sealed type. */
   @Test
   void everyReasonHasItsOwnWords() {
     Stream.of(

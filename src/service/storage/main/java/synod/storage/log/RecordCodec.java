@@ -30,29 +30,27 @@ final class RecordCodec {
     List<byte[]> pieces = new ArrayList<>(2 * records.size());
     for (DurableRecord record : records) {
       ByteWriter to = new ByteWriter(64);
-      if (record instanceof DurableRecord.Promised promised) {
-        ballot(to.oneByte(PROMISED), promised.ballot());
-      } else if (record instanceof DurableRecord.Accepted accepted) {
-        Entry entry = accepted.entry();
-        ballot(to.oneByte(ACCEPTED).varint(entry.slot()), entry.ballot());
-        pieces.add(to.varint(entry.value().length).toBytes());
-        pieces.add(entry.value());
-        continue;
-      } else if (record instanceof DurableRecord.Learned learned) {
-        pieces.add(
-            to.oneByte(LEARNED).varint(learned.slot()).varint(learned.value().length).toBytes());
-        pieces.add(learned.value());
-        continue;
-      } else if (record instanceof DurableRecord.Chosen chosen) {
-        to.oneByte(CHOSEN).varint(chosen.from()).varint(chosen.upTo());
-      } else if (record instanceof DurableRecord.ChosenTrimmed trimmed) {
-        to.oneByte(CHOSEN_TRIMMED).varint(trimmed.below()).oneByte(trimmed.votesToo() ? 1 : 0);
-      } else if (record instanceof DurableRecord.Trimmed trimmed) {
-        to.oneByte(TRIMMED).varint(trimmed.below());
-      } else if (record instanceof DurableRecord.Round round) {
-        to.oneByte(ROUND).varint(round.round());
-      } else {
-        throw new IllegalArgumentException("no form for " + record);
+      switch (record) {
+        case DurableRecord.Promised promised -> ballot(to.oneByte(PROMISED), promised.ballot());
+        case DurableRecord.Accepted accepted -> {
+          Entry entry = accepted.entry();
+          ballot(to.oneByte(ACCEPTED).varint(entry.slot()), entry.ballot());
+          pieces.add(to.varint(entry.value().length).toBytes());
+          pieces.add(entry.value());
+          continue;
+        }
+        case DurableRecord.Learned learned -> {
+          pieces.add(
+              to.oneByte(LEARNED).varint(learned.slot()).varint(learned.value().length).toBytes());
+          pieces.add(learned.value());
+          continue;
+        }
+        case DurableRecord.Chosen chosen ->
+            to.oneByte(CHOSEN).varint(chosen.from()).varint(chosen.upTo());
+        case DurableRecord.ChosenTrimmed trimmed ->
+            to.oneByte(CHOSEN_TRIMMED).varint(trimmed.below()).oneByte(trimmed.votesToo() ? 1 : 0);
+        case DurableRecord.Trimmed trimmed -> to.oneByte(TRIMMED).varint(trimmed.below());
+        case DurableRecord.Round round -> to.oneByte(ROUND).varint(round.round());
       }
       pieces.add(to.toBytes());
     }

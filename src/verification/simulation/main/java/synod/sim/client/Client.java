@@ -205,12 +205,12 @@ public final class Client {
   }
 
   private static List<Invocation> recorded(Operation operation) {
-    if (operation instanceof Operation.Write write) {
-      return Payloads.operations(write.command());
-    } else if (operation instanceof Operation.StaleRead read) {
-      return List.of(new Invocation.StaleGet(key(read.query()), read.minRevision()));
-    }
-    return List.of(new Invocation.Get(key(((Operation.LinearizableRead) operation).query())));
+    return switch (operation) {
+      case Operation.Write write -> Payloads.operations(write.command());
+      case Operation.StaleRead read ->
+          List.of(new Invocation.StaleGet(key(read.query()), read.minRevision()));
+      case Operation.LinearizableRead read -> List.of(new Invocation.Get(key(read.query())));
+    };
   }
 
   private static Bytes key(Query query) {
