@@ -20,7 +20,7 @@
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>11.8.1</version>
+      <version>11.14.0</version>
       <classifier>linux64</classifier>
     </dependency>
     <!-- The replica's Netty looks for this transport, and must not find one of another version. -->

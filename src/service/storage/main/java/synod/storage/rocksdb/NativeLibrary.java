@@ -30,7 +30,7 @@ import synod.storage.file.StorageRefusedException;
  */
 public final class NativeLibrary {
   /** The version that Synod is built with. Other patch releases of it are accepted. */
-  private static final String VERSION = "11.8.1";
+  private static final String VERSION = "11.14.0";
 
   /** The system property that shows a load to other class loaders. */
   private static final String LOADED = "rocksdb.loaded-by-synod";
