@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
@@ -88,9 +89,7 @@ public final class InMemoryReplica {
   }
 
   public boolean wasSkippedByRestore(long revision) {
-    try (ReadView view = requireNonNull(views.pin())) {
-      return view.wasSkippedByRestore(revision);
-    }
+    return Objects.requireNonNull(views.position()).wasSkippedByRestore(revision);
   }
 
   public Result applyOne(SessionCommand command) {

@@ -136,13 +136,8 @@ public final class ReadView implements AutoCloseable {
     return shared.attributes();
   }
 
-  /**
-   * Whether the given past revision was skipped when this store was restored from a backup. A
-   * client can only have obtained such a revision from the original cluster, where it may have seen
-   * changes that this store lacks. See {@link Renumbering}.
-   */
-  public boolean wasSkippedByRestore(long aRevision) {
-    return shared.restores().leftOut(aRevision);
+  ReadViews.Position position() {
+    return new ReadViews.Position(applied(), revision(), compactedThrough(), shared.restores());
   }
 
   /** The restores that this store has gone through, oldest first. */

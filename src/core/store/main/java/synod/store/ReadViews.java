@@ -95,6 +95,23 @@ public final class ReadViews implements AutoCloseable {
     return attributes;
   }
 
+  /** How far the latest view has come. */
+  public record Position(long applied, long revision, long compacted, Restores restores) {
+    /**
+     * Whether the given past revision was skipped when this store was restored from a backup. A
+     * client can only have obtained such a revision from the original cluster, where it may have
+     * seen changes that this store lacks. See {@link Renumbering}.
+     */
+    public boolean wasSkippedByRestore(long aRevision) {
+      return restores.leftOut(aRevision);
+    }
+  }
+
+  /** Returns the position of the view that {@link #pin} would return now; null if there is none. */
+  public synchronized @Nullable Position position() {
+    return latest == null ? null : latest.position();
+  }
+
   /** Whether {@link #pin} would return a view now. */
   public synchronized boolean hasView() {
     return latest != null;

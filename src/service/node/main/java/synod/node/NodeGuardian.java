@@ -100,7 +100,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     requests =
         wiring.requests(
             node.nanoClock(),
-            ReaderThreads.of(context.getSystem()).shortReads(),
+            ReaderThreads.of(context.getSystem()),
             new ClusterQueries(wiring.monitor(), membership, context.getSystem().scheduler()));
     spawnRolesAndHelpers(env);
     chaos = spawnResuming(ChaosActor.create(node, roles, wiring::summary), "chaos");

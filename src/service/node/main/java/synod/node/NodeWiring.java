@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -42,6 +41,7 @@ import synod.node.role.ProposerActor;
 import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.ReaderThreads;
 import synod.node.state.AcceptorStatus;
 import synod.node.state.AppliedLogStatus;
 import synod.node.state.AuthState;
@@ -302,7 +302,7 @@ public final class NodeWiring {
 
   /** See the constructor of {@link RequestService} for the parameters. */
   public RequestService requests(
-      LongSupplier nanoClock, Executor readers, RequestService.ClusterAnswers cluster) {
+      LongSupplier nanoClock, ReaderThreads readers, RequestService.ClusterAnswers cluster) {
     RequestInputs inputs =
         new RequestInputs(
             config,

@@ -1,22 +1,23 @@
 package synod.server;
 
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
-import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeApi;
-import synod.node.request.RequestService;
 import synod.node.security.AccessTokens;
+import synod.node.security.AllowedNames;
 import synod.node.state.AuthState;
 
 /**
@@ -31,7 +32,7 @@ public final class Authenticator {
   private static final Duration TOKEN_KEY_TIMEOUT = Duration.ofSeconds(5);
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final RequestService requests;
+  private final Store store;
   private final Executor loop;
   private final Optional<AccessTokens> tokens;
   private final AuthState authState;
@@ -42,8 +43,8 @@ public final class Authenticator {
   /**
    * @param loop queues a task on the event loop
    */
-  public Authenticator(NodeApi nodeApi, RequestService requests, Executor loop, AuditLog audit) {
-    this.requests = requests;
+  public Authenticator(NodeApi nodeApi, Store store, Executor loop, AuditLog audit) {
+    this.store = store;
     this.loop = loop;
     this.audit = audit;
     passwords = new Passwords(loop);
@@ -60,10 +61,10 @@ public final class Authenticator {
    * Identifies the sender of a request. Invalid credentials are reported by {@link Caller#check}.
    *
    * @param token empty if the request has none
-   * @param certificateName supplies the common name of the client's certificate, or an empty
-   *     string. It is used only if there is no token
+   * @param session the connection whose client certificate names the user if there is no token;
+   *     null if no certificate does
    */
-  public Caller identify(String token, Supplier<String> certificateName) {
+  public Caller identify(String token, @Nullable SSLSession session) {
     AccessControl access = authState.control();
     Principal owner = Principal.NOBODY;
     if (!token.isEmpty() && tokens.isPresent() && !tokens.get().of(token).isEmpty()) {
@@ -71,7 +72,18 @@ public final class Authenticator {
     } else if (!token.isEmpty() && access.isEnabled()) {
       owner = userTokens.of(token, access);
     }
-    return new Caller(authState, access, tokens, token, owner, certificateName);
+    return new Caller(authState, access, tokens, token, owner, () -> nameIn(session));
+  }
+
+  /** The common name of the client's certificate; empty if there is none. */
+  private static String nameIn(@Nullable SSLSession session) {
+    try {
+      return session == null
+          ? ""
+          : AllowedNames.commonName((X509Certificate) session.getPeerCertificates()[0]);
+    } catch (SSLPeerUnverifiedException e) {
+      return ""; // The client sent no certificate.
+    }
   }
 
   /**
@@ -111,8 +123,7 @@ public final class Authenticator {
     byte[] key = old.tokenKey().length == 0 ? newTokenKey() : old.tokenKey();
     AccessControl next =
         new AccessControl(old.revision() + 1, old.isEnabled(), key, old.users(), old.roles());
-    Operation write = new Operation.Write(new Command.SetAccess(next));
-    return requests.submit(Principal.NODE, write, null, TOKEN_KEY_TIMEOUT);
+    return store.write(Principal.NODE, new Command.SetAccess(next), null, TOKEN_KEY_TIMEOUT);
   }
 
   /**

@@ -164,6 +164,11 @@ public final class Caller {
         : Set.of(Permission.values());
   }
 
+  /** Whether a token from the configuration allows writes. The store checks those of a user. */
+  public boolean mayWrite() {
+    return permissions().containsAll(Requirement.WRITE_KEYS.permissions());
+  }
+
   private boolean needsToken() {
     return tokens.isPresent() && tokens.get().areRequired();
   }

@@ -51,6 +51,11 @@ public final class LastSliceSink<T> implements SliceSink<T> {
     return reserved;
   }
 
+  /** Returns the {@linkplain #last last slice} with its memory. */
+  public Reserved<T> reserved() {
+    return new Reserved<>(last(), reserved);
+  }
+
   @Override
   public boolean isClosed() {
     return isClosed.getAsBoolean();

@@ -37,10 +37,10 @@ public final class Readiness {
 
   /** Sends requests to the node's gateway. */
   public interface Submitter {
-    CompletionStage<Outcome> submit(Operation operation, Duration timeout);
+    CompletionStage<Outcome> submit(Operation.Read read, Duration timeout);
   }
 
-  private static final Operation READ = new Operation.LinearizableRead(new Query.Revisions());
+  private static final Operation.Read READ = new Operation.LinearizableRead(new Query.Revisions());
 
   private final NodeMonitor monitor;
   private final Submitter requests;

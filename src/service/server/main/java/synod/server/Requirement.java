@@ -1,6 +1,7 @@
 package synod.server;
 
 import java.util.Set;
+import java.util.stream.Collectors;
 import synod.node.security.Permission;
 
 /**
@@ -54,8 +55,13 @@ public enum Requirement {
     return level;
   }
 
-  public Set<Permission> permissions() {
+  Set<Permission> permissions() {
     return permissions;
+  }
+
+  /** The permissions that a token needs, as the tokens file lists them. */
+  public String labels() {
+    return permissions.stream().map(Permission::label).collect(Collectors.joining(","));
   }
 
   /** Whether requests with this requirement change nothing, so that clients may repeat them. */

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -17,10 +18,11 @@ import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
-import synod.node.request.NotPermittedException;
+import synod.node.request.WriteViews;
 import synod.node.runtime.ReaderThreads;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
+import synod.store.NotPermittedException;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.mvcc.MvccView;
@@ -42,10 +44,7 @@ import synod.store.mvcc.StepBudget;
  * cannot be restarted from another view, so a write waits for capacity before it is submitted. If
  * other responses have taken that capacity meanwhile, it waits again, and keeps only its view.
  */
-public final class ResponseStreamer {
-  /** Maximum size of a response that is read without reserving memory. */
-  public static final int SMALL_BYTES = 8 << 10;
-
+final class ResponseStreamer {
   /** Maximum number of responses that may keep a view pinned beyond their first step. */
   private static final int MAX_PERMITS = 256;
 
@@ -82,7 +81,7 @@ public final class ResponseStreamer {
   /**
    * @param whyNotServing returns the reason why reads must end now; empty if they may continue
    */
-  public ResponseStreamer(
+  ResponseStreamer(
       EventLoop loop,
       ReadViews views,
       Supplier<Optional<String>> whyNotServing,
@@ -115,7 +114,7 @@ public final class ResponseStreamer {
    *     It fails with a {@link ViewLostException}, a {@link NotPermittedException}, or any
    *     exception that the slices throw
    */
-  public <T> CompletionStage<Void> send(
+  <T> CompletionStage<Void> send(
       long minSlot,
       Principal client,
       Query query,
@@ -131,7 +130,7 @@ public final class ResponseStreamer {
   }
 
   /** Sends a response from the latest view, with a custom permission check instead of a query. */
-  public <T> CompletionStage<Void> send(
+  <T> CompletionStage<Void> send(
       long minSlot,
       Function<AccessControl, AccessControl.Verdict> permission,
       boolean isShort,
@@ -171,7 +170,7 @@ public final class ResponseStreamer {
    *
    * @param reads the ranges that the response contains
    */
-  public <T> CompletionStage<Void> send(
+  <T> CompletionStage<Void> send(
       ReadView view,
       List<Query.Range> reads,
       Function<ReadView, Slices<T>> open,
@@ -190,7 +189,7 @@ public final class ResponseStreamer {
    * @param open creates the response's slices. Its key space is null if the transaction read
    *     nothing, or if this node's replica is not open
    */
-  public <T> CompletionStage<Void> transact(
+  <T> CompletionStage<Void> transact(
       Transaction transaction,
       Supplier<CompletionStage<Outcome>> submit,
       Function<Outcome, Result.Transacted> result,
@@ -202,31 +201,15 @@ public final class ResponseStreamer {
           .get()
           .thenCompose(done -> sendFromLoop(open.apply(result.apply(done), null), sink));
     }
-    return pinned
-        .awaitPermit(sink)
-        .thenCompose(
-            free ->
-                views.reserveFor(
-                    reservation ->
-                        submit
-                            .get()
-                            .thenApply(
-                                done -> {
-                                  Result.Transacted applied = result.apply(done);
-                                  List<Query.Range> reads =
-                                      TransactionAnalysis.reads(transaction, applied);
-                                  long slot = ((Outcome.Written) done).slot();
-                                  ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
-                                  return view == null
-                                      ? sendFromLoop(open.apply(applied, null), sink)
-                                      : send(
-                                          view,
-                                          reads,
-                                          same -> open.apply(applied, same.keys()),
-                                          sink);
-                                })
-                            .whenComplete((ended, failure) -> reservation.close())))
-        .thenCompose(sending -> sending);
+    BiFunction<Outcome, @Nullable ReadView, CompletionStage<Void>> respond =
+        (outcome, view) -> {
+          Result.Transacted applied = result.apply(outcome);
+          List<Query.Range> reads = TransactionAnalysis.reads(transaction, applied);
+          return view == null || reads.isEmpty()
+              ? sendFromLoop(open.apply(applied, null), sink)
+              : send(view.pin(), reads, same -> open.apply(applied, same.keys()), sink);
+        };
+    return pinned.awaitPermit(sink).thenCompose(free -> WriteViews.after(views, submit, respond));
   }
 
   /** Sends a response that reads nothing from the store, without leaving the event loop. */

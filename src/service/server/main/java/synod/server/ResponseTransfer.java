@@ -412,7 +412,7 @@ final class ResponseTransfer<T> {
 
   /** A transfer that may still be restarted must not read any slice but its last. */
   private boolean needsNoReservation(Slices<T> planned) {
-    return planned.isLast() ? needed <= ResponseStreamer.SMALL_BYTES : needed == 0 && pin == null;
+    return planned.isLast() ? needed <= Slices.SMALL_BYTES : needed == 0 && pin == null;
   }
 
   /**

@@ -18,11 +18,11 @@ import synod.client.config.ClientSettings;
 import synod.endpoint.ClientEndpoint;
 import synod.endpoint.ClientServer;
 import synod.http.io.Json;
-import synod.node.LocalWorker;
 import synod.node.NodeApi;
 import synod.node.Synod;
 import synod.node.TestCluster;
 import synod.node.TestFacts;
+import synod.server.LocalWorker;
 import synod.server.SharedResources;
 
 /** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.SynodClient;
+import synod.http.admin.AdminRoutes;
 import synod.http.admin.Metrics;
-import synod.http.io.Authorization;
 import synod.http.io.Json;
 import synod.server.Requirement;
 import synod.server.SharedResources;
@@ -56,7 +56,7 @@ class OpenApiIT {
   void everyRouteIsDescribedAndNoOther() {
     SharedResources shared = node.resources();
     Map<String, Requirement> routes =
-        new Routes(shared, new Authorization(shared), new Metrics(), null, null).requirements();
+        AdminRoutes.withStore(shared, new Metrics(), null, null).requirements();
     String ofKeys = node.send("PATCH", "/v1/kv/a", "").headers().firstValue("Allow").orElseThrow();
     for (String method : ofKeys.split(", ")) {
       routes.put(method + " /v1/kv/*", Requirement.READ_KEYS);

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.http.admin.AdminRoutes;
 import synod.http.admin.Metrics;
-import synod.http.io.Authorization;
 import synod.http.io.Problem;
 import synod.server.SharedResources;
 import synod.testsupport.Allocation;
@@ -18,7 +18,7 @@ class RoutesIT {
     OneNode node = new OneNode(directory);
     try {
       SharedResources shared = node.resources();
-      Routes routes = new Routes(shared, new Authorization(shared), new Metrics(), null, null);
+      Routes routes = AdminRoutes.withStore(shared, new Metrics(), null, null);
       String path = "/".repeat(32_000);
       Runnable find =
           () -> assertThatThrownBy(() -> routes.find("GET", path)).isInstanceOf(Problem.class);

@@ -174,7 +174,7 @@ class MemoryBudgetTest {
         };
 
     HttpRequest request = new HttpRequest(FakeNetwork.exchange("GET / HTTP/1.0"));
-    LOOP.execute(() -> HttpResponse.within(budget, request, 60, Duration.ofSeconds(1), refusing));
+    LOOP.execute(() -> Reserved.within(budget, request, 60, Duration.ofSeconds(1), refusing));
 
     assertThat(
             CompletableFuture.supplyAsync(() -> budget.tryReserve(100), LOOP)

@@ -261,7 +261,7 @@ class ResponseStreamerTest {
     Transaction transaction = new Transaction(List.of(), List.of(get), List.of());
     Result.Transacted result = new Result.Transacted(1, 0, List.of(true), List.of());
     AtomicInteger read = new AtomicInteger();
-    Slices<Integer> large = Slices.single(ResponseStreamer.SMALL_BYTES + 1, read::incrementAndGet);
+    Slices<Integer> large = Slices.single(Slices.SMALL_BYTES + 1, read::incrementAndGet);
     AtomicInteger opened = new AtomicInteger();
     List<CompletableFuture<Void>> responses =
         onLoop(

@@ -70,12 +70,12 @@ class UploadsIT {
         new SharedResources(
             real.nodeApi(),
             network.loop,
-            real.requests(),
+            real.node(),
+            real.store(),
             real.authenticator(),
             real.cors(),
             real.pools(),
             new ParserQueue(network.loop::next, Runnable::run),
-            real.streamer(),
             real.readiness(),
             real.traffic());
     network.serve(

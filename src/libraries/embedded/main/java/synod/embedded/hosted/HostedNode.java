@@ -16,12 +16,12 @@ import synod.membership.Members;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.node.Finalization;
-import synod.node.LocalWorker;
 import synod.node.NodeApi;
 import synod.node.Synod;
 import synod.node.health.NotReadyReasons;
 import synod.node.state.NodeSummary;
 import synod.paxos.Ballot;
+import synod.server.LocalWorker;
 
 /** Exposes a node to the classes outside the private class loader. */
 final class HostedNode implements NodeHandle {

@@ -2,6 +2,7 @@ package synod.node.replica;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;
 import synod.store.ReadView;
+import synod.store.ReadViews;
 import synod.store.backend.NotInMemoryException;
 
 /**
@@ -61,17 +63,17 @@ public final class LocalReads {
   /** Returns true if no reads are still waiting. */
   private boolean answerFromLatest(Consumer<GatewayMessage> now) {
     long time = node.now();
-    try (ReadView view = node.views().pin()) {
-      waiting
-          .values()
-          .removeIf(
-              read -> read.deadline() - time <= 0 || (view != null && start(read, view, now)));
-    }
+    ReadViews.Position latest = node.views().position();
+    waiting
+        .values()
+        .removeIf(
+            read -> read.deadline() - time <= 0 || (latest != null && start(read, latest, now)));
     return waiting.isEmpty();
   }
 
-  private boolean start(Gateway.LocalRead read, ReadView view, Consumer<GatewayMessage> now) {
-    if (view.wasSkippedByRestore(read.minRevision())) {
+  private boolean start(
+      Gateway.LocalRead read, ReadViews.Position latest, Consumer<GatewayMessage> now) {
+    if (latest.wasSkippedByRestore(read.minRevision())) {
       now.accept(
           new GatewayMessage.ReadRefused(
               read.incarnation(),
@@ -80,14 +82,30 @@ public final class LocalReads {
                   + read.minRevision()
                   + " is from before this store was restored from a backup, and its changes are"
                   + " not here: read without a minimum revision"));
-    } else if (view.applied() < read.minSlot() || view.revision() < read.minRevision()) {
+    } else if (latest.applied() < read.minSlot() || latest.revision() < read.minRevision()) {
       return false;
-    } else if (!answerFromMemory(read, view.inMemory(), now)) {
-      ReadView pinned = view.pin();
-      boolean isShort = read.queries().stream().allMatch(ReaderThreads::isShort);
-      (isShort ? threads.shortReads() : threads.longReads()).execute(() -> read(read, pinned));
+    } else if (read.queries().stream().allMatch(Query.Revisions.class::isInstance)) {
+      // These reads are barriers, whose callers pin their own views.
+      Query.Answer answer = new Query.RevisionsAnswer(latest.compacted(), latest.revision());
+      List<Query.Answer> answers = Collections.nCopies(read.queries().size(), answer);
+      now.accept(
+          new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), answers, latest.applied()));
+    } else {
+      return startInView(read, now);
     }
     return true;
+  }
+
+  /** Views never go back, so the latest one is recent enough. Returns false if there is none. */
+  private boolean startInView(Gateway.LocalRead read, Consumer<GatewayMessage> now) {
+    try (ReadView view = node.views().pin()) {
+      if (view != null && !answerFromMemory(read, view.inMemory(), now)) {
+        ReadView pinned = view.pin();
+        boolean isShort = read.queries().stream().allMatch(ReaderThreads::isShort);
+        (isShort ? threads.shortReads() : threads.longReads()).execute(() -> read(read, pinned));
+      }
+      return view != null;
+    }
   }
 
   /** Tries every query even after a miss, so that the reader thread caches all missing values. */

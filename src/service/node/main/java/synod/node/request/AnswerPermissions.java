@@ -1,6 +1,5 @@
 package synod.node.request;
 
-import java.util.List;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
@@ -8,12 +7,13 @@ import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.state.AuthState;
+import synod.store.NotPermittedException;
 
 /**
  * Checks that a client may see an outcome, with permissions that are at least as recent as its
  * data. Thread-safe.
  */
-record AnswerPermissions(AuthState authState) {
+public record AnswerPermissions(AuthState authState) {
   /** A refusal would deny the write, and a result without the value would deny the old key. */
   private static final Outcome PREVIOUS_WITHHELD =
       new Outcome.Unknown("the write was applied, but the user may not read its previous value");
@@ -22,16 +22,32 @@ record AnswerPermissions(AuthState authState) {
     AccessControl access = authState.latest();
     NotPermittedException.require(access.authorize(client, query));
     if (outcome instanceof Outcome.Answered answered) {
-      if (answered.answer() instanceof Query.LeaseAnswer lease) {
-        requireReadable(client, lease.keys());
-      }
-      // A restricted user may list only leases whose keys the user may read. That check needs a
-      // view, so such a user must list the leases through the etcd API.
-      if (answered.answer() instanceof Query.LeasesAnswer && !access.isUnrestricted(client)) {
-        throw new NotPermittedException(AccessControl.Verdict.DENIED);
-      }
+      require(access, client, answered.answer());
     }
     return outcome;
+  }
+
+  /**
+   * Checks the parts of an answer that its query does not name.
+   *
+   * @throws NotPermittedException if the client may not see them
+   */
+  public static void require(AccessControl access, Principal client, Query.Answer answer) {
+    if (access.isUnrestricted(client)) {
+      return;
+    }
+    if (answer instanceof Query.LeaseAnswer lease) {
+      lease
+          .keys()
+          .forEach(
+              key ->
+                  NotPermittedException.require(access.authorize(client, KeyRange.of(key), false)));
+    }
+    // A restricted user may list only leases whose keys the user may read. That check needs a
+    // view, so such a user must list the leases through the etcd API.
+    if (answer instanceof Query.LeasesAnswer) {
+      throw new NotPermittedException(AccessControl.Verdict.DENIED);
+    }
   }
 
   Outcome checked(Principal client, Outcome outcome) {
@@ -49,13 +65,5 @@ record AnswerPermissions(AuthState authState) {
       }
     }
     return outcome;
-  }
-
-  private void requireReadable(Principal client, List<byte[]> keys) {
-    AccessControl access = authState.latest();
-    if (!access.isUnrestricted(client)) {
-      keys.forEach(
-          key -> NotPermittedException.require(access.authorize(client, KeyRange.of(key), false)));
-    }
   }
 }

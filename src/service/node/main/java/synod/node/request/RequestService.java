@@ -20,7 +20,6 @@ import synod.model.internal.KvLimits;
 import synod.model.internal.LeaseBudget;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
-import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
@@ -29,14 +28,12 @@ import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
 import synod.node.loop.NodeLoops;
+import synod.node.runtime.ReaderThreads;
 import synod.node.state.NodeSummary;
 import synod.node.state.Publisher;
 import synod.node.state.ReadConfirmation;
 import synod.paxos.Role;
-import synod.storage.file.StorageFailure;
-import synod.storage.file.TransientStorageFailure;
-import synod.store.ReadView;
-import synod.store.ReadViews;
+import synod.store.NotPermittedException;
 
 /**
  * The only way into a node's gateway role: for the client APIs, an embedding application and the
@@ -66,7 +63,7 @@ public final class RequestService {
   private final Publisher<ReadConfirmation> confirmation;
   private final NodeEvents events;
   private final LongSupplier nanoClock;
-  private final Executor readers;
+  private final ReaderThreads readers;
   private final ClusterAnswers cluster;
   private final Executor answers;
 
@@ -75,6 +72,7 @@ public final class RequestService {
 
   private final Admission admission;
   private final AnswerPermissions permissions;
+  private final WholeResults results;
 
   /**
    * Creates a request service whose outcomes complete on the thread that produces them, which is
@@ -82,14 +80,14 @@ public final class RequestService {
    *
    * @param confirmation set once a quorum has answered a request, which shows that the replica has
    *     caught up
-   * @param readers reads previous values from the disk
+   * @param readers reads previous values and the ranges of transactions
    */
   public RequestService(
       RequestInputs inputs,
       Publisher<ReadConfirmation> confirmation,
       NodeEvents events,
       LongSupplier nanoClock,
-      Executor readers,
+      ReaderThreads readers,
       ClusterAnswers cluster) {
     this(
         inputs,
@@ -108,7 +106,7 @@ public final class RequestService {
       Publisher<ReadConfirmation> confirmation,
       NodeEvents events,
       LongSupplier nanoClock,
-      Executor readers,
+      ReaderThreads readers,
       ClusterAnswers cluster,
       Executor answers,
       @Nullable RequestHandoff handoff,
@@ -124,6 +122,7 @@ public final class RequestService {
     this.handoff = handoff;
     this.admission = admission;
     permissions = new AnswerPermissions(inputs.access());
+    results = new WholeResults(inputs.views(), readers);
   }
 
   /**
@@ -169,6 +168,7 @@ public final class RequestService {
 
   /**
    * Executes an operation for this node or the embedding application, without permission checks.
+   * The outcome of a write includes the data that it has read.
    *
    * @param session null to use the gateway's own session
    */
@@ -180,17 +180,7 @@ public final class RequestService {
     Operation authorized =
         new Operation.Write(
             inputs.access().control().withPrincipal(Principal.NODE, false, write.command()));
-    if (!write.command().wantPrevious()) {
-      return enter(authorized, session, timeout);
-    }
-    return inputs
-        .views()
-        .reserveFor(
-            reservation ->
-                enter(authorized, session, timeout)
-                    .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
-                    .thenApplyAsync(outcome -> outcome, answers)
-                    .whenComplete((ended, failure) -> reservation.close()));
+    return results.of(write.command(), () -> enter(authorized, session, timeout));
   }
 
   /**
@@ -223,15 +213,6 @@ public final class RequestService {
         new Operation.Write(access.withPrincipal(client, session != null, write.command()));
     return enter(authorized, session, timeout)
         .thenApply(outcome -> permissions.checked(client, outcome));
-  }
-
-  /**
-   * Returns an answer that the caller has read from a view, if the client may see what it contains.
-   *
-   * @throws NotPermittedException otherwise
-   */
-  public Outcome checked(Principal client, Query query, Outcome outcome) {
-    return permissions.checked(client, query, outcome);
   }
 
   /**
@@ -277,12 +258,18 @@ public final class RequestService {
           .thenApply(Optional::of);
     }
     Duration half = Duration.ofMillis(Math.max(1, timeout.toMillis() / 2));
+    Function<AccessControl, AccessControl.Verdict> permission =
+        access -> access.authorizeUnrestricted(client);
     return awaitView(
-            access -> access.authorizeUnrestricted(client),
+            permission,
             Optional.empty(),
             new Operation.LinearizableRead(REVISIONS),
             Collections.min(List.of(half, config.timing().requestTimeout())))
-        .thenApply(read -> read instanceof Outcome.Answered ? Optional.empty() : Optional.of(read));
+        .thenApply(
+            read -> {
+              NotPermittedException.require(permission.apply(inputs.access().control()));
+              return read instanceof Outcome.Answered ? Optional.empty() : Optional.of(read);
+            });
   }
 
   /** Returns a read of the revisions that has the consistency of the given read. */
@@ -313,12 +300,7 @@ public final class RequestService {
     if (problem.isPresent()) {
       return CompletableFuture.completedFuture(new Outcome.Refused(Reason.INVALID, problem.get()));
     }
-    return enter(barrier, null, timeout)
-        .thenApply(
-            outcome -> {
-              NotPermittedException.require(permission.apply(inputs.access().control()));
-              return outcome;
-            });
+    return enter(barrier, null, timeout);
   }
 
   /** Submits an operation whose principal the caller has already set. */
@@ -334,22 +316,6 @@ public final class RequestService {
     return operation instanceof Operation.StaleRead && !inputs.access().hasBeenCurrent()
         ? afterCatchingUp(operation, session, timeout)
         : forward(operation, session, timeout);
-  }
-
-  private static Outcome withPrevious(Outcome outcome, ReadViews.Reservation reservation) {
-    if (!(outcome instanceof Outcome.Written written
-        && written.result() instanceof Result.Applied applied)) {
-      return outcome;
-    }
-    Optional<Result.Applied> whole;
-    try (ReadView view = reservation.pin(written.slot())) {
-      whole = view == null ? Optional.empty() : view.withPrevious(applied);
-    } catch (StorageFailure | TransientStorageFailure unreadable) {
-      whole = Optional.empty();
-    }
-    return whole.isPresent()
-        ? new Outcome.Written(whole.get(), written.slot())
-        : Outcome.Unknown.PREVIOUS_LOST;
   }
 
   /**

@@ -42,9 +42,7 @@ import synod.model.internal.AccessControl.Grant;
 import synod.model.internal.AccessControl.User;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
-import synod.model.internal.Query;
 import synod.model.internal.Result;
-import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.server.AuditLog;
 import synod.server.Authenticator;
@@ -81,14 +79,9 @@ public final class AuthService {
   /** Reads the users and roles, including every change that was acknowledged before the call. */
   private CompletionStage<AccessControl> current(RpcResponder<?> call) {
     return resources
-        .requests()
-        .submit(
-            Principal.NODE,
-            new Operation.LinearizableRead(new Query.Revisions()),
-            null,
-            call.timeout())
-        .thenApply(EtcdErrorMapper::answer)
-        .thenApply(ignored -> resources.nodeApi().monitor().access().latest());
+        .store()
+        .catchUp(call.timeout())
+        .thenApply(upToDate -> resources.store().users());
   }
 
   /**
@@ -118,14 +111,13 @@ public final class AuthService {
         .thenCompose(
             caller ->
                 resources
-                    .streamer()
-                    .send(
+                    .store()
+                    .scan(
                         0,
                         access -> AccessControl.Verdict.ALLOWED,
-                        false,
                         view -> plan.apply(view.access(), caller),
                         response))
-        .thenApply(done -> new ReservedResponse<>(response.last(), response.memory()));
+        .thenApply(done -> ReservedResponse.of(response.reserved()));
   }
 
   private static <A> Slices<A> withNames(Collection<String> names, Supplier<A> response) {
@@ -186,10 +178,9 @@ public final class AuthService {
 
   private CompletionStage<Result> submit(AuthDraft draft, RpcResponder<?> call) {
     String user = call.principal().user();
-    Operation write = new Operation.Write(new Command.SetAccess(draft.toAccess()));
     return resources
-        .requests()
-        .submit(Principal.NODE, write, null, call.timeout())
+        .store()
+        .write(Principal.NODE, new Command.SetAccess(draft.toAccess()), null, call.timeout())
         .thenApply(
             outcome -> {
               AuditLog audit = resources.authenticator().audit();

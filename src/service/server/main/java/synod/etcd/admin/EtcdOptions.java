@@ -3,7 +3,7 @@ package synod.etcd.admin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import synod.server.members.PublishedMembers;
+import synod.server.PublishedMembers;
 import synod.server.net.Http2Options;
 import synod.server.net.Listener;
 

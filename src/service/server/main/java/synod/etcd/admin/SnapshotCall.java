@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.kv.Conversion;
-import synod.etcd.kv.EtcdErrorMapper;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.SnapshotRequest;
@@ -21,6 +20,7 @@ import synod.node.state.NodeSummary;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 import synod.server.SliceSink;
+import synod.server.UnservedException;
 import synod.server.backup.Backups;
 import synod.storage.backup.BackupWriter;
 
@@ -60,8 +60,8 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
             resources.nodeApi().config().timing().requestTimeout().toMillis());
     Duration timeout = Duration.ofMillis(millis);
     return resources
-        .requests()
-        .submit(caller, new Operation.LinearizableRead(new Query.Revisions()), null, timeout)
+        .store()
+        .ask(caller, new Operation.LinearizableRead(new Query.Revisions()), timeout)
         .thenComposeAsync(
             outcome ->
                 backups.send(
@@ -79,15 +79,14 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
     if (read instanceof Outcome.Refused refused
         && refused.reason() == Reason.UNAVAILABLE
         && !view.leadership().isHeard()
-        && resources.requests().whyNotServing().isEmpty()) {
+        && resources.store().whyNotServing().isEmpty()) {
       LOG.warn(
           "there is no leader, so the snapshot for {} may lack writes after revision {}",
           call.client(),
           view.revision());
       return view.appliedSlot();
     }
-    EtcdErrorMapper.answer(read);
-    return ((Outcome.Answered) read).appliedSlot();
+    return UnservedException.require(read).appliedSlot();
   }
 
   private SnapshotResponse response(Backups.Part part) {

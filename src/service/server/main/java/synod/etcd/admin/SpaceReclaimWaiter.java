@@ -6,12 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.concurrent.Causes;
-import synod.etcd.kv.EtcdErrorMapper;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.RpcResponder;
-import synod.model.internal.Principal;
 import synod.model.internal.Query;
-import synod.model.request.Operation;
 import synod.node.health.NodeMonitor;
 import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
@@ -138,12 +135,10 @@ final class SpaceReclaimWaiter {
     if (!monitor.summary().ready()) {
       return CompletableFuture.completedFuture(0L);
     }
-    Operation read = new Operation.LinearizableRead(new Query.Revisions());
     return resources
-        .requests()
-        .submit(Principal.NODE, read, null, call.timeout())
-        .thenApply(
-            outcome -> ((Query.RevisionsAnswer) EtcdErrorMapper.answer(outcome)).compacted());
+        .store()
+        .catchUp(call.timeout())
+        .thenApply(reached -> ((Query.RevisionsAnswer) reached.answer()).compacted());
   }
 
   /**

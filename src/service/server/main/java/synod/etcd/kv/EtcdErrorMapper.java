@@ -16,7 +16,7 @@ public final class EtcdErrorMapper {
    */
   public static Query.Answer answer(Outcome outcome) {
     if (!(outcome instanceof Outcome.Answered answered)) {
-      throw error(outcome);
+      throw EtcdError.of(outcome);
     }
     return answered.answer();
   }
@@ -28,7 +28,7 @@ public final class EtcdErrorMapper {
    */
   public static Result result(Outcome outcome) {
     if (!(outcome instanceof Outcome.Written written)) {
-      throw error(outcome);
+      throw EtcdError.of(outcome);
     }
     return written.result();
   }
@@ -43,20 +43,6 @@ public final class EtcdErrorMapper {
       throw error(result);
     }
     return type.cast(result);
-  }
-
-  private static EtcdError error(Outcome outcome) {
-    if (outcome instanceof Outcome.Refused refused) {
-      return switch (refused.reason()) {
-        case INVALID -> EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, refused.detail());
-        case OVERLOADED -> EtcdError.TOO_MANY_REQUESTS;
-        case QUOTA_EXCEEDED -> EtcdError.NO_SPACE;
-        case UNAVAILABLE, CLOSED -> EtcdError.NO_LEADER;
-        case UNAUTHENTICATED, PERMISSION_DENIED -> EtcdError.PERMISSION_DENIED;
-      };
-    }
-    // Clients treat a timeout as meaning that the write may or may not have been applied.
-    return EtcdError.TIMED_OUT;
   }
 
   /** Returns the etcd error for a command that failed without changing anything. */

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -42,6 +43,7 @@ import synod.server.LastSliceSink;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.SliceSink;
+import synod.server.Store;
 import synod.server.read.CompactRevision;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
@@ -56,12 +58,14 @@ import synod.store.mvcc.TransactionPath;
 public final class KvService {
 
   private final SharedResources resources;
+  private final Store store;
   private final CleanupWrites cleanups;
   private final ViewResponses views;
   private final MemberIds ids;
 
   public KvService(SharedResources resources, ViewResponses views, MemberIds ids) {
     this.resources = resources;
+    store = resources.store();
     cleanups = new CleanupWrites(resources.loop()::after);
     this.views = views;
     this.ids = ids;
@@ -175,14 +179,10 @@ public final class KvService {
               if (result instanceof Result.NotFound) {
                 // The header must report a revision at which the key is absent, but NotFound
                 // carries no revision.
-                try (ReadView now = resources.nodeApi().views().pin()) {
-                  if (now != null
-                      && now.applied() >= slot(outcome)
-                      && now.keys().get(range.key()) == null) {
-                    return CompletableFuture.completedFuture(deleted(0, now.revision()));
-                  }
-                }
-                return delete(request, call);
+                OptionalLong absentAt = store.revisionWithout(range.key(), slot(outcome));
+                return absentAt.isPresent()
+                    ? CompletableFuture.completedFuture(deleted(0, absentAt.getAsLong()))
+                    : delete(request, call);
               }
               throw EtcdErrorMapper.error(result);
             });
@@ -195,18 +195,16 @@ public final class KvService {
 
   public CompletionStage<CompactionResponse> compact(
       CompactionRequest request, RpcResponder<?> call) {
-    return resources
-        .requests()
-        .submit(Principal.NODE, read(new Query.Revisions(), false), null, call.timeout())
-        .thenApply(EtcdErrorMapper::answer)
+    return store
+        .catchUp(call.timeout())
+        .thenApply(Outcome.Answered::answer)
         .thenCompose(
             now -> {
               // The values that the latest revision has replaced normally remain for its events.
               // While puts are refused, there may be no later revision whose compaction could free
               // them.
               boolean freesAll =
-                  request.getRevision() == now.revision()
-                      && !resources.nodeApi().monitor().admission().overQuota().isEmpty();
+                  request.getRevision() == now.revision() && resources.node().isOverQuota();
               long firstKept = request.getRevision() + (freesAll ? 1 : 0);
               if (firstKept <= compacted(now)) {
                 throw EtcdError.COMPACTED;
@@ -236,10 +234,7 @@ public final class KvService {
   }
 
   CompletionStage<Result> write(Command command, Principal client, Duration timeout) {
-    return resources
-        .requests()
-        .submit(client, new Operation.Write(command), null, timeout)
-        .thenApply(EtcdErrorMapper::result);
+    return store.write(client, command, null, timeout).thenApply(EtcdErrorMapper::result);
   }
 
   /**
@@ -253,9 +248,7 @@ public final class KvService {
   }
 
   private CompletionStage<Outcome> submit(Command command, RpcResponder<?> call) {
-    return resources
-        .requests()
-        .submit(call.principal(), new Operation.Write(command), null, call.timeout());
+    return store.write(call.principal(), command, null, call.timeout());
   }
 
   private static long slot(Outcome written) {
@@ -292,8 +285,8 @@ public final class KvService {
   }
 
   /**
-   * Like {@link #transactWhole(TxnRequest, Answers)}, but stops reading and fails once the response
-   * is no longer needed.
+   * Like {@link #transactWhole(TxnRequest, RpcResponder)}, but stops reading and fails once the
+   * response is no longer needed.
    */
   public CompletionStage<ReservedResponse<TxnResponse>> transactWhole(
       TxnRequest request, RpcResponder<?> call, BooleanSupplier isUnneeded) {
@@ -303,7 +296,7 @@ public final class KvService {
             call,
             response -> response.toTransaction(request).whole(TxnResponse.getDefaultInstance()),
             collector)
-        .thenApply(done -> new ReservedResponse<>(collector.last(), collector.memory()));
+        .thenApply(done -> ReservedResponse.of(collector.reserved()));
   }
 
   private <A> CompletionStage<ReservedResponse<A>> transact(
@@ -325,9 +318,12 @@ public final class KvService {
     TransactionRequest asked = new TransactionRequest(request, resources.limits());
     Transaction transaction = asked.transaction();
     if (needed(request) == Requirement.READ_KEYS) {
-      return views.read(
-          asked,
-          call,
+      return store.read(
+          call.principal(),
+          new Command.Transact(transaction),
+          asked.isSerializable(),
+          asked.isShort(),
+          call.timeout(),
           view -> {
             TransactionPath path = view.path(transaction);
             return Slices.after(
@@ -338,11 +334,12 @@ public final class KvService {
           },
           sink);
     }
-    return resources
-        .streamer()
+    return store
         .transact(
+            call,
             transaction,
-            () -> submit(new Command.Transact(transaction), call),
+            null,
+            call.timeout(),
             outcome -> asked.outcome(EtcdErrorMapper.result(outcome)),
             (outcome, keys) -> response(transaction, outcome, keys, encode),
             sink)
@@ -384,9 +381,9 @@ public final class KvService {
    */
   public CompletionStage<Void> transactAlone(TxnRequest request) {
     Transaction transaction = new TransactionRequest(request, RequestLimits.DEFAULT).transaction();
-    Operation write = new Operation.Write(new Command.Transact(transaction));
-    Duration timeout = resources.nodeApi().config().timing().requestTimeoutMax();
-    return cleanups.run(() -> resources.requests().submit(Principal.NODE, write, null, timeout));
+    Command write = new Command.Transact(transaction);
+    Duration timeout = resources.node().requestTimeoutMax();
+    return cleanups.run(() -> store.write(Principal.NODE, write, null, timeout));
   }
 
   /** The permission that a transaction needs. */

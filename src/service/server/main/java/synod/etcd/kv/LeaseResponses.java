@@ -15,7 +15,7 @@ import synod.etcd.stream.StreamedMessage;
 import synod.model.KeyRange;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
-import synod.node.request.NotPermittedException;
+import synod.store.NotPermittedException;
 import synod.store.ReadView;
 
 /** Builds the responses that list either a lease's keys or all leases. Used on reader threads. */

@@ -27,10 +27,7 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
-import synod.node.state.AuthState;
-import synod.node.state.LogTime;
 import synod.server.SharedResources;
-import synod.store.ReadView;
 
 /** The Lease service. A lease's keys are deleted when it expires. Confined to the event loop. */
 public final class LeaseService {
@@ -56,7 +53,7 @@ public final class LeaseService {
     this.keys = keys;
     this.resources = resources;
     this.ids = ids;
-    Duration timeout = resources.nodeApi().config().timing().requestTimeout();
+    Duration timeout = resources.node().requestTimeout();
     renewals =
         new Renewals(
             command -> keys.write(command, Principal.NODE, timeout), resources.loop()::after);
@@ -108,7 +105,7 @@ public final class LeaseService {
 
       @Override
       public CompletionStage<Void> accept(LeaseKeepAliveRequest request) {
-        long revision = resources.nodeApi().monitor().summary().revision();
+        long revision = resources.node().revision();
         CompletionStage<Long> renewal = renewed(request.getID(), answers);
         waiting++;
         waitingInAll++;
@@ -149,8 +146,7 @@ public final class LeaseService {
 
   /** Renews a lease. Renewals are batched unless the caller's permissions must be checked. */
   private CompletionStage<Long> renewed(long lease, RpcResponder<?> call) {
-    AuthState access = resources.nodeApi().monitor().access();
-    if (access.isKnown() && access.control().isUnrestricted(call.principal())) {
+    if (resources.store().isUnrestricted(call.principal())) {
       return renewals.renew(lease);
     }
     return keys.write(new Command.RenewLeases(List.of(lease)), call, Result.LeasesRenewed.class)
@@ -173,13 +169,9 @@ public final class LeaseService {
     return send(
         query,
         call,
-        leases -> leases.timeToLive(request.getID(), request.getKeys(), idleMillis(leases.view())));
-  }
-
-  /** The time since a view's log time, or 0 if the learner has not published that time yet. */
-  private long idleMillis(ReadView view) {
-    LogTime seen = resources.nodeApi().monitor().logTime();
-    return seen.millis() == view.expiring().logTime() ? seen.pendingMillis(System.nanoTime()) : 0;
+        leases ->
+            leases.timeToLive(
+                request.getID(), request.getKeys(), resources.node().idleMillis(leases.view())));
   }
 
   public CompletionStage<ReservedResponse<LeaseLeasesResponse>> list(

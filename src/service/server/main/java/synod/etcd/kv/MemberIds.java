@@ -3,9 +3,8 @@ package synod.etcd.kv;
 import java.util.concurrent.atomic.AtomicLong;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.EtcdError;
-import synod.node.health.NodeMonitor;
-import synod.node.state.NodeSummary;
 import synod.paxos.Ballot;
+import synod.server.ServingNode;
 import synod.server.members.EtcdMembers;
 
 /**
@@ -18,13 +17,13 @@ public final class MemberIds {
    */
   private static final long ROUNDS_PER_EPOCH = 1_000_000;
 
-  private final NodeMonitor monitor;
+  private final ServingNode node;
   private final AtomicLong term = new AtomicLong();
   private volatile long member;
   private volatile long cluster;
 
-  public MemberIds(NodeMonitor monitor) {
-    this.monitor = monitor;
+  public MemberIds(ServingNode node) {
+    this.node = node;
   }
 
   /**
@@ -44,17 +43,15 @@ public final class MemberIds {
 
   /** Builds a response header with this replica's current revision. */
   public ResponseHeader header() {
-    return header(monitor.summary().revision());
+    return header(node.revision());
   }
 
   /**
    * Returns what etcd calls the term: the highest known ballot, as a number that never decreases.
-   * The round alone would not do, because a later epoch may begin with a lower round. The promise
-   * counts too, because it survives a restart.
+   * The round alone would not do, because a later epoch may begin with a lower round.
    */
   public long term() {
-    NodeSummary view = monitor.summary();
-    long known = Math.max(term(view.leader()), term(view.promised()));
+    long known = term(node.highestBallot());
     return known > term.get() ? term.accumulateAndGet(known, Math::max) : term.get();
   }
 
@@ -64,11 +61,11 @@ public final class MemberIds {
 
   private long cluster() {
     if (cluster == 0) {
-      String id = monitor.summary().clusterId();
+      String id = node.clusterId();
       if (id == null) {
         throw EtcdError.NO_LEADER;
       }
-      member = EtcdMembers.id(monitor.members(), monitor.summary().node());
+      member = EtcdMembers.id(node.members(), node.name());
       cluster = EtcdMembers.clusterId(id);
     }
     return cluster;

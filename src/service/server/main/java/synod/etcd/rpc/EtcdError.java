@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.model.internal.AccessControl;
-import synod.node.request.NotPermittedException;
+import synod.model.request.Outcome;
+import synod.server.UnservedException;
 import synod.server.read.ViewLostException;
+import synod.store.NotPermittedException;
 
 /**
  * An error as reported to etcd clients. Clients match on the code and on the exact text, so neither
@@ -136,11 +138,29 @@ public final class EtcdError extends RuntimeException {
     };
   }
 
+  /** Returns the error for an outcome that has no answer or result. */
+  public static EtcdError of(Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refused) {
+      return switch (refused.reason()) {
+        case INVALID -> of(Code.INVALID_ARGUMENT, refused.detail());
+        case OVERLOADED -> TOO_MANY_REQUESTS;
+        case QUOTA_EXCEEDED -> NO_SPACE;
+        case UNAVAILABLE, CLOSED -> NO_LEADER;
+        case UNAUTHENTICATED, PERMISSION_DENIED -> PERMISSION_DENIED;
+      };
+    }
+    // Clients treat a timeout as meaning that the write may or may not have been applied.
+    return TIMED_OUT;
+  }
+
   /** Unwraps a failure and converts it to the error that the client receives. */
   static EtcdError of(Throwable failure) {
     Throwable cause = Causes.unwrap(failure);
     if (cause instanceof EtcdError error) {
       return error;
+    }
+    if (cause instanceof UnservedException unserved) {
+      return of(unserved.outcome());
     }
     if (cause instanceof ViewLostException lost) {
       return of(Code.UNAVAILABLE, lost.getMessage());

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.server.MemoryBudget;
 import synod.server.Requirement;
+import synod.server.Reserved;
 import synod.server.SlowRequests;
 import synod.server.metrics.ClientTraffic;
 
@@ -102,6 +103,10 @@ public record Method<Q extends Message, A extends Message>(
 
     public ReservedResponse(A message) {
       this(message, null);
+    }
+
+    public static <A> ReservedResponse<A> of(Reserved<A> built) {
+      return new ReservedResponse<>(built.response(), built.memory());
     }
 
     /** Releases the memory of a response that will not be sent, and returns its message. */

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
+import synod.server.Requester;
 import synod.server.SliceSink;
 import synod.server.read.SlicedJson;
 
@@ -16,7 +16,7 @@ import synod.server.read.SlicedJson;
  *
  * @param <A> the response message type
  */
-public interface RpcResponder<A extends Message> {
+public interface RpcResponder<A extends Message> extends Requester {
   /**
    * Queues a response after the earlier responses.
    *
@@ -116,16 +116,11 @@ public interface RpcResponder<A extends Message> {
   }
 
   /** Whether the call has ended, so that no more responses can be sent. */
+  @Override
   boolean isClosed();
 
   /** Sets the task that runs when the call ends, or at once if it has ended. */
   default void onClose(Runnable task) {}
-
-  /** The caller's identity, which determines the caller's permissions. */
-  Principal principal();
-
-  /** The client's IP address. */
-  String client();
 
   /** The timeout for processing one request. */
   Duration timeout();

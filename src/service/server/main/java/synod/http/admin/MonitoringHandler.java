@@ -16,6 +16,7 @@ import synod.http.io.RequestTarget;
 import synod.node.NodeApi;
 import synod.server.MemoryBudget;
 import synod.server.Readiness;
+import synod.server.Reserved;
 import synod.server.SharedResources;
 
 /**
@@ -68,8 +69,9 @@ public final class MonitoringHandler {
         .whyNot()
         .thenCompose(
             fault ->
-                HttpResponse.within(
-                    budget, request, METRICS_BYTES, timeout, () -> scrape(fault.isEmpty())));
+                Reserved.within(
+                    budget, request, METRICS_BYTES, timeout, () -> scrape(fault.isEmpty())))
+        .thenApply(HttpResponse::of);
   }
 
   private CompletionStage<HttpResponse> scrape(boolean isReady) {

@@ -3,7 +3,6 @@ package synod.http.admin;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.RequestOptions;
@@ -12,9 +11,9 @@ import synod.http.kv.SlicedResponse;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
-import synod.model.request.Outcome;
 import synod.node.NodeApi;
 import synod.server.SharedResources;
+import synod.server.UnservedException;
 import synod.server.backup.Backups;
 
 /**
@@ -38,7 +37,7 @@ public final class SnapshotHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     request.allowPause(Backups.MAX_PAUSE);
     Duration timeout = options.longTimeout(request, target);
-    Operation read = options.read(target, new Query.Revisions());
+    Operation.Read read = options.read(target, new Query.Revisions());
     boolean isSalvage =
         read instanceof Operation.StaleRead
             && nodeApi.monitor().summary().membership().kind().isIsolated();
@@ -67,20 +66,16 @@ public final class SnapshotHandler {
    * must contain. Unlike other stale reads, a backup that allows stale data does not wait for a
    * restarted node to catch up, because the cluster may have lost its quorum permanently.
    */
-  private CompletionStage<Long> awaitState(Operation read, Duration timeout) {
+  private CompletionStage<Long> awaitState(Operation.Read read, Duration timeout) {
     if (read instanceof Operation.StaleRead stale
         && !nodeApi.monitor().access().hasBeenCurrent()
-        && shared.requests().whyNotServing().isEmpty()
+        && shared.store().whyNotServing().isEmpty()
         && nodeApi.monitor().summary().revision() >= stale.minRevision()) {
       return CompletableFuture.completedFuture(0L);
     }
     return shared
-        .requests()
-        .submit(Principal.NODE, read, null, timeout)
-        .thenApply(
-            outcome -> {
-              HttpErrorMapper.answer(outcome, Query.Answer.class);
-              return ((Outcome.Answered) outcome).appliedSlot();
-            });
+        .store()
+        .ask(Principal.NODE, read, timeout)
+        .thenApply(outcome -> UnservedException.require(outcome).appliedSlot());
   }
 }

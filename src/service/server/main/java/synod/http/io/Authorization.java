@@ -3,21 +3,16 @@ package synod.http.io;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Base64;
-import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import synod.node.config.NodeConfig;
-import synod.node.request.NotPermittedException;
-import synod.node.security.Permission;
-import synod.paxos.Role;
 import synod.server.Authenticator;
 import synod.server.Caller;
 import synod.server.CorsPolicy;
 import synod.server.Requirement;
+import synod.server.ServingNode;
 import synod.server.SharedResources;
 import synod.server.net.Exchange;
+import synod.store.NotPermittedException;
 
 /**
  * Enforces the {@link Requirement} of each request to the HTTP API. Callers present a bearer token
@@ -29,21 +24,19 @@ public final class Authorization {
   private static final String CHALLENGE = "Bearer realm=\"synod\"";
   private static final String PASSWORD_SCHEME = "Basic ";
 
-  private final NodeConfig.Security security;
+  private final ServingNode node;
   private final CorsPolicy cors;
   private final Authenticator authenticator;
-  private final SharedResources shared;
 
   public Authorization(SharedResources shared) {
     authenticator = shared.authenticator();
-    this.shared = shared;
-    security = shared.nodeApi().config().security();
+    node = shared.node();
     cors = shared.cors();
   }
 
   /** Identifies the sender of a request from its bearer token. */
   public Caller identify(Exchange exchange) {
-    return authenticator.identify(credentials(exchange, SCHEME), () -> "");
+    return authenticator.identify(credentials(exchange, SCHEME), null);
   }
 
   /**
@@ -61,7 +54,7 @@ public final class Authorization {
     }
     // Metrics reveal no keys, and are scraped under any name, such as that of a Kubernetes Service.
     refuseForeignPages(request, needed != Requirement.METRICS);
-    if (needed == Requirement.CHAOS && !security.chaosOverHttp()) {
+    if (needed == Requirement.CHAOS && !node.allowsChaos()) {
       throw chaosOff();
     }
     request.setAccessCheck(() -> require(needed, request));
@@ -86,21 +79,15 @@ public final class Authorization {
   private Problem problem(Caller.Decision decision, Requirement needed, HttpRequest request) {
     if (decision == Caller.Decision.NOT_KNOWN) {
       String advice =
-          needed == Requirement.BACKUP
-                  && shared.nodeApi().config().has(Role.GATEWAY)
-                  && !shared.nodeApi().monitor().access().isOutdated()
+          needed == Requirement.BACKUP && node.servesClients() && !node.hasOutdatedUsers()
               ? ". It cannot know whether users are enabled, so a backup needs a token with the permission backup (docs/operate/security.md)"
               : "";
-      return new Problem(Problem.Type.UNAVAILABLE, shared.refusal() + advice);
+      return new Problem(Problem.Type.UNAVAILABLE, node.refusal() + advice);
     }
     if (decision == Caller.Decision.DENIED) {
       String missing =
           request.principal().user().isEmpty()
-              ? "a token with the permission "
-                  + needed.permissions().stream()
-                      .map(Permission::label)
-                      .collect(Collectors.joining(","))
-                  + ", which this one lacks"
+              ? "a token with the permission " + needed.labels() + ", which this one lacks"
               : "a user with the role root";
       return new Problem(Problem.Type.FORBIDDEN, "this needs " + missing)
           .withHeader("WWW-Authenticate", error("insufficient_scope"));
@@ -122,19 +109,6 @@ public final class Authorization {
             request.client(),
             request.method() + " " + RequestTarget.path(request),
             reason);
-  }
-
-  /**
-   * Returns the caller's permissions, for the live page. The caller must be allowed to read the
-   * status.
-   */
-  public Set<Permission> permissions(HttpRequest request) {
-    Set<Permission> permissions = EnumSet.noneOf(Permission.class);
-    permissions.addAll(request.caller().permissions());
-    if (!security.chaosOverHttp()) {
-      permissions.remove(Permission.CHAOS);
-    }
-    return permissions;
   }
 
   /**

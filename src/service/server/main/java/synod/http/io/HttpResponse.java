@@ -1,14 +1,13 @@
 package synod.http.io;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.server.MemoryBudget;
+import synod.server.Reserved;
 
 /** A response under construction. It is used by one thread at a time, and is sent once. */
 public final class HttpResponse {
@@ -116,50 +115,8 @@ public final class HttpResponse {
     return length;
   }
 
-  /**
-   * Builds a response once memory is available for it, and releases the memory when the response
-   * has been sent.
-   *
-   * @param bytes the memory needed for the response and for the data that it is built from
-   * @param timeout the maximum time to wait for memory
-   */
-  public static CompletionStage<HttpResponse> within(
-      MemoryBudget budget,
-      HttpRequest request,
-      long bytes,
-      Duration timeout,
-      Supplier<CompletionStage<HttpResponse>> make) {
-    CompletableFuture<MemoryBudget.Reservation> reservation =
-        budget.reserve(request.client(), bytes, timeout, HttpResponse::full);
-    boolean waits = !reservation.isDone();
-    if (waits) {
-      request.onDisconnect(() -> reservation.completeExceptionally(full()));
-      request.setWaiting(true);
-      reservation.whenComplete((reserved, failure) -> request.setWaiting(false));
-    }
-    return reservation.thenCompose(
-        reserved ->
-            // Use a separate stage, so that the memory is released even if the supplier throws.
-            reservation
-                .thenCompose(
-                    same -> {
-                      if (waits) {
-                        request.checkAccess();
-                      }
-                      return make.get();
-                    })
-                .whenComplete(
-                    (response, failure) -> {
-                      if (failure == null) {
-                        response.reservation = reserved;
-                      } else {
-                        reserved.release();
-                      }
-                    }));
-  }
-
-  private static Problem full() {
-    return new Problem(
-        Problem.Type.OVERLOADED, "this node has no memory for another large response");
+  /** Returns a response that releases its reserved memory when it has been sent. */
+  public static HttpResponse of(Reserved<HttpResponse> built) {
+    return built.response().holding(built.memory());
   }
 }

@@ -11,7 +11,6 @@ import synod.model.internal.Query;
 import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Request;
-import synod.node.config.NodeConfig;
 import synod.text.Durations;
 
 /**
@@ -28,10 +27,15 @@ public final class RequestOptions {
    */
   static final int DEFAULT_OUTSTANDING = 16;
 
-  private final NodeConfig.Timing timing;
+  private final Duration standard;
+  private final Duration longest;
 
-  public RequestOptions(NodeConfig.Timing timing) {
-    this.timing = timing;
+  /**
+   * @param standard the timeout of a request that names none
+   */
+  public RequestOptions(Duration standard, Duration longest) {
+    this.standard = standard;
+    this.longest = longest;
   }
 
   /** Returns the query parameters that every read accepts, plus the given parameters. */
@@ -58,12 +62,12 @@ public final class RequestOptions {
    * precedence.
    */
   public Duration timeout(HttpRequest request, RequestTarget target) {
-    return timeout(request, target, timing.requestTimeout());
+    return timeout(request, target, standard);
   }
 
   /** Like {@link #timeout}, but defaults to the maximum timeout, for long-running requests. */
   public Duration longTimeout(HttpRequest request, RequestTarget target) {
-    return timeout(request, target, timing.requestTimeoutMax());
+    return timeout(request, target, longest);
   }
 
   private Duration timeout(HttpRequest request, RequestTarget target, Duration otherwise) {
@@ -74,7 +78,7 @@ public final class RequestOptions {
       String text = request.header("Synod-Timeout");
       timeout = text == null ? otherwise : Parameters.duration(what, text);
     }
-    Duration longest = timing.requestTimeoutMax();
+
     if (timeout.toMillis() < 1 || timeout.compareTo(longest) > 0) {
       throw Problem.invalid(
           what

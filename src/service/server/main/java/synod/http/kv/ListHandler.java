@@ -1,9 +1,11 @@
 package synod.http.kv;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
@@ -17,11 +19,12 @@ import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
-import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.internal.Selection;
 import synod.model.internal.Transaction;
+import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.server.Store;
 
 /**
  * Handles requests for the keys that have a prefix or are in a range. {@code GET /v1/kv} counts the
@@ -35,15 +38,12 @@ public final class ListHandler {
 
   private static final byte[] NO_BOUND = {0};
 
-  /** Memory needed for a page of entries and for the base64-encoded response. */
-  static final long PAGE_MEMORY = 4 * RequestLimits.DEFAULT_BYTES;
-
-  private final Reads reads;
+  private final Store store;
   private final Writes writes;
   private final RequestOptions options;
 
-  public ListHandler(Reads reads, Writes writes, RequestOptions options) {
-    this.reads = reads;
+  public ListHandler(Store store, Writes writes, RequestOptions options) {
+    this.store = store;
     this.writes = writes;
     this.options = options;
   }
@@ -86,8 +86,17 @@ public final class ListHandler {
     boolean keysOnly = target.flag("keys-only");
     Selection.Content content = keysOnly ? Selection.Content.KEYS : Selection.Content.ALL;
     Query query = Query.Range.page(range, target.bytes("after"), limit, content, revision);
-    return reads.query(
-        request, target, query, PAGE_MEMORY, outcome -> answer(outcome, revision, keysOnly));
+    return page(request, target, query, outcome -> answer(outcome, revision, keysOnly));
+  }
+
+  private CompletionStage<HttpResponse> page(
+      HttpRequest request,
+      RequestTarget target,
+      Query query,
+      Function<Outcome, HttpResponse> encode) {
+    Operation.Read read = options.read(target, query);
+    Duration timeout = options.timeout(request, target);
+    return store.read(request, read, timeout).page(timeout, encode).thenApply(HttpResponse::of);
   }
 
   private static HttpResponse answer(Outcome outcome, long revision, boolean keysOnly) {
@@ -117,7 +126,7 @@ public final class ListHandler {
 
   private CompletionStage<HttpResponse> count(
       HttpRequest request, RequestTarget target, Query.Range query) {
-    return reads.query(request, target, query, PAGE_MEMORY, outcome -> counted(outcome, query));
+    return page(request, target, query, outcome -> counted(outcome, query));
   }
 
   private static HttpResponse counted(Outcome outcome, Query.Range query) {

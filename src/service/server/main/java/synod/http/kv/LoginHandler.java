@@ -5,15 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.concurrent.CompletionStage;
 import synod.http.io.Authorization;
-import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
-import synod.model.internal.Principal;
-import synod.model.internal.Query;
-import synod.model.request.Operation;
 import synod.server.Authenticator;
 import synod.server.SharedResources;
 
@@ -36,11 +32,9 @@ public final class LoginHandler {
    */
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Authorization.Credentials shown = authorization.credentials(request);
-    Operation read = new Operation.LinearizableRead(new Query.Revisions());
     return shared
-        .requests()
-        .submit(Principal.NODE, read, null, options.timeout(request, target))
-        .thenApply(outcome -> HttpErrorMapper.answer(outcome, Query.Answer.class))
+        .store()
+        .catchUp(options.timeout(request, target))
         .thenCompose(
             upToDate ->
                 shared

@@ -18,23 +18,22 @@ import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
+import synod.model.request.Operation;
 import synod.model.request.Request;
+import synod.server.Store;
 
 /** Manages client sessions, in which a retried write is applied only once: {@code /v1/sessions}. */
 public final class SessionHandler {
 
   private static final Duration DEFAULT_TTL = Duration.ofMinutes(10);
 
-  /** Memory needed per session in a list, including its JSON. */
-  private static final int ENTRY_MEMORY = 1024;
-
-  private final Reads reads;
+  private final Store store;
   private final Writes writes;
   private final Bodies bodies;
   private final RequestOptions options;
 
-  public SessionHandler(Reads reads, Writes writes, Bodies bodies, RequestOptions options) {
-    this.reads = reads;
+  public SessionHandler(Store store, Writes writes, Bodies bodies, RequestOptions options) {
+    this.store = store;
     this.writes = writes;
     this.bodies = bodies;
     this.options = options;
@@ -109,14 +108,16 @@ public final class SessionHandler {
             client == null ? "" : client,
             after == null ? null : RequestOptions.sessionId("query parameter after", after),
             limit);
-    return reads.query(
-        request,
-        target,
-        query,
-        (long) ENTRY_MEMORY * limit,
-        outcome ->
-            Json.response(
-                200, Page.of(HttpErrorMapper.answer(outcome, Query.SessionsAnswer.class))));
+    Operation.Read read = options.read(target, query);
+    Duration timeout = options.timeout(request, target);
+    return store
+        .read(request, read, timeout)
+        .page(
+            timeout,
+            outcome ->
+                Json.response(
+                    200, Page.of(HttpErrorMapper.answer(outcome, Query.SessionsAnswer.class))))
+        .thenApply(HttpResponse::of);
   }
 
   public CompletionStage<HttpResponse> keepAlive(HttpRequest request, RequestTarget target) {

@@ -14,6 +14,7 @@ import synod.http.io.RequestTarget;
 import synod.model.KeyRange;
 import synod.model.internal.Query;
 import synod.model.internal.Selection;
+import synod.server.Store;
 import synod.server.read.Slices;
 import synod.store.ReadView;
 import synod.store.mvcc.PrefixUsage;
@@ -33,11 +34,11 @@ public final class UsageHandler {
   /** Upper bound for the JSON of one byte of a name, which appears escaped and in base64. */
   private static final int BYTES_PER_NAME_BYTE = 8;
 
-  private final Reads reads;
+  private final Store store;
   private final RequestOptions options;
 
-  public UsageHandler(Reads reads, RequestOptions options) {
-    this.reads = reads;
+  public UsageHandler(Store store, RequestOptions options) {
+    this.store = store;
     this.options = options;
   }
 
@@ -70,11 +71,10 @@ public final class UsageHandler {
             0,
             Selection.Content.COUNT,
             Query.Range.LATEST);
-    return reads.fromView(
-        request,
-        options.read(target, everyKey),
-        options.timeout(request, target),
-        view -> new UsageSlices(view, new PrefixUsage(view.keys(), prefix, limit)));
+    return store
+        .read(request, options.read(target, everyKey), options.timeout(request, target))
+        .collect(view -> new UsageSlices(view, new PrefixUsage(view.keys(), prefix, limit)))
+        .thenApply(HttpResponse::of);
   }
 
   private record UsageSlices(ReadView view, PrefixUsage usage) implements Slices<HttpResponse> {

@@ -1,12 +1,8 @@
 package synod.http.kv;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
 import synod.http.io.HttpErrorMapper;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -15,35 +11,19 @@ import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
-import synod.model.internal.Principal;
 import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 import synod.model.internal.TransactionAnalysis;
-import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.request.RequestService;
-import synod.server.LastSliceSink;
-import synod.server.ResponseStreamer;
-import synod.server.SharedResources;
-import synod.server.read.Slices;
-import synod.server.read.ViewLostException;
-import synod.store.ReadView;
-import synod.store.ReadViews;
+import synod.server.Store;
 
-/** Submits the commands of HTTP clients to the gateway. Confined to the event loop. */
+/** Submits the commands of HTTP clients to the store. Confined to the event loop. */
 public final class Writes {
-  /** Covers a previous value, its encoding, and a copy of the encoding. */
-  private static final int COPIES_OF_A_VALUE = 3;
+  private final Store store;
 
-  private final RequestService requests;
-  private final ReadViews views;
-  private final ResponseStreamer streamer;
-
-  public Writes(SharedResources shared) {
-    requests = shared.requests();
-    views = shared.nodeApi().views();
-    streamer = shared.streamer();
+  public Writes(Store store) {
+    this.store = store;
   }
 
   /** The result of a command, and the slot in which the command was chosen. */
@@ -73,8 +53,8 @@ public final class Writes {
       Duration timeout,
       Class<R> success) {
     RequestOptions.check(KvLimits.check(command));
-    return requests
-        .submit(request.principal(), new Operation.Write(command), session, timeout)
+    return store
+        .write(request.principal(), command, session, timeout)
         .thenApply(outcome -> written(outcome, success));
   }
 
@@ -97,78 +77,5 @@ public final class Writes {
           .withHeader("Synod-Slot", Long.toString(written.slot()));
     }
     return new Written<>(success.cast(written.result()), written.slot());
-  }
-
-  /**
-   * Submits a put or delete that returns the previous value. Memory is reserved only after the
-   * write, when the size of that value is known.
-   *
-   * @param respond builds the response, on any thread
-   */
-  CompletionStage<HttpResponse> submitWithPrevious(
-      HttpRequest request,
-      Operation.Write write,
-      Request.@Nullable Stamp session,
-      Duration timeout,
-      Function<Outcome, HttpResponse> respond) {
-    Principal client = request.principal();
-    long deadline = System.nanoTime() + timeout.toNanos();
-    LastSliceSink<HttpResponse> sink =
-        new LastSliceSink<>(
-            request.client(), () -> request.isDisconnected() || System.nanoTime() - deadline > 0);
-    Function<Outcome, HttpResponse> checked =
-        outcome -> respond.apply(requests.checked(client, outcome));
-    return views
-        .reserveFor(
-            reservation ->
-                requests
-                    .submit(client, write, session, timeout)
-                    .thenApply(outcome -> readPrevious(outcome, reservation, sink, checked))
-                    .whenComplete((ended, failure) -> reservation.close()))
-        .thenCompose(reading -> reading);
-  }
-
-  private CompletionStage<HttpResponse> readPrevious(
-      Outcome outcome,
-      ReadViews.Reservation reservation,
-      LastSliceSink<HttpResponse> sink,
-      Function<Outcome, HttpResponse> respond) {
-    if (!(outcome instanceof Outcome.Written written
-        && written.result() instanceof Result.Applied applied)) {
-      return respond.apply(outcome).now();
-    }
-    ReadView pinned = reservation.pin(written.slot());
-    if (pinned == null) {
-      return respond.apply(Outcome.Unknown.PREVIOUS_LOST).now();
-    }
-    Function<ReadView, Outcome> read =
-        view ->
-            view.withPrevious(applied)
-                .<Outcome>map(whole -> new Outcome.Written(whole, written.slot()))
-                .orElse(Outcome.Unknown.PREVIOUS_LOST);
-    return streamer
-        .send(
-            pinned,
-            List.of(),
-            view -> Slices.single(memory(view, applied), () -> respond.apply(read.apply(view))),
-            sink)
-        .thenApply(done -> sink.last().holding(sink.memory()))
-        // A lost view must not become a refusal, because the write has been applied.
-        .exceptionallyCompose(
-            failure ->
-                Causes.unwrap(failure) instanceof ViewLostException
-                    ? respond.apply(Outcome.Unknown.PREVIOUS_LOST).now()
-                    : CompletableFuture.failedFuture(failure));
-  }
-
-  /** The memory for a response with the entry that a write has replaced. Reads only metadata. */
-  private static long memory(ReadView view, Result.Applied applied) {
-    if (!view.keys().hasChanges(applied.revision())) {
-      return 0;
-    }
-    return view.keys()
-        .replacedBy(applied.revision())
-        .map(old -> COPIES_OF_A_VALUE * ((long) old.key().length + old.valueBytes()))
-        .orElse(0L);
   }
 }

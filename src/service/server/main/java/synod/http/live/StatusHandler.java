@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CompletionStage;
 import synod.http.io.AdminErrorMapper;
-import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
@@ -14,18 +13,18 @@ import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.node.NodeApi;
 import synod.node.admin.ReplicaDigest;
+import synod.node.security.Permission;
 
 /** Reports the state of this node: {@code /v1/status} and {@code /v1/digest}. */
 public final class StatusHandler {
   private final NodeApi nodeApi;
-  private final Authorization authorization;
+
   private final RecentSlots recent;
   private final RequestOptions options;
 
-  public StatusHandler(
-      NodeApi nodeApi, Authorization authorization, RecentSlots recent, RequestOptions options) {
+  public StatusHandler(NodeApi nodeApi, RecentSlots recent, RequestOptions options) {
     this.nodeApi = nodeApi;
-    this.authorization = authorization;
+
     this.recent = recent;
     this.options = options;
   }
@@ -33,7 +32,10 @@ public final class StatusHandler {
   public CompletionStage<HttpResponse> status(HttpRequest request, RequestTarget target) {
     ObjectNode status = Json.mapper().valueToTree(StatusJson.of(nodeApi, recent.latest()));
     ArrayNode permissions = status.putArray("permissions");
-    authorization.permissions(request).forEach(each -> permissions.add(each.label()));
+    request.caller().permissions().stream()
+        .filter(each -> each != Permission.CHAOS || nodeApi.config().security().chaosOverHttp())
+        .sorted()
+        .forEach(each -> permissions.add(each.label()));
     return Json.response(200, status).now();
   }
 

@@ -9,9 +9,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
-import synod.server.ResponseStreamer;
 import synod.server.SharedResources;
 import synod.server.SliceSink;
+import synod.server.Store;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.storage.backup.BackupWriter;
@@ -57,7 +57,7 @@ public final class Backups {
    * @param isSalvage see {@link SliceSink#isSalvage}
    * @param permission checks the client against the users and roles in the backup
    * @param convert creates a slice from a part; called on a reader thread
-   * @return a stage like that of {@link ResponseStreamer#send}
+   * @return a stage like that of {@link Store#scan}
    */
   public <T> CompletionStage<Void> send(
       long minSlot,
@@ -74,11 +74,10 @@ public final class Backups {
     long heap = resources.nodeApi().config().admission().heap();
     String cluster = requireNonNullElse(resources.nodeApi().monitor().summary().clusterId(), "");
     return resources
-        .streamer()
-        .send(
+        .store()
+        .scan(
             minSlot,
             permission,
-            false,
             view -> new Parts<>(new BackupWriter(view, cluster, heap), convert),
             new LongRunning<>(sink, isSalvage))
         .whenComplete((sent, failure) -> running--);

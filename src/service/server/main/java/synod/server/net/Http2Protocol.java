@@ -33,8 +33,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
-import synod.node.request.RequestLog;
 import synod.server.EventLoop;
+import synod.server.RequestLog;
 
 /** HTTP/2, in which each stream is one exchange. Confined to the event loop. */
 final class Http2Protocol extends Http2ConnectionHandler implements Connection.Protocol {

@@ -18,6 +18,9 @@ public interface Slices<T> {
   /** A slice is full once its entries reach this size. */
   int TARGET_BYTES = 256 << 10;
 
+  /** Maximum size of a response that is read without reserving memory. */
+  int SMALL_BYTES = 8 << 10;
+
   /** Maximum number of entries in a slice. */
   int MAX_ENTRIES = 512;
 

@@ -32,7 +32,7 @@ class AuthServiceIT {
       throws Exception {
     OneNode node = new OneNode(directory);
     try {
-      AuthService auth = new AuthService(node.resources(), new MemberIds(node.api().monitor()));
+      AuthService auth = new AuthService(node.resources(), new MemberIds(node.resources().node()));
       List<CompletionStage<ResponseHeader>> changes =
           CompletableFuture.supplyAsync(
                   () ->

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.etcd.EtcdApi;
+import synod.etcd.admin.AdminMethods;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.kv.KvService;
 import synod.etcd.kv.LeaseService;
@@ -115,7 +116,9 @@ class QueueMemoryIT {
         onLoop(
             () -> {
               FakeNetwork network = new FakeNetwork(1 << 20);
-              EtcdApi api = new EtcdApi(resources, EtcdOptions.CONFIGURED);
+              EtcdApi api =
+                  new EtcdApi(
+                      resources, AdminMethods.withStore(resources, EtcdOptions.CONFIGURED), true);
               Exchange[] open = {null};
               network.serve(
                   exchange -> {
@@ -134,8 +137,8 @@ class QueueMemoryIT {
   }
 
   private LockService locks() {
-    MemberIds ids = new MemberIds(resources.nodeApi().monitor());
-    ViewResponses views = new ViewResponses(resources);
+    MemberIds ids = new MemberIds(resources.node());
+    ViewResponses views = new ViewResponses(resources.store());
     KvService keys = new KvService(resources, views, ids);
     CallHandler<WatchRequest> watch =
         request -> {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import synod.http.ServerFixture;
 import synod.http.admin.ChaosRequest;
 import synod.http.admin.MembersHandler;
 import synod.http.kv.LeaseId;
@@ -24,7 +23,7 @@ import synod.testsupport.FuzzTarget;
 /** The fuzz targets of the HTTP API. The first byte of an input selects the parser. */
 public final class HttpFuzzTargets {
   private static final RequestOptions OPTIONS =
-      new RequestOptions(ServerFixture.config(0).timing());
+      new RequestOptions(Duration.ofSeconds(5), Duration.ofSeconds(60));
 
   private static final AccessControl ACCESS =
       new AccessControl(1, false, new byte[] {1}, new TreeMap<>(), new TreeMap<>());

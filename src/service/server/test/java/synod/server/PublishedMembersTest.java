@@ -1,4 +1,4 @@
-package synod.server.members;
+package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package synod.node.request;
+package synod.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

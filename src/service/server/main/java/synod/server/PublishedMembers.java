@@ -1,4 +1,4 @@
-package synod.server.members;
+package synod.server;
 
 import static java.util.Objects.requireNonNull;
 
@@ -15,12 +15,10 @@ import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
-import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeApi;
 import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
-import synod.server.SharedResources;
 import synod.store.MemberAttributes;
 
 /**
@@ -133,8 +131,8 @@ public final class PublishedMembers {
           nodeApi.monitor().members().former().stream().map(Member::name).toList();
       Command publish = current.with(self, attributes, removed);
       resources
-          .requests()
-          .submit(Principal.NODE, new Operation.Write(publish), null, TIMEOUT)
+          .store()
+          .write(Principal.NODE, publish, null, TIMEOUT)
           .whenComplete(
               (outcome, failure) -> {
                 // A command that was written has no effect if another member published first.

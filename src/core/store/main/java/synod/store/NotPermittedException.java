@@ -1,4 +1,4 @@
-package synod.node.request;
+package synod.store;
 
 import static java.util.Objects.requireNonNull;
 

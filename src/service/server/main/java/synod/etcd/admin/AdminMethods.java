@@ -1,0 +1,113 @@
+package synod.etcd.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static synod.server.Requirement.ADMIN;
+import static synod.server.Requirement.BACKUP;
+import static synod.server.Requirement.COMPACT;
+import static synod.server.Requirement.DISCOVER;
+import static synod.server.Requirement.INSPECT;
+import static synod.server.Requirement.MEMBERS;
+import static synod.server.Requirement.NONE;
+
+import synod.etcd.Methods;
+import synod.etcd.kv.KvService;
+import synod.etcd.kv.MemberIds;
+import synod.etcd.kv.ViewResponses;
+import synod.etcd.messages.AlarmRequest;
+import synod.etcd.messages.CompactionRequest;
+import synod.etcd.messages.DefragmentRequest;
+import synod.etcd.messages.HashKVRequest;
+import synod.etcd.messages.HashRequest;
+import synod.etcd.messages.HealthCheckRequest;
+import synod.etcd.messages.HealthCheckResponse;
+import synod.etcd.messages.HealthCheckResponse.ServingStatus;
+import synod.etcd.messages.MemberAddRequest;
+import synod.etcd.messages.MemberListRequest;
+import synod.etcd.messages.MemberPromoteRequest;
+import synod.etcd.messages.MemberRemoveRequest;
+import synod.etcd.messages.MemberUpdateRequest;
+import synod.etcd.messages.MoveLeaderRequest;
+import synod.etcd.messages.SnapshotRequest;
+import synod.etcd.messages.StatusRequest;
+import synod.etcd.rpc.Method;
+import synod.etcd.rpc.Method.ReservedResponse;
+import synod.etcd.rpc.MethodTable;
+import synod.server.SharedResources;
+
+/** Lists the RPC methods of the administration, each with its permission and its handler. */
+public final class AdminMethods {
+  private AdminMethods() {}
+
+  /** Returns all methods of etcd's API: those of the store, and these. */
+  public static MethodTable withStore(SharedResources resources, EtcdOptions options) {
+    MemberIds ids = new MemberIds(resources.node());
+    ViewResponses views = new ViewResponses(resources.store());
+    KvService keys = new KvService(resources, views, ids);
+    MethodTable table = Methods.create(resources, keys, views, ids, options.progressInterval());
+    addMaintenance(table, new MaintenanceService(resources, keys, views, ids));
+    addCluster(table, new ClusterService(resources, ids, options));
+    AuthMethods.addTo(table, new AuthService(resources, ids));
+    table.unary(
+        null,
+        HealthCheckRequest.getDefaultInstance(),
+        NONE,
+        // Clients use this check to choose their endpoints, so a node without a gateway never
+        // passes it.
+        (request, call) ->
+            completedFuture(
+                health(
+                    resources.nodeApi().monitor().summary().ready()
+                        && resources.readiness().whyNoLeader().isEmpty()
+                        && resources.store().whyNotServing().isEmpty())));
+    return table;
+  }
+
+  private static void addMaintenance(MethodTable table, MaintenanceService node) {
+    table.unary("kv/compaction", CompactionRequest.getDefaultInstance(), COMPACT, node::compact);
+    table.unary("maintenance/status", StatusRequest.getDefaultInstance(), DISCOVER, node::status);
+    table.add(
+        "maintenance/alarm",
+        Method.single(
+            AlarmRequest.getDefaultInstance(),
+            request -> request.getAction() == AlarmRequest.AlarmAction.GET ? DISCOVER : ADMIN,
+            (request, call) -> node.alarm(request, call).thenApply(ReservedResponse::new)));
+    table.unary(
+        "maintenance/defragment", DefragmentRequest.getDefaultInstance(), ADMIN, node::defragment);
+    table.unary("maintenance/hashkv", HashKVRequest.getDefaultInstance(), INSPECT, node::hashAt);
+    table.unary("maintenance/hash", HashRequest.getDefaultInstance(), INSPECT, node::hash);
+    table.streaming(
+        "maintenance/snapshot", SnapshotRequest.getDefaultInstance(), BACKUP, node::snapshot);
+    table.unary(
+        "maintenance/transfer-leadership",
+        MoveLeaderRequest.getDefaultInstance(),
+        ADMIN,
+        node::moveLeader);
+  }
+
+  private static void addCluster(MethodTable table, ClusterService cluster) {
+    table.unary(
+        "cluster/member/list", MemberListRequest.getDefaultInstance(), DISCOVER, cluster::list);
+    table.unary("cluster/member/add", MemberAddRequest.getDefaultInstance(), MEMBERS, cluster::add);
+    table.unary(
+        "cluster/member/remove",
+        MemberRemoveRequest.getDefaultInstance(),
+        MEMBERS,
+        cluster::remove);
+    table.unary(
+        "cluster/member/promote",
+        MemberPromoteRequest.getDefaultInstance(),
+        MEMBERS,
+        cluster::promote);
+    table.unary(
+        "cluster/member/update",
+        MemberUpdateRequest.getDefaultInstance(),
+        MEMBERS,
+        cluster::update);
+  }
+
+  private static HealthCheckResponse health(boolean isReady) {
+    return HealthCheckResponse.newBuilder()
+        .setStatus(isReady ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
+        .build();
+  }
+}
