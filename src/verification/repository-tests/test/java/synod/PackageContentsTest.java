@@ -25,6 +25,10 @@ class PackageContentsTest {
   private static final Pattern JAVA_COMMENT = Pattern.compile("(?m)^\\s*(/?\\*|//).*$");
   private static final List<String> MODULES =
       List.of(
+          "access",
+          "admin",
+          "api-etcd",
+          "api-http",
           "checker",
           "cli",
           "client",
@@ -32,6 +36,7 @@ class PackageContentsTest {
           "logging",
           "membership",
           "model",
+          "net",
           "node",
           "storage",
           "paxos",

@@ -61,6 +61,7 @@ class NativeLibraryIT {
             mount + " && exec \"$@\"",
             "sh",
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--enable-native-access=ALL-UNNAMED",
             "-cp",
             System.getProperty("java.class.path"),
             Load.class.getName(),

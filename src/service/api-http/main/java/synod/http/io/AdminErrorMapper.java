@@ -2,7 +2,7 @@ package synod.http.io;
 
 import java.util.concurrent.CompletionStage;
 
-/** Converts the failures of a {@link synod.node.admin.NodeAdmin} into problems for HTTP clients. */
+/** Converts the failures of a node's administration into problems for HTTP clients. */
 public final class AdminErrorMapper {
   private AdminErrorMapper() {}
 
