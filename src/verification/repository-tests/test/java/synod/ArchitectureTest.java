@@ -428,7 +428,7 @@ class ArchitectureTest {
                     && holder.getSimpleName().matches(owner.getValue()));
   }
 
-  /** The server reaches its node only through {@code NodeApi}. */
+  /** The modules that can see the node reach it only through {@code NodeApi}. */
   @ArchTest
   static final ArchRule theServerUsesNoActor =
       noClasses()
@@ -482,16 +482,12 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("synod.client..");
 
-  /** The client APIs share code only through {@code synod.server}. */
+  /** The module admin serves both APIs, so Maven does not keep their packages apart there. */
   @ArchTest
   static final ArchRule theHttpApiDoesNotUseTheEtcdApi = doesNotUse("synod.http..", "synod.etcd..");
 
   @ArchTest
   static final ArchRule theEtcdApiDoesNotUseTheHttpApi = doesNotUse("synod.etcd..", "synod.http..");
-
-  @ArchTest
-  static final ArchRule theServerUsesNoApi =
-      doesNotUse("synod.server..", "synod.etcd..", "synod.http..", "synod.endpoint..");
 
   private static boolean usesActorInHandler(JavaAccess<?> access) {
     boolean setsUp =

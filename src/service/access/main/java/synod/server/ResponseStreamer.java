@@ -60,6 +60,7 @@ final class ResponseStreamer {
 
   private final EventLoop loop;
   private final ReadViews views;
+  private final Supplier<AccessControl> users;
   private final ReaderThreads threads;
   private final FairReadExecutor longReads;
 
@@ -79,17 +80,20 @@ final class ResponseStreamer {
   private long batchBytes;
 
   /**
+   * @param users returns users that are at least as recent as every view
    * @param whyNotServing returns the reason why reads must end now; empty if they may continue
    */
   ResponseStreamer(
       EventLoop loop,
       ReadViews views,
+      Supplier<AccessControl> users,
       Supplier<Optional<String>> whyNotServing,
       ReaderThreads threads,
       MemoryBudget budget,
       long viewBytes) {
     this.loop = loop;
     this.views = views;
+    this.users = users;
     this.threads = threads;
     longReads = new FairReadExecutor(threads.longReads());
     sorts = new MemoryBudget(loop, viewBytes / 2);
@@ -108,7 +112,8 @@ final class ResponseStreamer {
    * Sends a response from the latest view.
    *
    * @param minSlot the slot that the view must contain, as returned by the gateway for this read
-   * @param query what the client must be permitted to read, according to the view's users and roles
+   * @param query what the client must be permitted to read, according to the view's users, and then
+   *     to the latest users before each further slice
    * @param open creates the slices, on any thread; may be called again to start over
    * @return a stage that completes when the sink has taken the last slice or has stopped waiting.
    *     It fails with a {@link ViewLostException}, a {@link NotPermittedException}, or any
@@ -155,7 +160,8 @@ final class ResponseStreamer {
           return open.apply(view);
         };
     ResponseTransfer<T> transfer =
-        new ResponseTransfer<>(shared, views::pin, isShort, checked, sink);
+        new ResponseTransfer<>(
+            shared, views::pin, isShort, checked, () -> permission.apply(users.get()), sink);
     if (isShort) {
       transfer.start(views.pin(), isOneKey);
     } else {
@@ -176,7 +182,9 @@ final class ResponseStreamer {
       Function<ReadView, Slices<T>> open,
       SliceSink<T> sink) {
     boolean isShort = reads.stream().allMatch(ReaderThreads::isShort);
-    ResponseTransfer<T> transfer = new ResponseTransfer<>(shared, null, isShort, open, sink);
+    ResponseTransfer<T> transfer =
+        new ResponseTransfer<>(
+            shared, null, isShort, open, () -> AccessControl.Verdict.ALLOWED, sink);
     transfer.start(view, isShort && reads.size() == 1);
     return transfer.done();
   }

@@ -10,10 +10,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.model.internal.AccessControl;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
+import synod.store.NotPermittedException;
 import synod.store.ReadView;
 import synod.store.backend.NotInMemoryException;
 import synod.store.mvcc.StepBudget;
@@ -72,6 +74,9 @@ final class ResponseTransfer<T> {
 
   private final Function<ReadView, Slices<T>> open;
 
+  /** Decides with the latest users whether a response that has begun may continue. */
+  private final Supplier<AccessControl.Verdict> permission;
+
   /** Divides the scans of a long read into steps; null for a short read. */
   private final @Nullable StepBudget stepBudget;
 
@@ -111,10 +116,12 @@ final class ResponseTransfer<T> {
       @Nullable Supplier<ReadView> pin,
       boolean isShort,
       Function<ReadView, Slices<T>> open,
+      Supplier<AccessControl.Verdict> permission,
       SliceSink<T> sink) {
     this.shared = shared;
     this.pin = pin;
     this.open = open;
+    this.permission = permission;
     this.sink = sink;
     stepBudget = isShort ? null : new StepBudget(shared.sorts().size());
     startedAt = shared.loop().now();
@@ -177,8 +184,11 @@ final class ResponseTransfer<T> {
     // The response to a write is always delivered, because the write has been applied.
     Optional<String> obstacle =
         pin == null || sink.isSalvage() ? Optional.empty() : shared.whyNotServing().get();
+    AccessControl.Verdict verdict = hasBegun ? permission.get() : AccessControl.Verdict.ALLOWED;
     if (failure != null || sink.isClosed()) {
       end(failure);
+    } else if (verdict != AccessControl.Verdict.ALLOWED) {
+      end(new NotPermittedException(verdict));
     } else if (obstacle.isPresent()) {
       end(new ViewLostException(obstacle.get()));
     } else if (isComplete) {

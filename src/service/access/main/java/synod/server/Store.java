@@ -40,8 +40,9 @@ import synod.store.mvcc.MvccView;
  * knows no socket: an API turns bytes into a call of this class, and the result into bytes.
  * Confined to the event loop.
  *
- * <p>Invariant: a client's permission to read is checked with the users of the view that is read.
- * Its permission to write is checked when the write is applied.
+ * <p>Invariant: a client's permission to read is checked with the users of the view that is read,
+ * and with the latest users while the response is streamed. Its permission to write is checked when
+ * the write is applied.
  */
 public final class Store {
   /** Covers a previous value, its encoding, and a copy of the encoding. */
@@ -73,6 +74,7 @@ public final class Store {
         new ResponseStreamer(
             loop,
             views,
+            this::users,
             requests::whyNotServing,
             node.threads().readers(),
             budget,

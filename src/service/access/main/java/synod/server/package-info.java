@@ -1,5 +1,6 @@
 /**
- * The event loop, memory budgets and authentication that the HTTP and etcd APIs share.
+ * The {@link synod.server.Store} that every API calls, and the event loop, memory budgets and
+ * authentication that the APIs share.
  *
  * <p>Internal API: may change in any release.
  */

@@ -62,6 +62,7 @@ class ResponseStreamerTest {
       new ResponseStreamer(
           loop,
           views,
+          () -> AccessControl.NONE,
           () -> Optional.ofNullable(whyNotServing),
           new ReaderThreads(threads, threads),
           new MemoryBudget(loop, 1 << 20),
@@ -100,6 +101,7 @@ class ResponseStreamerTest {
         new ResponseStreamer(
             loop,
             views,
+            () -> AccessControl.NONE,
             Optional::empty,
             new ReaderThreads(threads, task -> {}),
             new MemoryBudget(loop, 1 << 20),
@@ -317,6 +319,7 @@ class ResponseStreamerTest {
         new ResponseStreamer(
             loop,
             views,
+            () -> AccessControl.NONE,
             Optional::empty,
             new ReaderThreads(threads, queued::add),
             new MemoryBudget(loop, 1 << 20),
@@ -376,6 +379,7 @@ class ResponseStreamerTest {
         new ResponseStreamer(
             loop,
             views,
+            () -> AccessControl.NONE,
             Optional::empty,
             new ReaderThreads(threads, threads),
             new MemoryBudget(loop, 1 << 20),

@@ -1,5 +1,5 @@
 /**
- * The IDs, names and client URLs under which the client APIs present the cluster's nodes.
+ * The IDs under which the client APIs present the cluster's nodes.
  *
  * <p>Internal API: may change in any release.
  */

@@ -147,6 +147,7 @@ class ActorSimulationTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-Dsynod.log.level=OFF",
                 "-cp",
                 System.getProperty("java.class.path"),

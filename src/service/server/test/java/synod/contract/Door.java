@@ -1,0 +1,48 @@
+package synod.contract;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** The operations of the store through one interface, as one user. */
+interface Door extends AutoCloseable {
+  /** The interface's way to say that the user's roles do not allow a request. */
+  final class Denied extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  void put(String key, String value);
+
+  /** Returns the previous value. */
+  Optional<String> replace(String key, String value);
+
+  void delete(String key);
+
+  Optional<String> get(String key, boolean isStale);
+
+  /** The values of all keys with a prefix, which ends with a slash. */
+  List<String> list(String prefix);
+
+  /**
+   * Begins a list, and reads only its start.
+   *
+   * @return reads the rest, and throws if the list is incomplete
+   */
+  default Runnable beginList(String prefix) {
+    throw new UnsupportedOperationException("this interface lists in pages");
+  }
+
+  /** The values that are put into a key from now on. It ends or throws when the watch does. */
+  default Iterator<String> watch(String key) {
+    throw new UnsupportedOperationException("this interface has no watches");
+  }
+
+  /** Disappears, without finishing any response. */
+  @Override
+  void close();
+
+  /** The first key after those with a prefix that ends with a slash. */
+  static String endOf(String prefix) {
+    return prefix.substring(0, prefix.length() - 1) + '0';
+  }
+}

@@ -1,0 +1,82 @@
+package synod.contract;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static synod.contract.WebClient.base64;
+import static synod.contract.WebClient.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.BufferedReader;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+record JsonDoor(WebClient web) implements Door {
+  @Override
+  public void put(String key, String value) {
+    values("kv/put", "{'key':'%s','value':'%s'}".formatted(base64(key), base64(value)));
+  }
+
+  @Override
+  public Optional<String> replace(String key, String value) {
+    String request =
+        "{'key':'%s','value':'%s','prev_kv':true}".formatted(base64(key), base64(value));
+    return values("kv/put", request).stream().findFirst();
+  }
+
+  @Override
+  public void delete(String key) {
+    values("kv/deleterange", "{'key':'%s'}".formatted(base64(key)));
+  }
+
+  @Override
+  public Optional<String> get(String key, boolean isStale) {
+    return values("kv/range", "{'key':'%s','serializable':%s}".formatted(base64(key), isStale))
+        .stream()
+        .findFirst();
+  }
+
+  @Override
+  public List<String> list(String prefix) {
+    return values("kv/range", rangeOf(prefix));
+  }
+
+  @Override
+  public Runnable beginList(String prefix) {
+    InputStream body = web.call("kv/range", rangeOf(prefix));
+    return () -> WebClient.text(body);
+  }
+
+  @Override
+  public Iterator<String> watch(String key) {
+    InputStream body = web.call("watch", "{'create_request':{'key':'%s'}}".formatted(base64(key)));
+    Iterator<String> lines =
+        new BufferedReader(new InputStreamReader(body, UTF_8)).lines().iterator();
+    if (lines.next().contains("permission denied")) {
+      throw new Denied();
+    }
+    return Stream.generate(lines::next)
+        .takeWhile(line -> !line.contains("\"canceled\":true"))
+        .flatMap(line -> valuesIn(json(line)).stream())
+        .iterator();
+  }
+
+  @Override
+  public void close() {
+    web.close();
+  }
+
+  private static String rangeOf(String prefix) {
+    return "{'key':'%s','range_end':'%s'}".formatted(base64(prefix), base64(Door.endOf(prefix)));
+  }
+
+  private List<String> values(String method, String request) {
+    return valuesIn(json(web.call(method, request)));
+  }
+
+  private static List<String> valuesIn(JsonNode response) {
+    return response.findValues("value").stream().map(WebClient::decoded).toList();
+  }
+}

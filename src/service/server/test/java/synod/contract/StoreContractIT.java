@@ -1,0 +1,274 @@
+package synod.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
+import static synod.contract.WebClient.base64;
+import static synod.contract.WebClient.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.security.crypto.bcrypt.BCrypt;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
+import synod.http.OneNode;
+import synod.http.ServerFixture;
+import synod.node.health.Limit;
+
+/**
+ * States what the store promises, once, and checks it through every interface. Each test has a user
+ * who may read and write {@link #own}, and read {@link #LARGE}.
+ */
+@Timeout(60)
+class StoreContractIT {
+  private static final String OPERATOR = "operator-0123456789";
+  private static final String HASH = BCrypt.hashpw("secret", BCrypt.gensalt(4));
+
+  /** These keys hold more than the buffers of a connection do. */
+  private static final String LARGE = "large/";
+
+  enum Interface {
+    GRPC,
+    JSON,
+    HTTP,
+    JAVA,
+    /** The application of an embedded replica has no user, and may do everything. */
+    EMBEDDED
+  }
+
+  private static OneNode node;
+  private static WebClient operator;
+  private static Door root;
+  private static int users;
+
+  private final List<Door> doors = new ArrayList<>();
+  private final String user = "user" + ++users;
+  private final String own = user + "/";
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    Path tokens =
+        Files.writeString(Files.createTempFile(directory, "tokens", null), "root " + OPERATOR);
+    node = new OneNode(directory, "synod.security.operator-tokens-file = \"" + tokens + "\"");
+    operator = new WebClient(node.port(), OPERATOR);
+    root = new HttpDoor(operator);
+    addUser("root");
+    operate("auth/enable", "{}");
+    for (int i = 0; i < 400; i++) {
+      root.put(LARGE + i, "x".repeat(100_000));
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    root.close();
+    node.close();
+  }
+
+  @BeforeEach
+  void admitUser() {
+    addUser(user);
+    grant("READWRITE", own);
+    grant("READ", LARGE);
+  }
+
+  @AfterEach
+  void disconnect() {
+    doors.forEach(Door::close);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyInterfaceReadsAnAcknowledgedWrite(Interface api) {
+    Door writer = open(api);
+    for (Interface other : Interface.values()) {
+      Door reader = open(other);
+      writer.put(own + "k", "for " + other);
+      assertThat(reader.get(own + "k", false)).hasValue("for " + other);
+      assertThat(reader.get(own + "k", true)).hasValue("for " + other);
+      writer.delete(own + "k");
+      assertThat(reader.get(own + "k", false)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWriteReturnsThePreviousValueOfAnySize(Interface api) {
+    Door door = open(api);
+    String large = "y".repeat(300_000);
+
+    assertThat(door.replace(own + "k", "small")).isEmpty();
+    assertThat(door.replace(own + "k", large)).hasValue("small");
+    assertThat(door.get(own + "k", false)).hasValue(large);
+    assertThat(door.replace(own + "k", "last")).hasValue(large);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aListIsWholeAndOrderedBeyondOnePage(Interface api) {
+    List<String> values = IntStream.range(10, 22).mapToObj(i -> (i + " ").repeat(100_000)).toList();
+    values.reversed().forEach(value -> root.put(own + value.substring(0, 2), value));
+
+    assertThat(open(api).list(own).equals(values))
+        .as("all values, in the order of their keys")
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "EMBEDDED", mode = EXCLUDE)
+  void everyOperationNeedsItsPermission(Interface api) {
+    String readable = user + "-read/";
+    String writable = user + "-write/";
+    grant("READ", readable);
+    grant("WRITE", writable);
+    root.put(readable + "k", "old");
+    root.put(writable + "k", "old");
+    Door door = open(api);
+
+    assertThat(door.get(readable + "k", false)).hasValue("old");
+    assertThat(door.list(readable)).containsExactly("old");
+    assertDenied(
+        () -> door.put(readable + "k", "new"),
+        () -> door.replace(readable + "k", "new"),
+        () -> door.delete(readable + "k"),
+        () -> door.get(writable + "k", false),
+        () -> door.get(writable + "k", true),
+        () -> door.list(writable),
+        () -> door.replace(writable + "k", "new"));
+    assertThat(root.get(readable + "k", false)).hasValue("old");
+    assertThat(root.get(writable + "k", false)).hasValue("old");
+    door.put(writable + "k", "new");
+    door.delete(writable + "k");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "EMBEDDED", mode = EXCLUDE)
+  void aRevocationAppliesToTheNextRequest(Interface api) {
+    Door door = open(api);
+    door.put(own + "k", "v");
+
+    revoke();
+
+    assertDenied(
+        () -> door.get(own + "k", false),
+        () -> door.get(own + "k", true),
+        () -> door.list(own),
+        () -> door.put(own + "k", "new"),
+        () -> door.delete(own + "k"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GRPC", "JSON"})
+  void aRevocationEndsAStreamedAnswer(Interface api) {
+    Runnable rest = open(api).beginList(LARGE);
+
+    revoke();
+
+    assertThatThrownBy(rest::run).isInstanceOf(RuntimeException.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GRPC", "JSON"})
+  void anotherChangeOfTheUsersEndsNoStreamedAnswer(Interface api) {
+    Runnable rest = open(api).beginList(LARGE);
+
+    grant("READ", "more/");
+
+    assertThatCode(rest::run).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GRPC", "JSON", "JAVA"})
+  void aWatchDeliversOnlyWhatItsUserMayRead(Interface api) {
+    Door door = open(api);
+    assertDenied(() -> door.watch("secret"));
+    Iterator<String> values = door.watch(own + "k");
+    root.put(own + "k", "before");
+    assertThat(values.next()).isEqualTo("before");
+
+    revoke();
+    root.put(own + "k", "after");
+
+    assertThat(values).isExhausted();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GRPC", "JSON"})
+  void theMemoryOfAnAnswerReturnsWhenItsClientDisappears(Interface api) {
+    LongSupplier used = node.resources().pools().limits().gauges().get(Limit.RESPONSES).used();
+    Door door = open(api);
+    door.beginList(LARGE);
+    ServerFixture.await(() -> used.getAsLong() > 0);
+
+    door.close();
+
+    ServerFixture.await(() -> used.getAsLong() == 0);
+  }
+
+  private Door open(Interface api) {
+    String token =
+        operate("auth/authenticate", "{'name':'%s','password':'secret'}".formatted(user))
+            .path("token")
+            .asText();
+    Door door =
+        switch (api) {
+          case GRPC -> new GrpcDoor(node.port(), token);
+          case JSON -> new JsonDoor(new WebClient(node.port(), token));
+          case HTTP -> new HttpDoor(new WebClient(node.port(), token));
+          case JAVA ->
+              new JavaDoor(
+                  SynodClient.connect(
+                      ClientSettings.builder()
+                          .address("127.0.0.1:" + node.port())
+                          .user(user, "secret")
+                          .build()));
+          case EMBEDDED -> new JavaDoor(node.localClient());
+        };
+    doors.add(door);
+    return door;
+  }
+
+  private static void assertDenied(Runnable... operations) {
+    for (int i = 0; i < operations.length; i++) {
+      assertThatThrownBy(operations[i]::run, "operation %d", i).isInstanceOf(Door.Denied.class);
+    }
+  }
+
+  /** Adds a user with a role of the same name. */
+  private static void addUser(String name) {
+    operate("auth/role/add", "{'name':'%s'}".formatted(name));
+    operate("auth/user/add", "{'name':'%s','hashedPassword':'%s'}".formatted(name, HASH));
+    operate("auth/user/grant", "{'user':'%s','role':'%s'}".formatted(name, name));
+  }
+
+  private void grant(String permission, String prefix) {
+    operate(
+        "auth/role/grant",
+        "{'name':'%s','perm':{'permType':'%s','key':'%s','range_end':'%s'}}"
+            .formatted(user, permission, base64(prefix), base64(Door.endOf(prefix))));
+  }
+
+  private void revoke() {
+    operate("auth/user/revoke", "{'name':'%s','role':'%s'}".formatted(user, user));
+  }
+
+  private static JsonNode operate(String method, String request) {
+    return json(operator.call(method, request));
+  }
+}
