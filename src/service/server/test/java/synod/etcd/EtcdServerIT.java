@@ -429,7 +429,7 @@ class EtcdServerIT {
   /** {@code etcdctl} rejects a snapshot whose length or trailer differs from etcd's format. */
   @Test
   void aSnapshotIsABackupInEtcdsFrame() throws Exception {
-    put("snapshot", "x");
+    put("snapshot", "x".repeat(600_000)); // The backup then has several parts.
     List<SnapshotResponse> answers = new ArrayList<>();
     ClientCalls.blockingServerStreamingCall(
             channel,

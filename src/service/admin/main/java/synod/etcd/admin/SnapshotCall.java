@@ -92,7 +92,8 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
   private SnapshotResponse response(Backups.Part part) {
     return SnapshotResponse.newBuilder()
         .setHeader(header)
-        .setRemainingBytes(part.remainingBytes())
+        // As in etcd, the checksum does not count.
+        .setRemainingBytes(Math.max(0, part.remainingBytes() - BackupWriter.DIGEST_BYTES))
         .setBlob(Conversion.shared(part.bytes()))
         .build();
   }
