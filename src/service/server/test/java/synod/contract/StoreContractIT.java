@@ -9,6 +9,7 @@ import static synod.contract.WebClient.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,11 +223,28 @@ class StoreContractIT {
     ServerFixture.await(() -> used.getAsLong() == 0);
   }
 
+  @Test
+  void aBackupEndsLikeAnyStreamWhenItsCredentialsAreWithdrawn() {
+    operate("auth/user/grant", "{'user':'%s','role':'root'}".formatted(user));
+    WebClient web = new WebClient(node.port(), login());
+    doors.add(new JsonDoor(web));
+    InputStream backup = web.call("maintenance/snapshot", "{}");
+
+    operate("auth/user/changepw", "{'name':'%s','hashedPassword':'%s'}".formatted(user, HASH));
+
+    assertThat(WebClient.text(backup).lines().toList().getLast())
+        .hasSizeLessThan(1_000)
+        .contains("no longer valid");
+  }
+
+  private String login() {
+    return operate("auth/authenticate", "{'name':'%s','password':'secret'}".formatted(user))
+        .path("token")
+        .asText();
+  }
+
   private Door open(Interface api) {
-    String token =
-        operate("auth/authenticate", "{'name':'%s','password':'secret'}".formatted(user))
-            .path("token")
-            .asText();
+    String token = login();
     Door door =
         switch (api) {
           case GRPC -> new GrpcDoor(node.port(), token);

@@ -1,14 +1,17 @@
 package synod.etcd.admin;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.etcd.kv.Conversion;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.rpc.CallHandler;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.RpcResponder;
 import synod.log.Log;
 import synod.model.Reason;
@@ -23,6 +26,7 @@ import synod.server.SliceSink;
 import synod.server.UnservedException;
 import synod.server.backup.Backups;
 import synod.storage.backup.BackupWriter;
+import synod.store.NotPermittedException;
 
 /**
  * Streams a backup of the whole store: the same file as {@code GET /v1/snapshot}. It contains every
@@ -36,6 +40,9 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
   private final Backups backups;
   private final ResponseHeader header;
   private final RpcResponder<SnapshotResponse> call;
+
+  /** From then on, the loss of its credentials ends the call like any other stream. */
+  private boolean hasBegun;
 
   SnapshotCall(
       SharedResources resources,
@@ -70,7 +77,13 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
                     access -> access.authorizeUnrestricted(caller),
                     this::response,
                     this),
-            resources.loop());
+            resources.loop())
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    hasBegun && Causes.unwrap(failure) instanceof NotPermittedException
+                        ? EtcdError.RECONNECT
+                        : failure));
   }
 
   /** Returns the slot that the backup must contain. */
@@ -101,6 +114,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, SliceSink<Snap
   @Override
   public CompletionStage<Void> accept(
       SnapshotResponse part, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
+    hasBegun = true;
     if (!isLast) {
       return call.send(part, memory);
     }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
 import synod.server.RequestLog;
@@ -290,7 +291,7 @@ public final class RpcCall<Q extends Message, A extends Message>
       exchange.abort(); // A status in the middle of a message could pass for a complete response.
       return;
     }
-    if (failure == EtcdError.RECONNECT) {
+    if (Causes.unwrap(failure) == EtcdError.RECONNECT) {
       response.dropQueued();
     }
     EtcdError error = access.reported(EtcdError.of(failure), exchange);
