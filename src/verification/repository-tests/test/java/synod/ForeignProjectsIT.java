@@ -48,7 +48,7 @@ class ForeignProjectsIT {
 
   /** Its tests run on the newest JDK only, because the other projects' tests cover this one. */
   @ParameterizedTest
-  @ValueSource(strings = {"3.5.16", "4.2.0"})
+  @ValueSource(strings = {"3.5.16", "4.2.1"})
   void aReplicaAndATestClusterRunInSpringBoot(String version) throws Exception {
     Path project = copy("boot", version);
     List<String> javas = javas();

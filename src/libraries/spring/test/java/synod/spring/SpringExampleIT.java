@@ -33,7 +33,7 @@ class SpringExampleIT {
   private static final Path PROPERTIES =
       EXAMPLE.resolve("src/main/resources/application.properties");
   private static final String BOOT_3 = "3.5.16";
-  private static final String BOOT_4 = "4.2.0";
+  private static final String BOOT_4 = "4.2.1";
 
   @Test
   void theGuideShowsTheWholeExample() throws Exception {

@@ -3,7 +3,6 @@ package synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -274,18 +273,8 @@ class SelfRepairClusterIT {
       assertThat(cluster.put("n3", "a", value)).isInstanceOf(Outcome.Written.class);
       cluster.stop("n3");
       Path data = cluster.dataDirectory("n3");
-      List<Path> flushed =
-          Directories.files(data.resolve("state"), ".*sst").stream()
-              .filter(
-                  table ->
-                      new String(Directories.read(table), StandardCharsets.ISO_8859_1)
-                          .contains(mark))
-              .toList();
       try (Synod n3 = cluster.startSynod("n3")) {
         assertThat(n3.awaitReady(TestCluster.TIMEOUT)).isTrue();
-        // RocksDB rewrites a flushed table once, and the copy could miss the damage.
-        TestCluster.await(
-            () -> flushed.stream().noneMatch(Files::exists), "the table is rewritten");
         NodeApi damaged = n3.api();
         cluster.expectDamage("n3");
         assertThat(Directories.flip(data.resolve("state"), ".*(sst|blob)", mark)).isPositive();

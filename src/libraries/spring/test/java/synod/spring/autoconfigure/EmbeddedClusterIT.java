@@ -133,7 +133,7 @@ class EmbeddedClusterIT {
     // The stop writes all values to one table. After the restart, they are only on the disk.
     instances.remove("n3").close();
     Path state = directory.resolve("n3/state");
-    File flushed = onlyTableOfValues(state);
+
     start("n3", three);
     awaitUp("n3");
     SynodReplica replica = bean("n3", SynodReplica.class);
@@ -147,8 +147,6 @@ class EmbeddedClusterIT {
       client("n1").put("watched/before", "").block();
       assertThat(seen.take()).isEqualTo("watched/before");
 
-      // RocksDB rewrites a flushed table once, and the copy could miss the damage.
-      await(() -> !flushed.exists());
       damage(onlyTableOfValues(state));
       assertThatThrownBy(client("n3").range(RangeQuery.prefix("k"))::block)
           .isInstanceOf(RefusedException.class);
