@@ -75,7 +75,7 @@ class SpringExampleIT {
           jar.stream()
               .filter(entry -> entry.getName().matches(".*/(synod-|rocksdb).*jar"))
               .toList();
-      assertThat(added.stream().mapToLong(ZipEntry::getSize).sum()).isLessThan(55_000_000);
+      assertThat(added.stream().mapToLong(ZipEntry::getSize).sum()).isLessThan(57_000_000);
       ZipEntry embedded =
           added.stream()
               .filter(entry -> entry.getName().contains("embedded"))

@@ -3,13 +3,16 @@ package synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.concurrent.Poll;
 import synod.membership.ChangeResult;
 import synod.membership.MemberState;
 import synod.model.internal.Query;
@@ -273,8 +276,17 @@ class SelfRepairClusterIT {
       assertThat(cluster.put("n3", "a", value)).isInstanceOf(Outcome.Written.class);
       cluster.stop("n3");
       Path data = cluster.dataDirectory("n3");
+      List<Path> flushed =
+          Directories.files(data.resolve("state"), ".*sst").stream()
+              .filter(
+                  table ->
+                      new String(Directories.read(table), StandardCharsets.ISO_8859_1)
+                          .contains(mark))
+              .toList();
       try (Synod n3 = cluster.startSynod("n3")) {
         assertThat(n3.awaitReady(TestCluster.TIMEOUT)).isTrue();
+        // RocksDB may rewrite a flushed table after the start, and the copy could miss the damage.
+        Poll.until(Duration.ofSeconds(5), () -> flushed.stream().noneMatch(Files::exists));
         NodeApi damaged = n3.api();
         cluster.expectDamage("n3");
         assertThat(Directories.flip(data.resolve("state"), ".*(sst|blob)", mark)).isPositive();

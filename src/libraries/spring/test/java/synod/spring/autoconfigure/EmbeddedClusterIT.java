@@ -133,7 +133,7 @@ class EmbeddedClusterIT {
     // The stop writes all values to one table. After the restart, they are only on the disk.
     instances.remove("n3").close();
     Path state = directory.resolve("n3/state");
-
+    File flushed = onlyTableOfValues(state);
     start("n3", three);
     awaitUp("n3");
     SynodReplica replica = bean("n3", SynodReplica.class);
@@ -147,7 +147,11 @@ class EmbeddedClusterIT {
       client("n1").put("watched/before", "").block();
       assertThat(seen.take()).isEqualTo("watched/before");
 
-      damage(onlyTableOfValues(state));
+      // RocksDB may rewrite a flushed table after the start, and the copy could miss the damage.
+      Poll.until(Duration.ofSeconds(5), () -> !flushed.exists());
+      for (File table : tablesOfValues(state)) {
+        damage(table);
+      }
       assertThatThrownBy(client("n3").range(RangeQuery.prefix("k"))::block)
           .isInstanceOf(RefusedException.class);
       await(() -> !replica.status().isReady());
@@ -168,8 +172,12 @@ class EmbeddedClusterIT {
     assertThat(replica.whenStopped()).isNotDone();
   }
 
+  private static File[] tablesOfValues(Path directory) {
+    return directory.toFile().listFiles(file -> file.length() >= 100_000);
+  }
+
   private static File onlyTableOfValues(Path directory) {
-    File[] tables = directory.toFile().listFiles(file -> file.length() >= 100_000);
+    File[] tables = tablesOfValues(directory);
     assertThat(tables).hasSize(1);
     return tables[0];
   }
