@@ -95,6 +95,7 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-test-support</artifactId>
+          <version>${project.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>
