@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import synod.model.internal.Query;
 
 /**
  * Passes {@link ReadView}s from the state machine to readers. Thread-safe.
@@ -97,6 +98,10 @@ public final class ReadViews implements AutoCloseable {
 
   /** How far the latest view has come. */
   public record Position(long applied, long revision, long compacted, Restores restores) {
+    public Query.RevisionsAnswer revisions() {
+      return new Query.RevisionsAnswer(compacted, revision);
+    }
+
     /**
      * Whether the given past revision was skipped when this store was restored from a backup. A
      * client can only have obtained such a revision from the original cluster, where it may have

@@ -86,8 +86,7 @@ public final class LocalReads {
       return false;
     } else if (read.queries().stream().allMatch(Query.Revisions.class::isInstance)) {
       // These reads are barriers, whose callers pin their own views.
-      Query.Answer answer = new Query.RevisionsAnswer(latest.compacted(), latest.revision());
-      List<Query.Answer> answers = Collections.nCopies(read.queries().size(), answer);
+      List<Query.Answer> answers = Collections.nCopies(read.queries().size(), latest.revisions());
       now.accept(
           new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), answers, latest.applied()));
     } else {

@@ -1,5 +1,7 @@
 package synod.node.request;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
@@ -44,14 +46,19 @@ public final class RequestQueue {
     wake = wakeGateway;
   }
 
+  /** Whether the gateway is running. */
+  public synchronized boolean isOpen() {
+    return wake != null && isGatewayUp.getAsBoolean();
+  }
+
   /** Adds a request, or returns false if the gateway is not running. */
   public synchronized boolean offer(Call call) {
-    if (wake == null || !isGatewayUp.getAsBoolean()) {
+    if (!isOpen()) {
       return false;
     }
     calls.add(call);
     if (calls.size() == 1) {
-      wake.run();
+      requireNonNull(wake).run();
     }
     return true;
   }

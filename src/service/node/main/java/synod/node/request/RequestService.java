@@ -34,6 +34,7 @@ import synod.node.state.Publisher;
 import synod.node.state.ReadConfirmation;
 import synod.paxos.Role;
 import synod.store.NotPermittedException;
+import synod.store.ReadViews;
 
 /**
  * The only way into a node's gateway role: for the client APIs, an embedding application and the
@@ -313,9 +314,33 @@ public final class RequestService {
     if (operation instanceof Operation.Read read && read.query() instanceof Query.OfCluster query) {
       return cluster.answer(query, timeout).thenApplyAsync(outcome -> outcome, answers);
     }
-    return operation instanceof Operation.StaleRead && !inputs.access().hasBeenCurrent()
-        ? afterCatchingUp(operation, session, timeout)
-        : forward(operation, session, timeout);
+    if (!(operation instanceof Operation.StaleRead stale)) {
+      return forward(operation, session, timeout);
+    } else if (!inputs.access().hasBeenCurrent()) {
+      return afterCatchingUp(operation, session, timeout);
+    }
+    Outcome atOnce = passedBarrier(stale);
+    return atOnce == null
+        ? forward(operation, session, timeout)
+        : CompletableFuture.completedFuture(atOnce).thenApplyAsync(outcome -> outcome, answers);
+  }
+
+  /**
+   * Answers the barrier of a stale read that has nothing to wait for, which saves two changes of
+   * threads. Returns null if the gateway must decide.
+   */
+  private @Nullable Outcome passedBarrier(Operation.StaleRead read) {
+    if (!read.query().equals(REVISIONS)
+        || !inputs.queue().isOpen()
+        || (handoff != null && handoff.refusal().isPresent())) {
+      return null;
+    }
+    ReadViews.Position latest = inputs.views().position();
+    return latest == null
+            || latest.revision() < read.minRevision()
+            || latest.wasSkippedByRestore(read.minRevision())
+        ? null
+        : new Outcome.Answered(latest.revisions(), latest.applied());
   }
 
   /**
