@@ -46,8 +46,15 @@ public final class VersionCursor {
   private final MvccView keys;
   private final int batchSize;
 
-  /** The compacted versions that are still current, in order. Shared with copies of the cursor. */
-  private final List<Current> current;
+  /**
+   * What the index shows of the compacted versions. Shared with copies of the cursor.
+   *
+   * @param current the versions that are still current, in order
+   * @param maxReplaced the number of keys that may have had a version which was replaced since
+   */
+  private record Compacted(List<Current> current, int maxReplaced) {}
+
+  private final Compacted compacted;
 
   private int nextCurrent;
 
@@ -66,33 +73,36 @@ public final class VersionCursor {
    * @param batchSize the maximum number of replaced versions that are sorted in memory at once
    */
   public VersionCursor(MvccView keys, int batchSize) {
-    this(keys, batchSize, sortedCurrent(keys));
+    this(keys, batchSize, compacted(keys));
   }
 
-  private VersionCursor(MvccView keys, int batchSize, List<Current> current) {
+  private VersionCursor(MvccView keys, int batchSize, Compacted compacted) {
     this.keys = keys;
     this.batchSize = batchSize;
-    this.current = current;
-    hasMoreReplaced = keys.compactedThrough() > 0 && keys.compactedThrough() < keys.revision();
+    this.compacted = compacted;
+    hasMoreReplaced = keys.compactedThrough() > 0 && compacted.maxReplaced() > 0;
   }
 
-  private static List<Current> sortedCurrent(MvccView keys) {
+  private static Compacted compacted(MvccView keys) {
     List<Current> versions = new ArrayList<>();
-    keys.visit(
+    int[] changedSince = {0};
+    keys.visitWithTombstones(
         KeyRange.ALL,
         version -> {
           if (version.modRevision() <= keys.compactedThrough()) {
             versions.add(new Current(version.key(), version.modRevision(), version.position()));
+          } else if (!RevisionSkipList.isFirst(version)) {
+            changedSince[0]++;
           }
           return true;
         });
     versions.sort(Current::compare);
-    return versions;
+    return new Compacted(versions, changedSince[0]);
   }
 
   /** Returns another cursor that starts at the first version, without sorting the index again. */
   public VersionCursor fromStart() {
-    return new VersionCursor(keys, batchSize, current);
+    return new VersionCursor(keys, batchSize, compacted);
   }
 
   /** Returns the next version or tombstone; null if there is none. */
@@ -115,6 +125,7 @@ public final class VersionCursor {
       readReplaced();
     }
     KeyVersion old = replaced.peek();
+    List<Current> current = compacted.current();
     return nextCurrent < current.size() && (old == null || current.get(nextCurrent).isBefore(old))
         ? keys.get(current.get(nextCurrent++).key())
         : replaced.poll();
@@ -123,9 +134,11 @@ public final class VersionCursor {
   private void readReplaced() {
     PriorityQueue<KeyVersion> earliest = new PriorityQueue<>(BY_REVISION.reversed());
     try (ChangeCursor changes = keys.changes(keys.compactedThrough() + 1, 0)) {
-      for (Change change = changes.next(); change != null; change = changes.next()) {
+      int left = compacted.maxReplaced();
+      for (Change change; left > 0 && (change = changes.next()) != null; ) {
         KeyVersion previous = change.previous();
-        if (previous != null) {
+        if (previous != null && previous.modRevision() <= keys.compactedThrough()) {
+          left--;
           offer(previous, earliest);
         }
       }
@@ -137,8 +150,7 @@ public final class VersionCursor {
   }
 
   private void offer(KeyVersion version, PriorityQueue<KeyVersion> earliest) {
-    if (version.modRevision() > keys.compactedThrough()
-        || (last != null && BY_REVISION.compare(version, last) <= 0)) {
+    if (last != null && BY_REVISION.compare(version, last) <= 0) {
       return;
     }
     if (earliest.size() == batchSize) {

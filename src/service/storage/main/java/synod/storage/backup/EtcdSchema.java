@@ -3,14 +3,15 @@ package synod.storage.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static synod.storage.backup.BoltReader.require;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import com.google.protobuf.WireFormat;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteWriter;
 import synod.etcd.messages.EtcdFiles.StoredLease;
 import synod.etcd.messages.KeyValue;
 import synod.model.KeyChange;
@@ -83,28 +84,37 @@ final class EtcdSchema {
   /** Encodes a version of a key. The value is loaded only when the entry is written. */
   static Entry change(KeyVersion version, ValueReader values) {
     byte[] key = revision(version.modRevision(), version.position(), version.isDeleted());
-    byte[] start = withoutValue(version);
-    return version.isDeleted()
-        ? Entry.of(key, start)
-        : new Entry(
-            key,
-            start.length + version.valueBytes(),
-            to -> to.put(start).put(values.read(version)));
+    KeyValue start = withoutValue(version);
+    if (version.isDeleted()) {
+      return Entry.of(key, start.toByteArray());
+    }
+    int bytes =
+        start.getSerializedSize()
+            + CodedOutputStream.computeTagSize(KeyValue.VALUE_FIELD_NUMBER)
+            + CodedOutputStream.computeUInt32SizeNoTag(version.valueBytes())
+            + version.valueBytes();
+    return new Entry(key, bytes, to -> write(start, values.read(version), to));
   }
 
-  /** Encodes a key version except for the bytes of its value, which is the last field. */
-  private static byte[] withoutValue(KeyVersion version) {
-    KeyValue.Builder record = KeyValue.newBuilder().setKey(ByteString.copyFrom(version.key()));
-    if (version.isDeleted()) {
-      return record.build().toByteArray();
+  private static KeyValue withoutValue(KeyVersion version) {
+    KeyValue.Builder record =
+        KeyValue.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(version.key()));
+    if (!version.isDeleted()) {
+      record.setCreateRevision(version.createRevision()).setModRevision(version.modRevision());
+      record.setVersion(version.version()).setLease(version.lease());
     }
-    record.setCreateRevision(version.createRevision()).setModRevision(version.modRevision());
-    record.setVersion(version.version()).setLease(version.lease());
-    return new ByteWriter()
-        .raw(record.build().toByteArray())
-        .varint(KeyValue.VALUE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED)
-        .varint(version.valueBytes())
-        .toBytes();
+    return record.build();
+  }
+
+  private static void write(KeyValue start, byte[] value, ByteBuffer to) {
+    try {
+      CodedOutputStream out = CodedOutputStream.newInstance(to);
+      start.writeTo(out);
+      out.writeByteArray(KeyValue.VALUE_FIELD_NUMBER, value);
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**
