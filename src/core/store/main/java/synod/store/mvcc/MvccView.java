@@ -266,13 +266,20 @@ public final class MvccView {
       version =
           RevisionSkipList.isFirst(version)
               ? null
-              : Change.decode(stored(RevisionSkipList.earliestAfter(version, asOf))).replaced();
+              : replacedBy(RevisionSkipList.earliestAfter(version, asOf), latest.key());
     }
     if (version == null || version.isDeleted()) {
       return null;
     }
     // Readers keep many versions, and only the index's copy of a key is counted.
     return version == latest ? latest : version.withKey(latest.key());
+  }
+
+  private @Nullable KeyVersion replacedBy(ChangeId change, byte[] key) {
+    KeyVersion recent = cache.overwrittenBy(change, key);
+    return recent != null
+        ? recent
+        : Change.decode(stored(StoreKeys.history(change.revision(), change.position()))).replaced();
   }
 
   /**

@@ -185,7 +185,9 @@ public final class MvccWriter {
     Change change = new Change(next, latest);
     history.add(change);
     KeyVersion replaced = change.obsoleteValue();
-    if (replaced != null) {
+    if (old != null && !next.isDeleted()) {
+      cache.overwrite(change, old);
+    } else if (replaced != null) {
       cache.remove(replaced); // leaves the room to current values
     }
     indexBytes += old == null ? heapBytes(next.key(), encoded) : encoded.length - old.length;

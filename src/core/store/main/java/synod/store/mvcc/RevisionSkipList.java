@@ -4,7 +4,6 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.store.backend.StoreKeys;
 
 /**
  * Links from a version of a key to some of the key's earlier changes, so that any past version is
@@ -64,12 +63,12 @@ final class RevisionSkipList {
   }
 
   /**
-   * Returns the history key of the earliest linked change after the given moment, or of the
-   * version's own change if no link qualifies.
+   * Returns the earliest linked change after the given moment, or the version's own change if no
+   * link qualifies.
    *
    * @param version must be later than the moment
    */
-  static byte[] earliestAfter(KeyVersion version, HistoryPosition asOf) {
+  static ChangeId earliestAfter(KeyVersion version, HistoryPosition asOf) {
     ByteReader from = new ByteReader(version.earlier());
     from.varint();
     long revision = version.modRevision();
@@ -83,6 +82,6 @@ final class RevisionSkipList {
       revision = linked;
       position = linkedPosition;
     }
-    return StoreKeys.history(revision, position);
+    return new ChangeId(revision, position);
   }
 }

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * never gets another value, so a cached value cannot be stale. The arrays are copied on the way in
  * and out, so no caller can modify them.
  *
+ * <p>The cache also remembers what the latest puts have overwritten, because the later pages of a
+ * list and the previous values of watches read the recent past. These versions take at most a
+ * quarter of the cache, and give way to current values.
+ *
  * <p>A value is stored in blocks of equal size, followed by an array with its remainder. The blocks
  * are reused, because cached values reach the old generation, where an evicted value would occupy
  * the heap until the next marking cycle.
@@ -29,6 +34,9 @@ public final class ValueCache {
   /** The estimated heap size of an entry, without its value. */
   private static final int ENTRY_BYTES = 88;
 
+  /** The estimated heap size of an overwritten version, without its encoding and its value. */
+  private static final int OVERWRITTEN_BYTES = 136;
+
   /** The heap size of an array's header and of the reference to the array. */
   private static final int ARRAY_BYTES = 20;
 
@@ -38,13 +46,21 @@ public final class ValueCache {
   /** Stands for a value that will be cached when it is next read from the disk. */
   private static final byte[][] WANTED = {};
 
-  private record Id(long revision, int position) {
-    Id(KeyVersion version) {
-      this(version.valueRevision(), version.valuePosition());
-    }
-  }
+  /**
+   * A version that a put has replaced.
+   *
+   * @param version its encoding, which is never modified
+   * @param value identifies its value; null if the put has kept that value
+   * @param bytes the heap that it takes, including its value if that was cached
+   */
+  private record Overwritten(byte[] version, @Nullable ChangeId value, int bytes) {}
 
-  private final Map<Id, byte[][]> values = new LinkedHashMap<>(16, 0.75f, true);
+  /** The overwritten versions, oldest first, by the change that has replaced them. */
+  private final SequencedMap<ChangeId, Overwritten> overwritten = new LinkedHashMap<>();
+
+  private long freeOverwrittenBytes;
+
+  private final Map<ChangeId, byte[][]> values = new LinkedHashMap<>(16, 0.75f, true);
   private final Deque<byte[]> spareBlocks = new ArrayDeque<>();
   private final long maxSpareBlocks;
   private long freeBytes;
@@ -55,13 +71,14 @@ public final class ValueCache {
   public ValueCache(long maxBytes) {
     maxSpareBlocks = Math.min(MAX_SPARE_BLOCKS, maxBytes / 16 / BLOCK_BYTES);
     freeBytes = maxBytes - maxSpareBlocks * (ARRAY_BYTES + BLOCK_BYTES);
+    freeOverwrittenBytes = maxBytes / 4;
   }
 
   /** Returns a version's value, and loads it if it is not cached. */
   byte[] get(KeyVersion version, Supplier<byte[]> load) {
     byte[][] cached;
     synchronized (this) {
-      cached = values.get(new Id(version));
+      cached = values.get(ChangeId.ofValue(version));
       if (cached != null && cached != WANTED) {
         byte[] value = new byte[length(cached)];
         join(cached, value, 0);
@@ -77,7 +94,7 @@ public final class ValueCache {
 
   /** Copies a version's value into an array. Returns false if the value is not cached. */
   synchronized boolean copy(KeyVersion version, byte[] into, int offset) {
-    byte[][] cached = values.get(new Id(version));
+    byte[][] cached = values.get(ChangeId.ofValue(version));
     if (cached == null || cached == WANTED) {
       return false;
     }
@@ -90,7 +107,7 @@ public final class ValueCache {
    * range evicts nothing.
    */
   synchronized void want(KeyVersion version) {
-    if (version.valueBytes() <= MAX_VALUE_BYTES && values.get(new Id(version)) == null) {
+    if (version.valueBytes() <= MAX_VALUE_BYTES && values.get(ChangeId.ofValue(version)) == null) {
       add(version, WANTED);
     }
   }
@@ -102,12 +119,49 @@ public final class ValueCache {
   }
 
   synchronized void remove(KeyVersion version) {
-    release(values.remove(new Id(version)));
+    release(values.remove(ChangeId.ofValue(version)));
+  }
+
+  /**
+   * Remembers the version that a put has replaced, and keeps its value for as long.
+   *
+   * @param encoded the replaced version's encoding, which must not be modified afterwards
+   */
+  synchronized void overwrite(Change put, byte[] encoded) {
+    KeyVersion obsolete = put.obsoleteValue();
+    ChangeId value = obsolete == null ? null : ChangeId.ofValue(obsolete);
+    byte[][] pieces = value == null ? null : values.get(value);
+    int bytes = size(encoded) + (pieces == null ? 0 : size(pieces));
+    overwritten.put(ChangeId.of(put.version()), new Overwritten(encoded, value, bytes));
+    freeBytes -= size(encoded);
+    freeOverwrittenBytes -= bytes;
+    evict();
+  }
+
+  /** Returns the version of a key that a change has replaced; null if it is not cached. */
+  @Nullable KeyVersion overwrittenBy(ChangeId change, byte[] key) {
+    Overwritten found;
+    synchronized (this) {
+      found = overwritten.get(change);
+    }
+    return found == null ? null : KeyVersion.decode(key, found.version());
   }
 
   private void add(KeyVersion version, byte[][] pieces) {
     freeBytes -= size(pieces);
-    release(values.put(new Id(version), pieces));
+    release(values.put(ChangeId.ofValue(version), pieces));
+    evict();
+  }
+
+  private void evict() {
+    while ((freeBytes < 0 || freeOverwrittenBytes < 0) && !overwritten.isEmpty()) {
+      Overwritten oldest = overwritten.pollFirstEntry().getValue();
+      freeBytes += size(oldest.version());
+      freeOverwrittenBytes += oldest.bytes();
+      if (oldest.value() != null) {
+        release(values.remove(oldest.value()));
+      }
+    }
     for (Iterator<byte[][]> oldest = values.values().iterator(); freeBytes < 0; oldest.remove()) {
       release(oldest.next());
     }
@@ -137,6 +191,10 @@ public final class ValueCache {
         spareBlocks.push(pieces[i]);
       }
     }
+  }
+
+  private static int size(byte[] version) {
+    return OVERWRITTEN_BYTES + version.length;
   }
 
   private static int size(byte[][] pieces) {

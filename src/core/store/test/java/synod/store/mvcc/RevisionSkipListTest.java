@@ -2,7 +2,6 @@ package synod.store.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,13 +10,12 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import synod.model.internal.Query;
-import synod.store.backend.StoreKeys;
 
 class RevisionSkipListTest {
   @Property(tries = 200)
   void everyReadableVersionIsFoundInFewSteps(@ForAll Random random) {
     List<KeyVersion> versions = new ArrayList<>();
-    Map<ByteBuffer, Integer> numbers = new HashMap<>();
+    Map<ChangeId, Integer> numbers = new HashMap<>();
     KeyVersion latest = null;
     long revision = 0;
     long compactedThrough = 0;
@@ -27,7 +25,7 @@ class RevisionSkipListTest {
       byte[] earlier = RevisionSkipList.next(latest, revision, compactedThrough);
       latest = KeyVersion.tombstone(new byte[1], 1, revision, random.nextInt(200), earlier);
       versions.add(latest);
-      numbers.put(ByteBuffer.wrap(StoreKeys.history(revision, latest.position())), i);
+      numbers.put(ChangeId.of(latest), i);
       if (random.nextInt(50) == 0) {
         compactedThrough =
             Math.max(compactedThrough, versions.get(random.nextInt(i + 1)).modRevision());
@@ -42,9 +40,7 @@ class RevisionSkipListTest {
       int at = changes - 1;
       int steps = 0;
       for (; at >= 0 && !sought.includes(versions.get(at)); steps++) {
-        at =
-            numbers.get(ByteBuffer.wrap(RevisionSkipList.earliestAfter(versions.get(at), sought)))
-                - 1;
+        at = numbers.get(RevisionSkipList.earliestAfter(versions.get(at), sought)) - 1;
       }
       assertThat(at + 1L).isEqualTo(versions.stream().filter(sought::includes).count());
       assertThat(steps).isLessThanOrEqualTo(bits);

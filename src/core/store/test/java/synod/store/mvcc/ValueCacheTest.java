@@ -7,8 +7,10 @@ import static synod.store.InMemoryReplica.bytes;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
+import synod.model.internal.Selection;
 import synod.store.InMemoryReplica;
 import synod.store.ReadView;
 import synod.store.backend.NotInMemoryException;
@@ -53,6 +55,7 @@ class ValueCacheTest {
   void eachViewGetsItsOwnValueEvenIfAnOlderViewFillsTheCacheLast() {
     client.put("k", "old");
     try (ReadView before = replica.views.pin()) {
+      client.delete("k");
       client.put("k", "new");
       assertThatThrownBy(() -> get(before.inMemory(), "k"))
           .isInstanceOf(NotInMemoryException.class);
@@ -63,6 +66,38 @@ class ValueCacheTest {
       client.delete("k");
       assertThat(fromMemory("k")).isNull();
     }
+  }
+
+  @Test
+  void theRecentPastIsReadFromMemory() {
+    client.put("k", "first");
+    client.put("k", "second");
+    client.put("k", "third");
+
+    try (ReadView view = replica.views.pin()) {
+      assertThat(at(view.inMemory(), 2)).isEqualTo(InMemoryReplica.keyValue("k", "first", 2, 2, 1));
+      assertThat(at(view.inMemory(), 3).text()).isEqualTo("second");
+    }
+  }
+
+  @Test
+  void overwrittenValuesEvictNoCurrentValueAndAreThenReadFromTheStore() {
+    client.put("k", "first");
+    client.put("cold", "1");
+    for (int i = 0; i < 100; i++) {
+      client.put("k", "v".repeat(1_000));
+    }
+
+    assertThat(fromMemory("cold").text()).isEqualTo("1");
+    try (ReadView view = replica.views.pin()) {
+      assertThatThrownBy(() -> at(view.inMemory(), 2)).isInstanceOf(NotInMemoryException.class);
+      assertThat(at(view, 2).text()).isEqualTo("first");
+    }
+  }
+
+  private static KeyValue at(ReadView view, long revision) {
+    Query.Range query = new Query.Range(Selection.all(KeyRange.of(bytes("k"))), revision);
+    return view.keys().keyValue(view.keys().range(query).iterator().next());
   }
 
   @Test
