@@ -38,6 +38,9 @@ public final class LeaseService {
    */
   private static final int MAX_WAITING_RENEWALS = 9 * KvLimits.MAX_RENEWALS;
 
+  /** A renewal is periodic if the previous one on its stream is at least this old. */
+  private static final Duration PERIODIC_AFTER = Duration.ofMillis(250);
+
   private final SharedResources resources;
   private final KvService keys;
   private final ViewResponses views;
@@ -56,7 +59,15 @@ public final class LeaseService {
     Duration timeout = resources.node().requestTimeout();
     renewals =
         new Renewals(
-            command -> keys.write(command, Principal.NODE, timeout), resources.loop()::after);
+            command -> keys.write(command, Principal.NODE, timeout), this::after, System::nanoTime);
+  }
+
+  private void after(Duration delay, Runnable task) {
+    if (delay.isZero()) {
+      resources.loop().next(task);
+    } else {
+      resources.loop().after(delay, task);
+    }
   }
 
   public CompletionStage<LeaseGrantResponse> grant(
@@ -102,11 +113,17 @@ public final class LeaseService {
     return new CallHandler<>() {
       private CompletionStage<Void> last = DONE;
       private int waiting;
+      private boolean hasRenewed;
+      private long renewedAt;
 
       @Override
       public CompletionStage<Void> accept(LeaseKeepAliveRequest request) {
         long revision = resources.node().revision();
-        CompletionStage<Long> renewal = renewed(request.getID(), answers);
+        long now = System.nanoTime();
+        boolean isPeriodic = hasRenewed && now - renewedAt >= PERIODIC_AFTER.toNanos();
+        hasRenewed = true;
+        renewedAt = now;
+        CompletionStage<Long> renewal = renewed(request.getID(), isPeriodic, answers);
         waiting++;
         waitingInAll++;
         // This chain of responses needs no limit: the call already limits its unread responses.
@@ -145,9 +162,9 @@ public final class LeaseService {
   }
 
   /** Renews a lease. Renewals are batched unless the caller's permissions must be checked. */
-  private CompletionStage<Long> renewed(long lease, RpcResponder<?> call) {
+  private CompletionStage<Long> renewed(long lease, boolean isPeriodic, RpcResponder<?> call) {
     if (resources.store().isUnrestricted(call.principal())) {
-      return renewals.renew(lease);
+      return renewals.renew(lease, isPeriodic);
     }
     return keys.write(new Command.RenewLeases(List.of(lease)), call, Result.LeasesRenewed.class)
         .thenApply(done -> done.ttlsMillis().get(0));

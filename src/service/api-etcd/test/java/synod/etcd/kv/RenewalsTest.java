@@ -2,10 +2,11 @@ package synod.etcd.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -14,62 +15,141 @@ import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Result;
 
-/** Renewals are batched into commands, and are delayed only when there are many. */
+/** Renewals share commands, but a client that waits for its renewal does not wait for a timer. */
 class RenewalsTest {
+  private record Task(long dueAt, Runnable body) {}
+
   /** The lease IDs in each command that was sent. */
   private final List<List<Long>> sent = new ArrayList<>();
 
-  private final Deque<Runnable> timers = new ArrayDeque<>();
-  private final Renewals renewals = new Renewals(this::apply, (delay, task) -> timers.add(task));
+  private final List<CompletableFuture<Result>> results = new ArrayList<>();
+  private final PriorityQueue<Task> tasks =
+      new PriorityQueue<>(Comparator.comparingLong(Task::dueAt));
+  private long now;
+  private final Renewals renewals =
+      new Renewals(
+          this::apply, (delay, task) -> tasks.add(new Task(now + delay.toNanos(), task)), () -> now);
+
+  private CompletionStage<Result> apply(Command command) {
+    sent.add(((Command.RenewLeases) command).ids());
+    results.add(new CompletableFuture<>());
+    return results.getLast();
+  }
 
   /** In this fake, a lease's TTL in seconds equals its ID. */
-  private CompletionStage<Result> apply(Command command) {
-    List<Long> leases = ((Command.RenewLeases) command).ids();
-    sent.add(leases);
-    return CompletableFuture.completedFuture(
-        new Result.LeasesRenewed(leases.stream().map(lease -> 1_000 * lease).toList()));
+  private void answer(int command) {
+    results
+        .get(command)
+        .complete(
+            new Result.LeasesRenewed(sent.get(command).stream().map(id -> 1_000 * id).toList()));
+  }
+
+  private void pass(long millis) {
+    now += Duration.ofMillis(millis).toNanos();
+    while (!tasks.isEmpty() && tasks.peek().dueAt() <= now) {
+      tasks.remove().body().run();
+    }
   }
 
   @Test
-  void aRenewalAfterAPauseIsSentAtOnce() {
-    assertThat(renewals.renew(1)).isCompletedWithValue(1_000L);
-    timers.remove().run();
-    assertThat(timers).isEmpty();
+  void aClientThatRenewsItsLeasesInTurnWaitsForNoTimer() {
+    for (int lease = 1; lease <= 5; lease++) {
+      CompletionStage<Long> renewed = renewals.renew(lease, false);
+      pass(0);
+      answer(lease - 1);
 
-    assertThat(renewals.renew(2)).isCompletedWithValue(2_000L);
+      assertThat(renewed).isCompletedWithValue(1_000L * lease);
+    }
   }
 
   @Test
-  void laterRenewalsShareACommand() {
-    renewals.renew(1);
-    CompletionStage<Long> third = renewals.renew(3);
-    CompletionStage<Long> second = renewals.renew(2);
-    CompletionStage<Long> thirdAgain = renewals.renew(3);
+  void renewalsThatArriveTogetherShareACommand() {
+    CompletionStage<Long> third = renewals.renew(3, false);
+    CompletionStage<Long> second = renewals.renew(2, false);
+    CompletionStage<Long> thirdAgain = renewals.renew(3, false);
+    pass(0);
+    answer(0);
 
-    timers.remove().run();
-
-    assertThat(sent).containsExactly(List.of(1L), List.of(3L, 2L));
+    assertThat(sent).containsExactly(List.of(3L, 2L));
     assertThat(second).isCompletedWithValue(2_000L);
     assertThat(third).isCompletedWithValue(3_000L);
     assertThat(thirdAgain).isCompletedWithValue(3_000L);
   }
 
   @Test
+  void renewalsGatherUntilTheCommandInFlightEnds() {
+    renewals.renew(1, false);
+    pass(0);
+    CompletionStage<Long> again = renewals.renew(1, false);
+    pass(0);
+    renewals.renew(2, false);
+    pass(0);
+    assertThat(sent).hasSize(1);
+
+    answer(0);
+    assertThat(sent).containsExactly(List.of(1L), List.of(1L, 2L));
+    assertThat(again).as("an earlier command does not count for a later renewal").isNotDone();
+    pass(100);
+    assertThat(sent).hasSize(2);
+  }
+
+  @Test
+  void aLostCommandDelaysOthersBrieflyAndAnOutageQueuesFewCommands() {
+    renewals.renew(1, false);
+    pass(0);
+    renewals.renew(2, false);
+    pass(1);
+    assertThat(sent).containsExactly(List.of(1L), List.of(2L));
+
+    for (int millis = 0; millis < 5_000; millis++) {
+      renewals.renew(millis, false);
+      pass(1);
+    }
+    assertThat(sent).hasSizeBetween(90, 110);
+  }
+
+  @Test
+  void aFleetStartsTwentyCommandsInASecond() {
+    List<CompletionStage<Long>> renewed = new ArrayList<>();
+    for (int lease = 1; lease <= 1_000; lease++) {
+      renewed.add(renewals.renew(lease, true));
+      pass(lease == 1 ? 0 : 1);
+      answer(sent.size() - 1);
+    }
+    pass(1);
+    answer(sent.size() - 1);
+
+    assertThat(sent).hasSize(21).first().isEqualTo(List.of(1L));
+    assertThat(renewed).allSatisfy(each -> assertThat(each).isCompleted());
+  }
+
+  @Test
+  void aWaitingClientIsNotDelayedByAFleet() {
+    renewals.renew(1, true);
+    pass(0);
+    answer(0);
+    renewals.renew(2, true);
+    renewals.renew(3, false);
+    pass(0);
+
+    assertThat(sent).containsExactly(List.of(1L), List.of(2L, 3L));
+  }
+
+  @Test
   void aFullCommandIsSentImmediately() {
-    for (long lease = 1; lease <= KvLimits.MAX_RENEWALS + 2; lease++) {
-      renewals.renew(lease);
+    for (long lease = 1; lease <= KvLimits.MAX_RENEWALS + 1; lease++) {
+      renewals.renew(lease, true);
     }
 
-    assertThat(sent).extracting(List::size).containsExactly(1, KvLimits.MAX_RENEWALS);
+    assertThat(sent).extracting(List::size).containsExactly(KvLimits.MAX_RENEWALS);
   }
 
   @Test
   void aRenewalThatIsRefusedFails() {
-    Renewals refused =
-        new Renewals(
-            command -> CompletableFuture.failedFuture(EtcdError.NO_LEADER), (delay, task) -> {});
+    CompletionStage<Long> renewed = renewals.renew(1, false);
+    pass(0);
+    results.getFirst().completeExceptionally(EtcdError.NO_LEADER);
 
-    assertThat(refused.renew(1).handle((ttl, failure) -> failure))
-        .isCompletedWithValue(EtcdError.NO_LEADER);
+    assertThat(renewed.handle((ttl, failure) -> failure)).isCompletedWithValue(EtcdError.NO_LEADER);
   }
 }
