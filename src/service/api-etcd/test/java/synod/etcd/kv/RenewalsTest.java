@@ -28,7 +28,9 @@ class RenewalsTest {
   private long now;
   private final Renewals renewals =
       new Renewals(
-          this::apply, (delay, task) -> tasks.add(new Task(now + delay.toNanos(), task)), () -> now);
+          this::apply,
+          (delay, task) -> tasks.add(new Task(now + delay.toNanos(), task)),
+          () -> now);
 
   private CompletionStage<Result> apply(Command command) {
     sent.add(((Command.RenewLeases) command).ids());
