@@ -71,7 +71,7 @@ final class LockCandidate {
   /** The deletion of the key. The call counts against the memory limits until it completes. */
   private CompletionStage<Void> leaving = CallHandler.DONE;
 
-  /** Completes when the predecessor's key is deleted; null before the first wait. */
+  /** Completes when the predecessor's key or this key is deleted; null before the first wait. */
   private @Nullable CompletableFuture<Void> awaited;
 
   /**
@@ -343,11 +343,11 @@ final class LockCandidate {
   }
 
   /**
-   * Waits until a key is deleted. The stage also completes if the watch ends, so the caller must
-   * check the queue again.
+   * Waits until the predecessor's key is deleted, or this candidate's own key, whose lease may end
+   * first. The stage also completes if a watch ends, so the caller must check the queue again.
    *
-   * @param found has the key, which may be long. Its memory is released only when the limit on
-   *     watches has counted the key or refused it
+   * @param found has the predecessor's key, which may be long. Its memory is released only when the
+   *     limit on watches has counted the key or refused it
    */
   private CompletionStage<Void> awaitDelete(ReservedResponse<TxnResponse> found) {
     ByteString other = found.message().getResponses(0).getResponseRange().getKvs(0).getKey();
@@ -369,11 +369,8 @@ final class LockCandidate {
             },
             deleted::completeExceptionally);
     watch
-        .start(
-            WatchCreateRequest.newBuilder()
-                .setKey(other)
-                .setStartRevision(from)
-                .addFilters(FilterType.NOPUT))
+        .start(deletionOf(other, from))
+        .thenCompose(begun -> watch.start(deletionOf(key, from)))
         .whenComplete(
             (begun, failure) -> {
               found.release();
@@ -382,6 +379,13 @@ final class LockCandidate {
               }
             });
     return deleted.whenComplete((done, failure) -> watch.close());
+  }
+
+  private static WatchCreateRequest.Builder deletionOf(ByteString key, long from) {
+    return WatchCreateRequest.newBuilder()
+        .setKey(key)
+        .setStartRevision(from)
+        .addFilters(FilterType.NOPUT);
   }
 
   private void leaveIfGone() {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
@@ -73,6 +74,18 @@ class SharedKeyIT {
     cleanup.get();
     enqueue("lock/lock", 2).cancel(true);
     ServerFixture.await(() -> version() == 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lock/lock, mutex: session is expired", "election/campaign, election: not leader"})
+  void aWaiterWhoseLeaseEndsIsRefusedWhileTheLockIsHeld(String method, String error)
+      throws Exception {
+    var waiter = enqueue(method, 1);
+    JsonNode revoked = server.json("POST", "/v3/lease/revoke", "{\"ID\":2}").json();
+    server.facts.learned(true, 100, 100, revoked.at("/header/revision").asLong());
+
+    assertThat(waiter.get().body()).contains(error);
+    assertThat(server.get("/v1/kv/a/holder").status()).isEqualTo(200);
   }
 
   private static boolean isCleanup(Request request) {
