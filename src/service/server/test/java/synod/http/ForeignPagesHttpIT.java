@@ -2,14 +2,19 @@ package synod.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.node.config.NodeConfig;
+import synod.testsupport.Repository;
 
 /**
  * Even when no tokens are required, other websites cannot use a node through a browser on the same
@@ -103,6 +108,23 @@ class ForeignPagesHttpIT {
     assertThat(ask("GET /metrics", "Host: " + service)).startsWith("HTTP/1.1 200 ");
     assertThat(ask("GET /metrics", "Host: " + service, "Origin: http://" + service))
         .startsWith("HTTP/1.1 403 ");
+  }
+
+  @Test
+  void anAllowedPageMayReadEveryDocumentedHeader() throws IOException {
+    String table =
+        Files.readString(Repository.path("docs/reference/http.md"))
+            .split("\\| Response header ", 2)[1]
+            .split("\n\n", 2)[0];
+    List<String> documented =
+        Pattern.compile("`(.+?)`").matcher(table).results().map(name -> name.group(1)).toList();
+
+    String exposed =
+        server
+            .get("/v1/kv/a", "Origin", "http://127.0.0.1:8082")
+            .header("Access-Control-Expose-Headers");
+
+    assertThat(exposed.split(", ")).containsAll(documented).contains("Location", "Retry-After");
   }
 
   @Test
