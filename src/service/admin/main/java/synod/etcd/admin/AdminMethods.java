@@ -1,6 +1,5 @@
 package synod.etcd.admin;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static synod.server.Requirement.ADMIN;
 import static synod.server.Requirement.BACKUP;
 import static synod.server.Requirement.COMPACT;
@@ -19,8 +18,6 @@ import synod.etcd.messages.DefragmentRequest;
 import synod.etcd.messages.HashKVRequest;
 import synod.etcd.messages.HashRequest;
 import synod.etcd.messages.HealthCheckRequest;
-import synod.etcd.messages.HealthCheckResponse;
-import synod.etcd.messages.HealthCheckResponse.ServingStatus;
 import synod.etcd.messages.MemberAddRequest;
 import synod.etcd.messages.MemberListRequest;
 import synod.etcd.messages.MemberPromoteRequest;
@@ -47,18 +44,9 @@ public final class AdminMethods {
     addMaintenance(table, new MaintenanceService(resources, keys, views, ids));
     addCluster(table, new ClusterService(resources, ids, options));
     AuthMethods.addTo(table, new AuthService(resources, ids));
-    table.unary(
-        null,
-        HealthCheckRequest.getDefaultInstance(),
-        NONE,
-        // Clients use this check to choose their endpoints, so a node without a gateway never
-        // passes it.
-        (request, call) ->
-            completedFuture(
-                health(
-                    resources.nodeApi().monitor().summary().ready()
-                        && resources.readiness().whyNoLeader().isEmpty()
-                        && resources.store().whyNotServing().isEmpty())));
+    HealthService health = new HealthService(resources);
+    table.unary(null, HealthCheckRequest.getDefaultInstance(), NONE, health::check);
+    table.streaming(null, HealthCheckRequest.getDefaultInstance(), NONE, health::watch);
     return table;
   }
 
@@ -103,11 +91,5 @@ public final class AdminMethods {
         MemberUpdateRequest.getDefaultInstance(),
         MEMBERS,
         cluster::update);
-  }
-
-  private static HealthCheckResponse health(boolean isReady) {
-    return HealthCheckResponse.newBuilder()
-        .setStatus(isReady ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
-        .build();
   }
 }

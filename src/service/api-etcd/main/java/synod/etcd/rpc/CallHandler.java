@@ -20,8 +20,8 @@ public interface CallHandler<Q> {
   CompletionStage<Void> accept(Q request);
 
   /**
-   * Whether the call may stay open indefinitely. If so, the caller's permissions are rechecked
-   * periodically.
+   * Whether the call may use the store indefinitely. If so, the caller's permissions are rechecked
+   * periodically, and the call ends when the node stops serving data.
    */
   default boolean isOpenEnded() {
     return true;

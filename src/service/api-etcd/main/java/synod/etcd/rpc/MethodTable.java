@@ -60,7 +60,7 @@ public final class MethodTable {
 
   /** Adds a method that streams its responses. */
   public <Q extends Message, A extends Message> void streaming(
-      String path,
+      @Nullable String path,
       Q example,
       Requirement needed,
       Function<RpcResponder<A>, CallHandler<Q>> handler) {
