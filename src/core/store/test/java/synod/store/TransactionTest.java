@@ -98,6 +98,20 @@ class TransactionTest {
     }
   }
 
+  /** The result in the log must stay that of release 3.0.0, whose replicas may apply it too. */
+  @Test
+  void onlyAViewReadsTheCurrentRevisionAfterItsCompaction() {
+    client.put("a", "1");
+    client.apply(new Command.Compact(2));
+    Transaction look = new Transaction(List.of(), List.of(read(2)), List.of());
+
+    try (ReadView view = replica.views.pin()) {
+      assertThat(view.path(look).readOnlyResult())
+          .isEqualTo(new Result.Transacted(2, 0, List.of(true), List.of()));
+    }
+    assertThat(apply(read(2))).isEqualTo(new Result.Unreadable(2, 2));
+  }
+
   /** Comparisons must not see the transaction's own changes. */
   @Test
   void nestedComparisonsAreMadeBeforeAnyStep() {

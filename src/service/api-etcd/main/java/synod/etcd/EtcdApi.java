@@ -33,6 +33,9 @@ public final class EtcdApi {
 
   private static final AsciiString GRPC_TIMEOUT = AsciiString.cached("grpc-timeout");
 
+  private static final String MALFORMED_TIMEOUT =
+      "malformed grpc-timeout: it must be a number and one of the units H, M, S, m, u and n";
+
   /** The letters that end a timeout of gRPC, and the units that they stand for. */
   private static final String UNIT_LETTERS = "HMSmun";
 
@@ -56,7 +59,7 @@ public final class EtcdApi {
           "/etcdserverpb.Cluster/MemberList");
 
   private final GrpcFormat grpcFormat;
-  private final Format jsonFormat;
+  private final JsonFormat jsonFormat;
 
   private final SharedResources resources;
 
@@ -109,9 +112,13 @@ public final class EtcdApi {
       String shown =
           name.length() > MAX_SHOWN_METHOD ? name.substring(0, MAX_SHOWN_METHOD) + "..." : name;
       String why = isServed ? "unknown method " + shown : "this port does not serve gRPC";
-      grpcFormat.begin(exchange.response(), false);
-      grpcFormat.fail(exchange.response(), new EtcdError(EtcdError.Code.UNIMPLEMENTED, why));
+      refuse(exchange, grpcFormat, new EtcdError(EtcdError.Code.UNIMPLEMENTED, why));
     }
+  }
+
+  private static void refuse(Exchange exchange, Format format, EtcdError error) {
+    format.begin(exchange.response(), false);
+    format.fail(exchange.response(), error);
   }
 
   private void json(Exchange exchange, Matcher path) {
@@ -122,7 +129,8 @@ public final class EtcdApi {
       JsonFormat.answer(
           exchange, 405, JsonFormat.error(EtcdError.Code.UNIMPLEMENTED, "Method Not Allowed"));
     } else {
-      call(exchange, jsonFormat, method.get());
+      boolean isSequence = method.get().takesManyRequests();
+      call(exchange, isSequence ? jsonFormat.forSequence() : jsonFormat, method.get());
     }
   }
 
@@ -134,6 +142,12 @@ public final class EtcdApi {
   private void call(Exchange exchange, Format format, Method<?, ?> method) {
     String wanted = exchange.header(GRPC_TIMEOUT);
     Duration timeout = timeout(wanted);
+    if (timeout == null) {
+      EtcdError.Code code =
+          format instanceof GrpcFormat ? EtcdError.Code.INTERNAL : EtcdError.Code.INVALID_ARGUMENT;
+      refuse(exchange, format, new EtcdError(code, MALFORMED_TIMEOUT));
+      return;
+    }
     if (wanted != null && method.kind() == Method.Kind.UNARY) {
       exchange.scope().setTimeout(timeout);
     }
@@ -142,11 +156,11 @@ public final class EtcdApi {
 
   /**
    * Returns the client's timeout, capped at the node's maximum. Returns the node's default timeout
-   * if the client did not set one.
+   * if the client did not set one, and null if the client's is malformed.
    */
-  private Duration timeout(@Nullable String wanted) {
+  private @Nullable Duration timeout(@Nullable String wanted) {
     ServingNode node = resources.node();
-    if (wanted == null || wanted.length() < 2) {
+    if (wanted == null) {
       return node.requestTimeout();
     }
     int digits = wanted.length() - 1;
@@ -155,7 +169,7 @@ public final class EtcdApi {
       TimeUnit unit = UNITS.get(UNIT_LETTERS.indexOf(wanted.charAt(digits)));
       timeout = Duration.ofNanos(unit.toNanos(Long.parseUnsignedLong(wanted, 0, digits, 10)));
     } catch (NumberFormatException | IndexOutOfBoundsException malformed) {
-      return node.requestTimeout();
+      return null;
     }
     Duration least = Duration.ofMillis(1);
     return timeout.compareTo(node.requestTimeoutMax()) > 0

@@ -149,9 +149,8 @@ final class Router {
     authorization.require(route.needed(), request);
     Conditions.only(request, route.conditions());
     RequestTarget target = RequestTarget.of(request, match.wildcard()).only(route.parameters());
-    return route
-        .handler()
-        .handle(request, target)
+    return routes
+        .call(route, request, target)
         .thenApply(
             response -> response.guardedBy(() -> request.caller().mayContinue(route.needed())));
   }
@@ -165,7 +164,7 @@ final class Router {
     }
     Routes.Match match = routes.find(request.method(), path);
     Conditions.only(request, match.route().conditions());
-    return match.route().handler().handle(request, RequestTarget.of(request, match.wildcard()));
+    return routes.call(match.route(), request, RequestTarget.of(request, match.wildcard()));
   }
 
   private HttpResponse instrumented(HttpRequest request, HttpResponse response, long start) {

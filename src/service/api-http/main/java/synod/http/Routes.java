@@ -51,9 +51,14 @@ public final class Routes {
    *
    * @param parameters the query parameters that it accepts
    * @param conditions the conditional headers that it evaluates
+   * @param readsBody whether the handler reads the body. If not, a request with a body is refused
    */
   public record Route(
-      Requirement needed, Handler handler, Set<String> parameters, Set<String> conditions) {}
+      Requirement needed,
+      Handler handler,
+      Set<String> parameters,
+      Set<String> conditions,
+      boolean readsBody) {}
 
   /**
    * The route of a request.
@@ -67,7 +72,13 @@ public final class Routes {
     private final Map<String, Route> routes = new LinkedHashMap<>();
 
     public Resource on(String method, Requirement needed, Handler handler, Set<String> parameters) {
-      return on(method, new Route(needed, handler, parameters, Set.of()));
+      return on(method, new Route(needed, handler, parameters, Set.of(), false));
+    }
+
+    /** Registers a handler that reads the request's body. */
+    public Resource onBody(
+        String method, Requirement needed, Handler handler, Set<String> parameters) {
+      return on(method, new Route(needed, handler, parameters, Set.of(), true));
     }
 
     public Resource on(String method, Route route) {
@@ -124,7 +135,7 @@ public final class Routes {
     UsageHandler usage = new UsageHandler(store, options);
     at("/v1/usage").onRead(READ_KEYS, usage::handle, UsageHandler.PARAMETERS);
     BatchHandler batch = new BatchHandler(shared, bodies, authorization);
-    at(BatchHandler.PATH).on("POST", READ_KEYS, batch::handle, NO_PARAMETERS);
+    at(BatchHandler.PATH).onBody("POST", READ_KEYS, batch::handle, NO_PARAMETERS);
   }
 
   private void addSessions(Store store, Writes writes) {
@@ -133,7 +144,7 @@ public final class Routes {
     SessionHandler sessions = new SessionHandler(store, writes, bodies, options);
     at("/v1/sessions")
         .onRead(INSPECT, sessions::list, RequestOptions.readAnd("client", "after", "limit"))
-        .on("POST", WRITE_KEYS, sessions::open, Set.of("ttl", "timeout"));
+        .onBody("POST", WRITE_KEYS, sessions::open, Set.of("ttl", "timeout"));
     at("/v1/sessions/*").on("DELETE", WRITE_KEYS, sessions::close, TIMEOUT);
     at("/v1/sessions/*/keep-alive").on("POST", WRITE_KEYS, sessions::keepAlive, TIMEOUT);
   }
@@ -168,6 +179,13 @@ public final class Routes {
       throw new Problem(Problem.Type.NOT_FOUND, "there is nothing at this path");
     }
     return new Match(found.resource().route(method), found.wildcard());
+  }
+
+  /** Passes a request to the handler of its route. */
+  CompletionStage<HttpResponse> call(Route route, HttpRequest request, RequestTarget target) {
+    return route.readsBody()
+        ? route.handler().handle(request, target)
+        : bodies.withoutBody(request, () -> route.handler().handle(request, target));
   }
 
   /** Whether any method has a route for this path. */

@@ -94,6 +94,14 @@ public final class MvccView {
         : use.bytes();
   }
 
+  /**
+   * Whether etcd's API may read the keys at a revision. The current revision stays readable even if
+   * its changes are compacted.
+   */
+  public boolean isCurrentOrUncompacted(long aRevision) {
+    return aRevision == revision || (aRevision > compactedThrough && aRevision < revision);
+  }
+
   /** The oldest revision that a new request may read. May block on disk I/O. */
   public long oldestReadable() {
     return Math.max(

@@ -88,7 +88,8 @@ public final class TransactionPath {
     finish();
     return isTooExpensive
         ? new Result.TooExpensive()
-        : unreadable().orElseGet(() -> result(keys.revision(), 0, List.of()));
+        : unreadable(keys::isCurrentOrUncompacted)
+            .orElseGet(() -> result(keys.revision(), 0, List.of()));
   }
 
   Result result(long revision, int changes, List<Integer> deleted) {
@@ -96,14 +97,19 @@ public final class TransactionPath {
   }
 
   /**
-   * Returns the error result for the first step that reads a compacted or future revision; empty if
-   * there is no such step.
+   * Returns the error result of a transaction in the log for the first step that reads a compacted
+   * or future revision; empty if there is no such step. In format version 1, this includes the
+   * current revision once it is compacted. Replicas would diverge if a release changed that.
    */
   Optional<Result> unreadable() {
+    return unreadable(at -> keys.isCurrentOrUncompacted(at) && at != keys.compactedThrough());
+  }
+
+  private Optional<Result> unreadable(LongPredicate isReadable) {
     for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Read read
           && read.revision() != 0
-          && (read.revision() <= keys.compactedThrough() || read.revision() > keys.revision())) {
+          && !isReadable.test(read.revision())) {
         return Optional.of(new Result.Unreadable(read.revision(), keys.revision()));
       }
     }

@@ -143,20 +143,17 @@ public final class AuthService {
     long deadline = System.nanoTime() + call.timeout().toNanos();
     CompletionStage<ResponseHeader> changed =
         earlierChanges.thenComposeAsync(
-            over -> {
-              if (System.nanoTime() - deadline > 0) {
-                throw EtcdError.TIMED_OUT;
-              }
-              return attempt(call, change);
-            },
-            resources.loop()::next);
+            over -> attempt(call, change, deadline), resources.loop()::next);
     earlierChanges = changed.exceptionally(failure -> null);
     return changed;
   }
 
   /** Retries if another node's change was applied first. */
   private CompletionStage<ResponseHeader> attempt(
-      RpcResponder<?> call, Consumer<AuthDraft> change) {
+      RpcResponder<?> call, Consumer<AuthDraft> change, long deadline) {
+    if (System.nanoTime() - deadline > 0) {
+      throw EtcdError.TIMED_OUT;
+    }
     return administered(call)
         .thenCompose(
             access -> {
@@ -167,7 +164,7 @@ public final class AuthService {
         .thenCompose(
             result -> {
               if (result instanceof Result.ConditionFailed) {
-                return attempt(call, change);
+                return attempt(call, change, deadline);
               }
               if (result instanceof Result.Done) {
                 return CompletableFuture.completedFuture(ids.header());

@@ -80,6 +80,10 @@ public final class Probes {
   }
 
   public void handle(Exchange exchange) {
+    if (exchange.announcesBody()) {
+      text(exchange, 400, "this request takes no body\n");
+      return;
+    }
     if (isProbe(exchange.path())) {
       probe(exchange);
       return;

@@ -56,6 +56,7 @@ final class SpaceReclaimWaiter {
   private SpaceReclaimWaiter(SharedResources resources, RpcResponder<?> call) {
     this.resources = resources;
     this.call = call;
+    call.continueWithoutQuorum(); // This class has its own limit on the time without a leader.
     monitor = resources.nodeApi().monitor();
   }
 

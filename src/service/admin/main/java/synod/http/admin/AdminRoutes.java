@@ -60,7 +60,7 @@ public final class AdminRoutes {
     routes
         .at("/v1/members")
         .onRead(DISCOVER, members::get, TIMEOUT)
-        .on("PUT", new Routes.Route(MEMBERS, members::put, TIMEOUT, Set.of("If-Match")));
+        .on("PUT", new Routes.Route(MEMBERS, members::put, TIMEOUT, Set.of("If-Match"), true));
     routes.at("/v1/bootstrap").on("POST", BOOTSTRAP, members::bootstrap, TIMEOUT);
     routes
         .at("/v1/finalize")
@@ -76,9 +76,9 @@ public final class AdminRoutes {
     routes
         .at("/v1/chaos")
         .onRead(CHAOS, chaos::get, Set.of("node"))
-        .on("PUT", CHAOS, chaos::configure, Set.of("node"));
-    routes.at("/v1/chaos/kill").on("POST", CHAOS, chaos::kill, Set.of("node"));
-    routes.at("/v1/chaos/restart").on("POST", CHAOS, chaos::restart, Set.of("node"));
+        .onBody("PUT", CHAOS, chaos::configure, Set.of("node"));
+    routes.at("/v1/chaos/kill").onBody("POST", CHAOS, chaos::kill, Set.of("node"));
+    routes.at("/v1/chaos/restart").onBody("POST", CHAOS, chaos::restart, Set.of("node"));
   }
 
   private void addLiveView(ClusterView view, RecentSlots recent) {

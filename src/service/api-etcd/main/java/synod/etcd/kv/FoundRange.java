@@ -8,7 +8,6 @@ import synod.etcd.stream.RangeStreamSlices;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.internal.Query;
 import synod.model.internal.Selection;
-import synod.server.read.CompactRevision;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.MvccView;
 import synod.store.mvcc.RangeScan;
@@ -30,13 +29,8 @@ public record FoundRange(MvccView keys, RangeScan scan, boolean withValues) {
    * @throws EtcdError if the requested revision is compacted or in the future
    */
   public static FoundRange requested(MvccView keys, Query.Range query) {
-    if (query.revision() > keys.revision()) {
-      throw EtcdError.FUTURE;
-    }
-    if (query.revision() != Query.Range.LATEST
-        && query.revision() != keys.revision()
-        && query.revision() < CompactRevision.of(keys.compactedThrough())) {
-      throw EtcdError.COMPACTED;
+    if (query.revision() != Query.Range.LATEST && !keys.isCurrentOrUncompacted(query.revision())) {
+      throw query.revision() > keys.revision() ? EtcdError.FUTURE : EtcdError.COMPACTED;
     }
     return of(keys, query);
   }

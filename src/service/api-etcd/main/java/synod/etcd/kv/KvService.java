@@ -182,10 +182,19 @@ public final class KvService {
                 OptionalLong absentAt = store.revisionWithout(range.key(), slot(outcome));
                 return absentAt.isPresent()
                     ? CompletableFuture.completedFuture(deleted(0, absentAt.getAsLong()))
-                    : delete(request, call);
+                    : deleteAgain(range, call);
               }
               throw EtcdErrorMapper.error(result);
             });
+  }
+
+  /** Deletes a key that has reappeared. A transaction always reports its revision. */
+  private CompletionStage<ReservedResponse<DeleteRangeResponse>> deleteAgain(
+      KeyRange key, RpcResponder<?> call) {
+    Transaction delete =
+        new Transaction(List.of(), List.of(new Transaction.Delete(key, false)), List.of());
+    return write(new Command.Transact(delete), call, Result.Transacted.class)
+        .thenApply(done -> deleted(done.deleted().getFirst(), done.revision()));
   }
 
   private ReservedResponse<DeleteRangeResponse> deleted(int keys, long revision) {
@@ -318,6 +327,9 @@ public final class KvService {
     TransactionRequest asked = new TransactionRequest(request, resources.limits());
     Transaction transaction = asked.transaction();
     if (needed(request) == Requirement.READ_KEYS) {
+      if (asked.isSerializable()) {
+        call.continueWithoutQuorum();
+      }
       return store.read(
           call.principal(),
           new Command.Transact(transaction),
@@ -334,15 +346,23 @@ public final class KvService {
           },
           sink);
     }
-    return store
-        .transact(
-            call,
-            transaction,
-            null,
-            call.timeout(),
-            outcome -> asked.outcome(EtcdErrorMapper.result(outcome)),
-            (outcome, keys) -> response(transaction, outcome, keys, encode),
-            sink)
+    BiFunction<Transaction, Function<Result, Result.Transacted>, CompletionStage<Void>> submit =
+        (logged, check) ->
+            store.transact(
+                call,
+                logged,
+                null,
+                call.timeout(),
+                check.compose(EtcdErrorMapper::result),
+                (outcome, keys) -> response(transaction, outcome, keys, encode),
+                sink);
+    return submit
+        .apply(transaction, result -> asked.outcome(CompactedPresent.check(result)))
+        .exceptionallyCompose(
+            failure ->
+                Causes.unwrap(failure) instanceof CompactedPresent refusal
+                    ? submit.apply(refusal.withoutRevision(transaction), asked::outcome)
+                    : CompletableFuture.failedFuture(failure))
         // The write may have been applied, which only a timeout conveys to etcd's clients.
         .exceptionallyCompose(
             failure ->

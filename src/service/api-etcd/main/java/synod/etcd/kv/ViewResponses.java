@@ -7,6 +7,7 @@ import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.rpc.RpcResponder;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.request.Operation;
+import synod.server.PendingRead;
 import synod.server.SliceSink;
 import synod.server.Store;
 import synod.server.read.Slices;
@@ -40,7 +41,7 @@ public final class ViewResponses {
   /** Like {@link #send}, but returns the last slice of the response instead of sending it. */
   public <A> CompletionStage<ReservedResponse<A>> collect(
       Operation.Read read, RpcResponder<?> call, Function<ReadView, Slices<A>> open) {
-    return store.read(call, read, call.timeout()).collect(open).thenApply(ReservedResponse::of);
+    return begin(read, call).collect(open).thenApply(ReservedResponse::of);
   }
 
   /** Waits until the replica is recent enough for the read, and then reads from the latest view. */
@@ -49,6 +50,13 @@ public final class ViewResponses {
       RpcResponder<?> call,
       Function<ReadView, Slices<T>> open,
       SliceSink<T> sink) {
-    return store.read(call, read, call.timeout()).send(open, sink);
+    return begin(read, call).send(open, sink);
+  }
+
+  private PendingRead begin(Operation.Read read, RpcResponder<?> call) {
+    if (read instanceof Operation.StaleRead) {
+      call.continueWithoutQuorum();
+    }
+    return store.read(call, read, call.timeout());
   }
 }

@@ -1,7 +1,5 @@
 package synod.etcd.rpc;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.util.AsciiString;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
@@ -19,7 +17,6 @@ import synod.server.net.Exchange;
  * any website could make a browser send such calls.
  */
 public final class CallAuthorization {
-  private static final AsciiString TOKEN = AsciiString.cached("token");
   private static final String SCHEME = "Bearer ";
 
   private static final Set<EtcdError> AUTH_ERRORS =
@@ -134,8 +131,8 @@ public final class CallAuthorization {
   }
 
   private static String token(Exchange call) {
-    String token = call.header(TOKEN);
-    String shown = token != null ? token : call.header(HttpHeaderNames.AUTHORIZATION);
+    String token = Metadata.TOKEN.of(call);
+    String shown = token != null ? token : Metadata.AUTHORIZATION.of(call);
     if (shown == null) {
       return "";
     }

@@ -10,16 +10,20 @@ public interface Format {
   /** Indicates that no complete request has arrived yet. */
   int NONE = -1;
 
+  /** Returns the number of bytes before the next request that only separate it from the last. */
+  default int separator(ByteBuffer arrived) {
+    return 0;
+  }
+
   /**
    * Returns the length of the next request.
    *
    * @param arrived the bytes received after the previous request
    * @param isAll whether the client has finished sending
-   * @param isFirst whether the next request is the call's first
    * @return {@link #NONE} if there is no complete request
-   * @throws EtcdError if the request is malformed or too large
+   * @throws EtcdError if the request is malformed, cut off or too large
    */
-  int nextRequest(ByteBuffer arrived, boolean isAll, boolean isFirst);
+  int nextRequest(ByteBuffer arrived, boolean isAll);
 
   /**
    * Returns the length that the client declared for its first request, or {@link #NONE} if the

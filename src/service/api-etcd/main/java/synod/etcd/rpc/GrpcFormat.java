@@ -85,9 +85,9 @@ public final class GrpcFormat implements Format {
   }
 
   @Override
-  public int nextRequest(ByteBuffer arrived, boolean isAll, boolean isFirst) {
+  public int nextRequest(ByteBuffer arrived, boolean isAll) {
     if (arrived.limit() < PREFIX_BYTES) {
-      return NONE;
+      return incomplete(arrived, isAll);
     }
     if (arrived.get(0) != 0 && maxInflated == 0) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "grpc: only gzip compression is supported");
@@ -100,7 +100,14 @@ public final class GrpcFormat implements Format {
           "grpc: received message larger than max (" + length + " vs. " + max + ")");
     }
     int whole = PREFIX_BYTES + (int) length;
-    return arrived.limit() < whole ? NONE : whole;
+    return arrived.limit() < whole ? incomplete(arrived, isAll) : whole;
+  }
+
+  private static int incomplete(ByteBuffer arrived, boolean isAll) {
+    if (isAll && arrived.limit() > 0) {
+      throw new EtcdError(EtcdError.Code.INTERNAL, "grpc: the request is cut off");
+    }
+    return NONE;
   }
 
   @Override

@@ -6,21 +6,36 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.RequestLimits;
 import synod.server.net.Exchange;
 import synod.server.net.Response;
 
 /**
- * The format of etcd's JSON gateway. The HTTP body contains a single request. Each streamed
- * response is one line of JSON, with the message in its "result" field.
+ * The format of etcd's JSON gateway. The HTTP body contains one request, or a sequence of requests
+ * if the method takes many. Each streamed response is one line of JSON, with the message in its
+ * "result" field.
  */
 public final class JsonFormat implements Format {
   private static final String CONTENT_TYPE = "application/json";
 
   private final RequestLimits limits;
 
+  /** Null if the whole body is one request. */
+  private final @Nullable JsonSequence sequence;
+
   public JsonFormat(RequestLimits limits) {
+    this(limits, null);
+  }
+
+  private JsonFormat(RequestLimits limits, @Nullable JsonSequence sequence) {
     this.limits = limits;
+    this.sequence = sequence;
+  }
+
+  /** Returns the format for one call whose body is a sequence of requests. */
+  public JsonFormat forSequence() {
+    return new JsonFormat(limits, new JsonSequence());
   }
 
   @Override
@@ -35,11 +50,20 @@ public final class JsonFormat implements Format {
   }
 
   @Override
-  public int nextRequest(ByteBuffer arrived, boolean isAll, boolean isFirst) {
-    if (arrived.limit() > maxLength()) {
+  public int separator(ByteBuffer arrived) {
+    return sequence == null ? 0 : JsonSequence.whitespace(arrived);
+  }
+
+  @Override
+  public int nextRequest(ByteBuffer arrived, boolean isAll) {
+    int found = sequence == null ? NONE : sequence.firstLength(arrived);
+    int length = found == NONE ? arrived.limit() : found;
+    if (length > maxLength()) {
       throw EtcdError.TOO_LARGE;
     }
-    return isAll && isFirst ? arrived.limit() : NONE;
+    // The parser rejects an object that is cut off.
+    boolean isLast = isAll && (sequence == null || length > 0);
+    return isLast ? length : found;
   }
 
   @Override

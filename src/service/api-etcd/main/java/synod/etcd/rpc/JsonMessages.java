@@ -121,6 +121,9 @@ public final class JsonMessages {
       if (from.nextToken() != null) {
         read(from, text, message, new ParseBudget(example, limits));
       }
+      if (from.nextToken() != null) {
+        throw new IllegalArgumentException("this method takes one request, but more text follows");
+      }
     } catch (IOException | IllegalArgumentException e) {
       throw new EtcdError(
           EtcdError.Code.INVALID_ARGUMENT, "the request is not valid JSON: " + shown(e));

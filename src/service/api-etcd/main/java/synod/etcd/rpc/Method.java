@@ -33,6 +33,8 @@ public record Method<Q extends Message, A extends Message>(
     Kind kind,
     Function<RpcResponder<A>, CallHandler<Q>> service,
     ClientTraffic.Rpc rpc) {
+  private static final String BIDIRECTIONAL = "bidi_stream";
+
   /** How a method responds. */
   public enum Kind {
     /** With one response, as soon as possible. */
@@ -70,12 +72,17 @@ public record Method<Q extends Message, A extends Message>(
             .filter(each -> each.getInputType() == request && each.isServerStreaming() == isStream)
             .findFirst()
             .orElseThrow();
-    String type = rpc.isClientStreaming() ? "bidi_stream" : isStream ? "server_stream" : "unary";
+    String type = rpc.isClientStreaming() ? BIDIRECTIONAL : isStream ? "server_stream" : "unary";
     return new ClientTraffic.Rpc(rpc.getService().getFullName(), rpc.getName(), type);
   }
 
   boolean isStream() {
     return kind == Kind.STREAM;
+  }
+
+  /** Whether the client may send any number of requests, instead of exactly one. */
+  public boolean takesManyRequests() {
+    return rpc.type().equals(BIDIRECTIONAL);
   }
 
   /** Counts a call that has ended with a gRPC status code, after the given time. */

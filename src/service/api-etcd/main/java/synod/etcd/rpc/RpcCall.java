@@ -44,7 +44,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   private final Response response;
   private final Format format;
   private final Method<Q, A> method;
-  private final Duration timeout;
+  private final CallTimeout timeout;
   private final RpcRequests<Q> requests;
   private final CallHandler<Q> handler;
   private final long startedAt = System.nanoTime();
@@ -75,7 +75,7 @@ public final class RpcCall<Q extends Message, A extends Message>
     this.exchange = exchange;
     this.format = format;
     this.method = method;
-    this.timeout = timeout;
+    this.timeout = new CallTimeout(resources, timeout);
     response = exchange.response();
     requests = new RpcRequests<>(resources, this, exchange, format, method);
     handler = method.service().apply(this);
@@ -115,7 +115,8 @@ public final class RpcCall<Q extends Message, A extends Message>
   }
 
   /** Passes a request of the given length to the method. The next one waits for the result. */
-  CompletionStage<Void> start(Q request, int length) {
+  CompletionStage<Void> start(Q request, int length, Requirement needed) {
+    timeout.begin(needed != Requirement.NONE && !needed.isReadOnly());
     if (RequestLog.isOn()
         && exchange.caller().isAuthenticated()
         && !RequestSummary.isHeartbeat(request)) {
@@ -129,7 +130,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   }
 
   void endOfRequests() {
-    if (!method.isStream()) {
+    if (!method.takesManyRequests()) {
       throw new EtcdError(EtcdError.Code.INTERNAL, "grpc: the request is missing");
     }
     handler.end();
@@ -159,7 +160,12 @@ public final class RpcCall<Q extends Message, A extends Message>
 
   @Override
   public Duration timeout() {
-    return timeout;
+    return timeout.current();
+  }
+
+  @Override
+  public void continueWithoutQuorum() {
+    timeout.exempt();
   }
 
   @Override
@@ -255,7 +261,7 @@ public final class RpcCall<Q extends Message, A extends Message>
 
   @Override
   public void written() {
-    if (method.isStream()) {
+    if (method.takesManyRequests()) {
       requests.read();
     }
   }
@@ -319,6 +325,8 @@ public final class RpcCall<Q extends Message, A extends Message>
       fail(EtcdError.RECONNECT);
     } else if (leaderlessTicks >= LEADERLESS_TICKS || isAbandoned()) {
       fail(EtcdError.NO_LEADER); // Pending writes may still be applied.
+    } else if (!handler.isOpenEnded() && !response.hasBegun() && timeout.isOverdue()) {
+      fail(EtcdError.TIMED_OUT);
     }
   }
 
@@ -331,7 +339,7 @@ public final class RpcCall<Q extends Message, A extends Message>
 
   /** Whether this node has no leader, and the client asked for the call to fail in that case. */
   private boolean lacksLeader() {
-    return !resources.node().hearsLeader() && "true".equals(exchange.header("hasleader"));
+    return "true".equals(Metadata.REQUIRES_LEADER.of(exchange)) && !resources.node().hearsLeader();
   }
 
   /** Unary calls in progress are allowed to complete. */

@@ -23,12 +23,13 @@ final class RpcRequests<Q extends Message> extends RequestPipeline<Q>
   /** The client of a stream is paused while its waiting requests exceed this size. */
   private static final int MAX_WAITING_BYTES = 256 << 10;
 
+  private static final EtcdError SECOND_REQUEST =
+      new EtcdError(EtcdError.Code.INTERNAL, "grpc: this method takes only one request");
+
   private enum State {
-    AWAITING_FIRST,
+    AWAITING,
     /** A request is being parsed or executed, or waits for memory. */
     BUSY,
-    /** Only a stream reaches this state. */
-    AWAITING_NEXT,
     /** The client has sent its last request, or the call has ended. */
     DONE
   }
@@ -40,7 +41,7 @@ final class RpcRequests<Q extends Message> extends RequestPipeline<Q>
   private final Method<Q, ?> method;
   private final Runnable resume = this::read;
 
-  private State state = State.AWAITING_FIRST;
+  private State state = State.AWAITING;
 
   /** The length of the current request, which stays in the body until it is executed. */
   private int length;
@@ -84,16 +85,20 @@ final class RpcRequests<Q extends Message> extends RequestPipeline<Q>
     isReading = true;
     try {
       while (isReady()) {
+        int separator = format.separator(body.view());
+        if (separator > 0) {
+          body.skip(separator);
+        }
         ByteBuffer bytes = body.view();
         if (!findNext(bytes)) {
           return;
-        } else if (method.isStream() && !exchange.mayStep(resume)) {
+        } else if (method.takesManyRequests() && !exchange.mayStep(resume)) {
           break;
         }
         state = State.BUSY;
         accept(format.parsedBytes(bytes, length));
       }
-      if (method.isStream() && body.length() > MAX_WAITING_BYTES) {
+      if (method.takesManyRequests() && body.length() > MAX_WAITING_BYTES) {
         body.setPaused(true);
       }
     } catch (RuntimeException e) {
@@ -104,14 +109,13 @@ final class RpcRequests<Q extends Message> extends RequestPipeline<Q>
   }
 
   private boolean isReady() {
-    return (state == State.AWAITING_FIRST || state == State.AWAITING_NEXT)
-        && exchange.response().unsent() <= MAX_BACKLOG_BYTES;
+    return state == State.AWAITING && exchange.response().unsent() <= MAX_BACKLOG_BYTES;
   }
 
   /** Returns whether a whole request has arrived, and if so sets its length. */
   private boolean findNext(ByteBuffer bytes) {
-    length = format.nextRequest(bytes, body.isComplete(), state == State.AWAITING_FIRST);
-    if (announced == Format.NONE && exchange.isKnown() && !method.isStream()) {
+    length = format.nextRequest(bytes, body.isComplete());
+    if (announced == Format.NONE && exchange.isKnown() && !method.takesManyRequests()) {
       announced = length == Format.NONE ? format.announced(bytes, exchange) : length;
       requireTimely(announced);
     }
@@ -130,7 +134,7 @@ final class RpcRequests<Q extends Message> extends RequestPipeline<Q>
   /** A stream may be idle between its requests. */
   @Override
   public boolean needsMore() {
-    return isReady() && (!method.isStream() || body.length() > 0);
+    return isReady() && (!method.takesManyRequests() || body.length() > 0);
   }
 
   @Override
@@ -181,21 +185,31 @@ final class RpcRequests<Q extends Message> extends RequestPipeline<Q>
         && !exchange.scope().holdOpen(ParseBudget.retainedBy(request))) {
       throw EtcdError.TOO_MANY_REQUESTS;
     }
-    if (method.isStream()) {
+    if (method.takesManyRequests()) {
       body.skip(length);
     } else {
-      body.discard();
+      refuseFurtherRequests();
     }
     exchange.setRetryable(method.isStream() || needed.isReadOnly());
-    exchange.scope().work(() -> call.start(request, length), (nothing, failure) -> next(failure));
+    exchange
+        .scope()
+        .work(() -> call.start(request, length, needed), (nothing, failure) -> next(failure));
+  }
+
+  /** A gRPC request starts before its body ends, so a second one may also arrive later. */
+  private void refuseFurtherRequests() {
+    if (body.length() > length) {
+      throw SECOND_REQUEST;
+    }
+    body.expectEnd(() -> call.fail(SECOND_REQUEST));
   }
 
   private void next(@Nullable Throwable failure) {
     executed();
     if (failure != null) {
       call.fail(failure);
-    } else if (method.isStream() && state == State.BUSY) {
-      state = State.AWAITING_NEXT;
+    } else if (method.takesManyRequests() && state == State.BUSY) {
+      state = State.AWAITING;
       read();
     }
   }

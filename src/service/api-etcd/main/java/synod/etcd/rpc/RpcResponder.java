@@ -122,6 +122,9 @@ public interface RpcResponder<A extends Message> extends Requester {
   /** Sets the task that runs when the call ends, or at once if it has ended. */
   default void onClose(Runnable task) {}
 
-  /** The timeout for processing one request. */
+  /** The timeout for a wait for the cluster that begins now. */
   Duration timeout();
+
+  /** Lets the current request continue after the node has lost its leader. */
+  default void continueWithoutQuorum() {}
 }

@@ -41,7 +41,7 @@ class CommonFieldsTest {
     Format format = new GrpcFormat(RequestLimits.DEFAULT);
     List<WatchResponse> answers = new ArrayList<>();
     for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {
-      int length = format.nextRequest(rest, true, false);
+      int length = format.nextRequest(rest, true);
       answers.add(format.read(rest, length, WatchResponse.getDefaultInstance()));
       rest = rest.position(length).slice();
     }

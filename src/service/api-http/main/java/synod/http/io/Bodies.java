@@ -1,8 +1,12 @@
 package synod.http.io;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import synod.model.internal.RequestLimits;
 import synod.server.net.Exchange;
 import synod.server.net.RequestBody;
@@ -14,6 +18,9 @@ public final class Bodies {
 
   /** Approximate memory for a parsed step of a transaction, in addition to its keys and value. */
   public static final int STEP_MEMORY = 256;
+
+  private static final Pattern EMPTY = Pattern.compile("\\s*(\\{\\s*}\\s*)?");
+  private static final int MAX_EMPTY_BYTES = 16;
 
   private final RequestLimits limits;
 
@@ -50,8 +57,41 @@ public final class Bodies {
             });
   }
 
+  /**
+   * Runs a handler that takes no body, once it is certain that the request has none. An empty JSON
+   * object counts as none, because many libraries send one with every POST.
+   */
+  public CompletionStage<HttpResponse> withoutBody(
+      HttpRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
+    Exchange exchange = request.exchange();
+    boolean mayHaveBody =
+        exchange.announcesBody()
+            || (exchange.version() == Exchange.Version.HTTP_2 && exchange.contentLength() < 0);
+    if (!mayHaveBody) {
+      return handler.get();
+    }
+    return receive(request, MAX_EMPTY_BYTES, Bodies::unwanted)
+        .thenCompose(
+            body -> {
+              if (!EMPTY.matcher(new String(body, US_ASCII)).matches()) {
+                throw unwanted();
+              }
+              request.checkAccess();
+              return handler.get();
+            });
+  }
+
+  private static Problem unwanted() {
+    return Problem.invalid("this request takes no body: give its options as query parameters");
+  }
+
   /** Like {@link #read}, for a caller that checks the permissions itself after the wait. */
   public CompletionStage<byte[]> receive(HttpRequest request, int limit, String what) {
+    return receive(request, limit, () -> tooLarge(what, limit));
+  }
+
+  private static CompletionStage<byte[]> receive(
+      HttpRequest request, int limit, Supplier<Problem> tooLarge) {
     Exchange exchange = request.exchange();
     long length = exchange.contentLength();
     // Only HTTP/1.0 requires the header (RFC 1945, 7.2.2).
@@ -59,12 +99,12 @@ public final class Bodies {
       throw Problem.invalid("a request over HTTP/1.0 needs a Content-Length header for its body");
     }
     if (length > limit) {
-      Problem problem = tooLarge(what, limit);
+      Problem problem = tooLarge.get();
       throw length > RequestBody.MAX_DISCARDED_BYTES
           ? problem.withHeader("Connection", "close")
           : problem;
     }
-    Incoming body = new Incoming(exchange.body(), limit, what);
+    Incoming body = new Incoming(exchange.body(), tooLarge);
     exchange.body().read(limit, body);
     exchange.body().expect((int) length);
     return body.whole;
@@ -93,14 +133,12 @@ public final class Bodies {
   /** A body that is being received. */
   private static final class Incoming implements RequestBody.Reader {
     private final RequestBody body;
-    private final int limit;
-    private final String what;
+    private final Supplier<Problem> tooLarge;
     private final CompletableFuture<byte[]> whole = new CompletableFuture<>();
 
-    Incoming(RequestBody body, int limit, String what) {
+    Incoming(RequestBody body, Supplier<Problem> tooLarge) {
       this.body = body;
-      this.limit = limit;
-      this.what = what;
+      this.tooLarge = tooLarge;
     }
 
     @Override
@@ -114,7 +152,7 @@ public final class Bodies {
     public void failed(RequestBody.Failure failure) {
       whole.completeExceptionally(
           switch (failure) {
-            case TOO_LARGE -> tooLarge(what, limit);
+            case TOO_LARGE -> tooLarge.get();
             case NO_MEMORY -> noRoom();
             case STALLED -> stalled();
             case BROKEN -> Problem.invalid("the body is malformed or was cut off");

@@ -54,9 +54,12 @@ public final class KeyHandler {
       throw Problem.invalid("the key is empty; keys are listed at /v1/kv");
     }
     return switch (request.method()) {
-      case "GET", "HEAD" -> get(request, target.only(GET_PARAMETERS), key);
+      case "GET", "HEAD" ->
+          bodies.withoutBody(request, () -> get(request, target.only(GET_PARAMETERS), key));
       case "PUT" -> put(request, target.only(Set.of("lease", "prev", "timeout")), key);
-      case "DELETE" -> delete(request, target.only(Set.of("prev", "timeout")), key);
+      case "DELETE" ->
+          bodies.withoutBody(
+              request, () -> delete(request, target.only(Set.of("prev", "timeout")), key));
       default ->
           throw new Problem(
                   Problem.Type.METHOD_NOT_ALLOWED, "a key takes GET, HEAD, PUT and DELETE")

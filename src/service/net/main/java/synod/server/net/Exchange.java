@@ -169,6 +169,11 @@ public abstract class Exchange {
     }
   }
 
+  /** Whether the headers announce a body. HTTP/2 also allows a body that is not announced. */
+  public boolean announcesBody() {
+    return contentLength() > 0 || header("transfer-encoding") != null;
+  }
+
   /** Counts the headers, and sets {@link #bytes}. */
   void measureHeaders() {
     // The target is kept once more as the keys that are decoded from it.

@@ -54,6 +54,9 @@ public final class RequestBody {
   private @Nullable Reader reader;
   private int limit;
 
+  /** Runs if more bytes arrive after {@link #expectEnd}. */
+  private @Nullable Runnable onExcess;
+
   private byte[] bytes = EMPTY;
   private int start;
   private int end;
@@ -136,6 +139,7 @@ public final class RequestBody {
   /** Stops reading, releases the unparsed bytes, and discards the rest of the body. */
   public void discard() {
     reader = null;
+    onExcess = null;
     boolean wasWaiting = endWait();
     if (bytes.length > 0 || wasWaiting) {
       skip(length());
@@ -145,6 +149,12 @@ public final class RequestBody {
     if (wasWaiting) {
       exchange.allow(RequestMemory.LARGE_BYTES);
     }
+  }
+
+  /** Like {@link #discard}, but runs a task if the body turns out to have more bytes. */
+  public void expectEnd(Runnable onExcess) {
+    discard();
+    this.onExcess = onExcess;
   }
 
   /**
@@ -242,6 +252,8 @@ public final class RequestBody {
       discarded += count;
       if (discarded > MAX_DISCARDED_BYTES) {
         exchange.abort();
+      } else if (count > 0 && onExcess != null) {
+        onExcess.run();
       }
     } else if (count > 0) {
       more.readBytes(bytes, end, count);

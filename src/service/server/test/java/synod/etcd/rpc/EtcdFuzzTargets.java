@@ -73,7 +73,7 @@ public final class EtcdFuzzTargets {
     if (input.length > 0) {
       ByteBuffer body = ByteBuffer.allocate(prefix.length + input.length - 1);
       body.put(prefix).put(input, 1, input.length - 1).flip();
-      int length = format.nextRequest(body, true, true);
+      int length = format.nextRequest(body, true);
       if (length != Format.NONE) {
         format.read(body, length, REQUESTS.get((input[0] & 0xff) % REQUESTS.size()));
       }
