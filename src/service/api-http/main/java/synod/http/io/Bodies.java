@@ -58,8 +58,8 @@ public final class Bodies {
   }
 
   /**
-   * Runs a handler that takes no body, once it is certain that the request has none. An empty JSON
-   * object counts as none, because many libraries send one with every POST.
+   * Runs a handler that takes no body, unless the request has one. In a write, an empty JSON object
+   * counts as none, because many libraries send one with every POST.
    */
   public CompletionStage<HttpResponse> withoutBody(
       HttpRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
@@ -67,7 +67,10 @@ public final class Bodies {
     boolean mayHaveBody =
         exchange.announcesBody()
             || (exchange.version() == Exchange.Version.HTTP_2 && exchange.contentLength() < 0);
-    if (!mayHaveBody) {
+    // A read never waits for a body, with which a stranger could hold the memory of the probes.
+    if (request.isRead() && exchange.announcesBody()) {
+      throw unwanted();
+    } else if (request.isRead() || !mayHaveBody) {
       return handler.get();
     }
     return receive(request, MAX_EMPTY_BYTES, Bodies::unwanted)
