@@ -51,7 +51,9 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
 
   /**
    * Maximum number of streams that each side may reset in {@link #RESET_WINDOW_SECONDS}. Netty's
-   * default of 200 is too low, because an API server may cancel all of its calls at once.
+   * default of 200 is too low, because an API server may cancel all of its calls at once. A
+   * client's reset of an answered stream does not count, because etcd's client ends each single
+   * renewal so.
    */
   static final int MAX_RESETS = 50_000;
 
@@ -129,7 +131,7 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       headerSensitivityDetector(Http2HeadersEncoder.ALWAYS_SENSITIVE);
       // Netty's limits on unread control frames, empty frames and continuations are on by default.
 
-      decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS);
+      decoderEnforceMaxRstFramesPerWindow(0, 0); // See Frames.onRstStreamRead.
       encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS);
       return super.build();
     }
@@ -273,6 +275,11 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
   }
 
   private final class Frames extends Http2EventAdapter {
+    /** The number of unanswered streams that the client has reset since {@link #firstResetAt}. */
+    private int resets;
+
+    private long firstResetAt;
+
     @Override
     public void onHeadersRead(
         ChannelHandlerContext context,
@@ -307,6 +314,26 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
         }
       }
       return consumed;
+    }
+
+    @Override
+    public void onRstStreamRead(ChannelHandlerContext context, int id, long code)
+        throws Http2Exception {
+      Call exchange = call(connection().stream(id));
+      if (exchange != null && exchange.response().hasBegun()) {
+        return;
+      }
+      EventLoop loop = connection.connections.loop;
+      if (resets == 0 || loop.hasPassed(Duration.ofSeconds(RESET_WINDOW_SECONDS), firstResetAt)) {
+        resets = 0;
+        firstResetAt = loop.now();
+      }
+      if (++resets > MAX_RESETS) {
+        throw new Http2Exception(
+            Http2Error.ENHANCE_YOUR_CALM,
+            "too many streams were reset",
+            Http2Exception.ShutdownHint.HARD_SHUTDOWN);
+      }
     }
 
     @Override

@@ -136,6 +136,16 @@ class TimeSliceSchedulerIT {
   }
 
   @Test
+  void aClientMayResetAnyNumberOfAnsweredStreams() {
+    network.serve(exchange -> exchange.response().send(new byte[] {'!'}, null));
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+    for (int resets = 0; resets <= Http2Protocol.MAX_RESETS; resets++) {
+      client.send(get(2 * resets + 1) + frame(3, 0, 2 * resets + 1, number(8))).received();
+    }
+    assertThat(client.isOpen()).isTrue();
+  }
+
+  @Test
   void aMalformedStreamIsForgottenBeforeItsResetIsRead() {
     FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
     client.received();
