@@ -77,6 +77,7 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
   private int restOfFrame = PREFACE_BYTES;
 
   private boolean isClosing;
+  private boolean isCompletingRead;
 
   /**
    * The event loop's time of the last ping. It is unanswered while the client was alive only
@@ -104,6 +105,29 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
     protocol.setWindow(protocol.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
     connection.established();
     return protocol;
+  }
+
+  /**
+   * Netty flushes after each read, usually only to acknowledge the ping that a gRPC client sends
+   * with its request. That frame can share a system call with the responses of this turn.
+   */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+    isCompletingRead = true;
+    try {
+      super.channelReadComplete(context);
+    } finally {
+      isCompletingRead = false;
+    }
+  }
+
+  @Override
+  public void flush(ChannelHandlerContext context) {
+    if (isCompletingRead) {
+      connection.flushSoon();
+    } else {
+      super.flush(context);
+    }
   }
 
   private static final class Builder
