@@ -60,6 +60,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
    */
   private static final int SWEEP_PAUSE = 3;
 
+  /** The same factor while no client writes. Reads also wait for a step, so it is not zero. */
+  private static final int IDLE_SWEEP_PAUSE = 1;
+
   /** The timeout of a command. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -110,6 +113,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private long sentAt;
   private long reportAt;
+
+  /** The store's revision when the previous command ended. */
+  private long revisionAtEnd;
 
   /** The revision of the last state report. Tracked so that an idle store sends no new reports. */
   private long reported = -1;
@@ -344,9 +350,12 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     }
     if (ended.id() == lastId) {
       busyUntil = node.now();
+      long revision = monitor.summary().revision();
+      int pause = revision == revisionAtEnd ? IDLE_SWEEP_PAUSE : SWEEP_PAUSE;
+      revisionAtEnd = revision;
       if (ended.outcome() instanceof Outcome.Written && monitor.replica().needsCleanup()) {
         Duration took = Duration.ofNanos(node.now() - sentAt);
-        timers.startSingleTimer(Internal.SWEEP, took.multipliedBy(SWEEP_PAUSE));
+        timers.startSingleTimer(Internal.SWEEP, took.multipliedBy(pause));
       }
     }
     return this;
