@@ -18,6 +18,8 @@ public final class WriteBuffer implements StoreReader {
   /** Approximate memory overhead of a change. */
   private static final int OVERHEAD_BYTES = 160;
 
+  private static final byte[] NO_VALUE = {};
+
   private final OrderedStore store;
 
   /**
@@ -47,9 +49,10 @@ public final class WriteBuffer implements StoreReader {
       return other instanceof Key that && Arrays.equals(bytes, that.bytes);
     }
 
+    /** {@link Arrays#hashCode} would collide for most keys that end in consecutive numbers. */
     @Override
     public int hashCode() {
-      return Arrays.hashCode(bytes);
+      return Long.hashCode(RecordHash.of(bytes, NO_VALUE));
     }
   }
 
