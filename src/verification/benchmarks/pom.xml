@@ -29,6 +29,21 @@
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-torture</artifactId>
     </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-embedded</artifactId>
+    </dependency>
+    <!-- etcd's Java client, with which Synod's is compared. It works with gRPC's newer Guava. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -69,7 +84,7 @@
             <configuration>
               <silent>true</silent>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>${project.groupId},io.etcd,io.grpc,io.perfmark,com.google.code.gson,com.google.guava</includeGroupIds>
+              <includeGroupIds>${project.groupId},io.etcd,io.grpc,io.perfmark,com.google.code.gson,com.google.guava,dev.failsafe,io.vertx,io.netty</includeGroupIds>
               <artifactItems>
                 <artifactItem>
                   <groupId>${project.groupId}</groupId>

@@ -27,6 +27,7 @@ import synod.model.internal.RequestLimits;
     subcommands = {
       CapacityCommand.class,
       FailoverCommand.class,
+      FeaturesCommand.class,
       FleetCommand.class,
       KubernetesCommand.class,
       NetworkCommand.class,

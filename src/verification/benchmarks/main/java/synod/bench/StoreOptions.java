@@ -52,6 +52,14 @@ class StoreOptions {
     return !tls && heapBytes == null;
   }
 
+  final boolean usesTls() {
+    return tls;
+  }
+
+  final Path etcdProgram() {
+    return Path.of(EtcdServers.find(etcd));
+  }
+
   /** Returns the names of the targets, in the order in which they are measured. */
   final List<String> names() {
     return targets.stream().distinct().toList();

@@ -91,6 +91,29 @@ class BenchCommandIT {
 
   @Tag("nightly")
   @Test
+  void featuresAreMeasuredAtAFollowerThroughEveryInterface() throws Exception {
+    PackagedNodes.use();
+    int exitCode =
+        run(
+            "features",
+            "--targets=akka",
+            "--nodes=3",
+            "--features=^count$",
+            "--short",
+            "--dir=" + directory,
+            "--json=" + directory.resolve("r.json"));
+
+    assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
+    assertThat(json().findValuesAsText("interface"))
+        .containsOnly("grpc", "json", "v1", "java", "commands", "embedded");
+    assertThat(json().findValues("millis")).hasSize(6);
+    assertThat(json().findValues("tenfoldMillis")).hasSize(6);
+    assertThat(out.toString()).contains("1500 keys", "GROWTH");
+    assertThat(leftBehind()).isEmpty();
+  }
+
+  @Tag("nightly")
+  @Test
   void etcdIsAlsoMeasuredIfItIsInstalled() throws Exception {
     assumeTrue(EtcdServers.installed().isPresent(), "etcd is not on the PATH");
     int exitCode =
@@ -231,6 +254,12 @@ class BenchCommandIT {
         "--keys=0 | --keys",
         "--value-bytes=2000000 | --value-bytes",
         "--heap=512 | --heap: at least",
+        "features --features=nothing | matches none of put, ",
+        "features --features=( | --features",
+        "features --interfaces=soap | --interfaces",
+        "features --targets=etcd | --targets",
+        "features --nodes=1 | --nodes",
+        "features --tls | --tls",
         "fleet --agents=0 | --agents",
         "fleet --rate=0 | --rate",
         "fleet --nodes=1 | --nodes",

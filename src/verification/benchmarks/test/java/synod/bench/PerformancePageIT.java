@@ -43,6 +43,12 @@ class PerformancePageIT {
          {"target": "akka", "operation": "20ms put at follower", "p50Micros": 35000, "compilerPercent": 30},
          {"target": "etcd", "operation": "20ms put at follower", "p50Micros": 22000},
          {"target": "etcd", "operation": "2ms, sync 20ms put at leader", "p50Micros": 43000}]},
+       "features": {"build": "a", "shortfalls": [], "rounds": [
+         {"target": "akka", "feature": "list", "interface": "json", "size": 1500, "unit": "keys", "millis": 2, "tenfoldMillis": 40},
+         {"target": "etcd", "feature": "list", "interface": "json", "size": 1500, "unit": "keys", "millis": 3, "tenfoldMillis": 20},
+         {"target": "akka", "feature": "put", "interface": "grpc", "size": 30, "unit": "calls", "millis": 2, "tenfoldMillis": 20},
+         {"target": "akka", "feature": "put", "interface": "commands", "size": 1, "unit": "calls", "millis": 400},
+         {"target": "etcd", "feature": "put", "interface": "commands", "size": 1, "unit": "calls", "millis": 20}]},
        "partition": {"build": "a", "shortfalls": ["iptables is not installed"], "rounds": []},
        "failover": {"build": "a", "shortfalls": ["etcd has no leader"]}}
       """;
@@ -93,6 +99,8 @@ class PerformancePageIT {
             "| PUT ×1 at a follower | - / - (-) | 21.0 / **35.0**† (22.0) |",
             "| PUT ×1 | - / - (-) | - / - (-) | - / - (43.0) |",
             "**The part `network-5` is incomplete:** it was not run",
+            "| list, 1,500 keys |  | 1.50 / **0.50**† |  |  |  |  |",
+            "| put, 30 calls | 2.00 / 20.0 ms |  |  |  |  | **0.05** |",
             "## Tuning");
     assertThat(read("README.md"))
         .contains(

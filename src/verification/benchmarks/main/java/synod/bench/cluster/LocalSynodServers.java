@@ -17,6 +17,7 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.concurrent.Causes;
+import synod.embedded.SynodReplica;
 import synod.http.live.StatusJson;
 import synod.node.config.FreePorts;
 import synod.node.config.Ports;
@@ -156,6 +157,17 @@ public class LocalSynodServers implements Servers {
   @Override
   public void kill(Member member) {
     cluster.node(member.name()).kill();
+  }
+
+  /** Stops a member's process, and starts the member in this JVM. The caller closes the replica. */
+  public SynodReplica embed(Member member) {
+    stop(member);
+    LocalFiles files = new LocalFiles(cluster.directory());
+    return SynodReplica.builder(member.name())
+        .settingsFile(files.cluster())
+        .dataDirectory(files.data())
+        .serveClients(true)
+        .start();
   }
 
   @Override

@@ -46,7 +46,10 @@ public enum Figure {
   RESTART_CPU(
       "restartCpuSeconds",
       "member's CPU time from its restart until it served and all had resumed, s",
-      1);
+      1),
+  /** The duration of a feature at its usual size. */
+  TIME("millis", "USUAL ms", 1),
+  TENFOLD("tenfoldMillis", "TENFOLD ms", 1);
 
   /** Number of bytes in a mebibyte, the unit in which sizes are reported. */
   public static final double MEBIBYTE = 1 << 20;

@@ -1,0 +1,45 @@
+package synod.bench.feature;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import synod.bench.feature.Api.Entry;
+import synod.bench.feature.Api.Range;
+
+/** Reads a range through {@code /v1/kv} or {@code synod list}, which return one page at a time. */
+final class Pages {
+  private static final int KEYS_MAX = 1_000;
+
+  private Pages() {}
+
+  interface Source {
+    JsonNode page(Range range) throws IOException;
+  }
+
+  /** Reads every later page at the revision of the first. A range with a limit is one page. */
+  static List<Entry> read(Range range, Source source) throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    Range rest = range.limit() == 0 ? range.first(KEYS_MAX) : range;
+    while (true) {
+      JsonNode page = source.page(rest);
+      page.path("entries").forEach(entry -> entries.add(entry(entry, "key64", "value64")));
+      if (range.limit() > 0 || !page.path("more").asBoolean()) {
+        return entries;
+      }
+      rest = rest.after(entries).at(page.path("revision").asLong());
+    }
+  }
+
+  /** Decodes an entry, given the names of its two fields in base64. */
+  static Entry entry(JsonNode json, String key, String value) {
+    return new Entry(text(json.path(key)), text(json.path(value)));
+  }
+
+  private static String text(JsonNode base64) {
+    return new String(Base64.getDecoder().decode(base64.asText("")), UTF_8);
+  }
+}
