@@ -30,7 +30,7 @@ public record FeatureRun(
   private static final Duration READ_TIME = Duration.ofMillis(40);
 
   /** Rounds at a multiple of the usual size. A warm-up is not reported. */
-  public record Pass(int scale, int rounds, boolean isWarmUp) {
+  public record Pass(double scale, int rounds, boolean isWarmUp) {
     public static final List<Pass> FULL =
         List.of(new Pass(10, 3, true), new Pass(10, 5, false), new Pass(1, 5, false));
 
@@ -78,7 +78,7 @@ public record FeatureRun(
             : !scales && pass.scale() > 1) {
           continue;
         }
-        int size = scales ? feature.size() * pass.scale() : 1;
+        int size = scales ? (int) Math.ceil(feature.size() * pass.scale()) : 1;
         try {
           double millis =
               limited(

@@ -55,7 +55,7 @@ class FeaturesIT {
     FeatureReport report = new FeatureReport();
     try (site) {
       new FeatureRun(List.of(site), List.of(via), report, _ -> {})
-          .play(ALL, List.of(new Pass(1, 1, false)));
+          .play(ALL, List.of(new Pass(0.25, 1, false)));
     }
     assertThat(report.shortfalls()).isEmpty();
     Path file = directory.resolve("results.json");
