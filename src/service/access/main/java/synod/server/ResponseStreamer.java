@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -175,16 +176,18 @@ final class ResponseStreamer {
    * Sends a response from the given view, and closes the view afterwards.
    *
    * @param reads the ranges that the response contains
+   * @param permission checks the client against the latest users before each further slice
    */
   <T> CompletionStage<Void> send(
       ReadView view,
       List<Query.Range> reads,
+      Function<AccessControl, AccessControl.Verdict> permission,
       Function<ReadView, Slices<T>> open,
       SliceSink<T> sink) {
     boolean isShort = reads.stream().allMatch(ReaderThreads::isShort);
     ResponseTransfer<T> transfer =
         new ResponseTransfer<>(
-            shared, null, isShort, open, () -> AccessControl.Verdict.ALLOWED, sink);
+            shared, null, isShort, open, () -> permission.apply(users.get()), sink);
     transfer.start(view, isShort && reads.size() == 1);
     return transfer.done();
   }
@@ -198,6 +201,7 @@ final class ResponseStreamer {
    *     nothing, or if this node's replica is not open
    */
   <T> CompletionStage<Void> transact(
+      Principal client,
       Transaction transaction,
       Supplier<CompletionStage<Outcome>> submit,
       Function<Outcome, Result.Transacted> result,
@@ -209,13 +213,15 @@ final class ResponseStreamer {
           .get()
           .thenCompose(done -> sendFromLoop(open.apply(result.apply(done), null), sink));
     }
+    Function<AccessControl, AccessControl.Verdict> permission =
+        access -> access.authorize(client, new Command.Transact(transaction));
     BiFunction<Outcome, @Nullable ReadView, CompletionStage<Void>> respond =
         (outcome, view) -> {
           Result.Transacted applied = result.apply(outcome);
           List<Query.Range> reads = TransactionAnalysis.reads(transaction, applied);
           return view == null || reads.isEmpty()
               ? sendFromLoop(open.apply(applied, null), sink)
-              : send(view.pin(), reads, same -> open.apply(applied, same.keys()), sink);
+              : send(view.pin(), reads, permission, same -> open.apply(applied, same.keys()), sink);
         };
     return pinned.awaitPermit(sink).thenCompose(free -> WriteViews.after(views, submit, respond));
   }

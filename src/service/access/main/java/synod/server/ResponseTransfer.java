@@ -181,14 +181,18 @@ final class ResponseTransfer<T> {
 
   /** Continues with the outcome of a step. */
   void stepped() {
-    // The response to a write is always delivered, because the write has been applied.
+    // A node that has stopped serving still responds to a write, because it has been applied.
     Optional<String> obstacle =
         pin == null || sink.isSalvage() ? Optional.empty() : shared.whyNotServing().get();
     AccessControl.Verdict verdict = hasBegun ? permission.get() : AccessControl.Verdict.ALLOWED;
     if (failure != null || sink.isClosed()) {
       end(failure);
     } else if (verdict != AccessControl.Verdict.ALLOWED) {
-      end(new NotPermittedException(verdict));
+      // A refusal would tell the client that its write was not applied.
+      end(
+          pin == null
+              ? new ViewLostException("the user may no longer read this response")
+              : new NotPermittedException(verdict));
     } else if (obstacle.isPresent()) {
       end(new ViewLostException(obstacle.get()));
     } else if (isComplete) {

@@ -222,6 +222,8 @@ public final class Store {
         .send(
             view.pin(),
             List.of(),
+            // The response is a single slice, and its encoder checks the permission.
+            access -> AccessControl.Verdict.ALLOWED,
             same ->
                 Slices.single(
                     previousMemory(same, applied),
@@ -264,6 +266,7 @@ public final class Store {
       SliceSink<T> sink) {
     Command command = new Command.Transact(transaction);
     return streamer.transact(
+        requester.principal(),
         transaction,
         () -> write(requester.principal(), command, session, timeout),
         result,

@@ -242,6 +242,7 @@ class ResponseStreamerTest {
         () -> {
           for (int i = 0; i < PLACES; i++) {
             streamer.transact(
+                Principal.NODE,
                 transaction,
                 () -> applied,
                 outcome -> result,
@@ -272,6 +273,7 @@ class ResponseStreamerTest {
                         () ->
                             streamer
                                 .transact(
+                                    Principal.NODE,
                                     transaction,
                                     () -> applied,
                                     outcome -> result,

@@ -18,6 +18,10 @@ interface Door extends AutoCloseable {
 
   void delete(String key);
 
+  void deleteAll(String prefix);
+
+  long count(String prefix);
+
   Optional<String> get(String key, boolean isStale);
 
   /** The values of all keys with a prefix, which ends with a slash. */
@@ -30,6 +34,16 @@ interface Door extends AutoCloseable {
    */
   default Runnable beginList(String prefix) {
     throw new UnsupportedOperationException("this interface lists in pages");
+  }
+
+  /** Puts a key and lists a prefix in one transaction. Returns the values of the list. */
+  default List<String> putAndList(String key, String prefix) {
+    throw new UnsupportedOperationException("this interface has no transactions");
+  }
+
+  /** Like {@link #beginList}, for {@link #putAndList}. */
+  default Runnable beginPutAndList(String key, String prefix) {
+    throw new UnsupportedOperationException("this interface's client reads a response at once");
   }
 
   /** The values that are put into a key from now on. It ends or throws when the watch does. */

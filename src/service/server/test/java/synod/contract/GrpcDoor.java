@@ -24,6 +24,9 @@ import synod.etcd.messages.PutResponse;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.RangeStreamResponse;
+import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.TxnRequest;
+import synod.etcd.messages.TxnResponse;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
@@ -59,6 +62,35 @@ final class GrpcDoor implements Door {
   public void delete(String key) {
     Message request = DeleteRangeRequest.newBuilder().setKey(bytes(key)).build();
     call("KV/DeleteRange", request, DeleteRangeResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void deleteAll(String prefix) {
+    Message request =
+        DeleteRangeRequest.newBuilder()
+            .setKey(bytes(prefix))
+            .setRangeEnd(bytes(Door.endOf(prefix)))
+            .build();
+    call("KV/DeleteRange", request, DeleteRangeResponse.getDefaultInstance());
+  }
+
+  @Override
+  public long count(String prefix) {
+    Message request = rangeOf(prefix).toBuilder().setCountOnly(true).build();
+    return call("KV/Range", request, RangeResponse.getDefaultInstance()).getCount();
+  }
+
+  @Override
+  public List<String> putAndList(String key, String prefix) {
+    Message request =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key, "")))
+            .addSuccess(RequestOp.newBuilder().setRequestRange(rangeOf(prefix)))
+            .build();
+    return valuesIn(
+        call("KV/Txn", request, TxnResponse.getDefaultInstance())
+            .getResponses(1)
+            .getResponseRange());
   }
 
   @Override
@@ -120,9 +152,11 @@ final class GrpcDoor implements Door {
   }
 
   private List<String> values(RangeRequest request) {
-    return call("KV/Range", request, RangeResponse.getDefaultInstance()).getKvsList().stream()
-        .map(entry -> entry.getValue().toStringUtf8())
-        .toList();
+    return valuesIn(call("KV/Range", request, RangeResponse.getDefaultInstance()));
+  }
+
+  private static List<String> valuesIn(RangeResponse response) {
+    return response.getKvsList().stream().map(entry -> entry.getValue().toStringUtf8()).toList();
   }
 
   private <A extends Message> A call(String name, Message request, A example) {

@@ -25,6 +25,16 @@ record HttpDoor(WebClient web) implements Door {
   }
 
   @Override
+  public void deleteAll(String prefix) {
+    json(web.send("DELETE", "/v1/kv?prefix=" + prefix, ""));
+  }
+
+  @Override
+  public long count(String prefix) {
+    return json(web.send("GET", "/v1/kv?count=true&prefix=" + prefix, "")).path("count").asLong();
+  }
+
+  @Override
   public Optional<String> get(String key, boolean isStale) {
     String target = "/v1/kv/" + key + (isStale ? "?consistency=stale" : "");
     return Optional.ofNullable(web.send("GET", target, "")).map(WebClient::text);

@@ -1,5 +1,9 @@
 package synod.contract;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -13,11 +17,23 @@ import synod.client.SynodClient;
 import synod.client.WatchQuery;
 import synod.client.WriteOptions;
 import synod.client.exception.RefusedException;
+import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
+import synod.model.internal.Command;
+import synod.model.internal.Selection;
+import synod.model.internal.Transaction;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
 
-/** The Java client, which sends batches to a node or calls an embedded replica. */
-record JavaDoor(SynodClient client) implements Door {
+/**
+ * The Java client, which sends batches to a node or calls an embedded replica.
+ *
+ * @param web sends a batch whose response is read slowly, which the client never does
+ */
+record JavaDoor(SynodClient client, WebClient web) implements Door {
   @Override
   public void put(String key, String value) {
     call(client.put(key, value)::block);
@@ -33,6 +49,60 @@ record JavaDoor(SynodClient client) implements Door {
   @Override
   public void delete(String key) {
     call(client.delete(key)::block);
+  }
+
+  @Override
+  public void deleteAll(String prefix) {
+    call(client.transaction().deletePrefix(prefix).commit()::block);
+  }
+
+  @Override
+  public long count(String prefix) {
+    return call(client.count(RangeQuery.prefix(prefix))::block);
+  }
+
+  @Override
+  public List<String> putAndList(String key, String prefix) {
+    return call(client.transaction().put(key, "").get(RangeQuery.prefix(prefix)).commit()::block)
+        .steps()
+        .get(1)
+        .entries()
+        .stream()
+        .map(KeyValue::text)
+        .toList();
+  }
+
+  @Override
+  public Runnable beginPutAndList(String key, String prefix) {
+    Selection listed = Selection.all(KeyRange.withPrefix(prefix.getBytes(UTF_8)));
+    List<Transaction.Step> steps =
+        List.of(
+            new Transaction.Put(key.getBytes(UTF_8), new byte[0], false, 0, false),
+            new Transaction.Read(listed, 0));
+    Command command = new Command.Transact(new Transaction(List.of(), steps, List.of()));
+    Request request = new Request(1, new Operation.Write(command), null, 30_000);
+    DataInputStream body =
+        new DataInputStream(
+            web.send("POST", "/v1/batch", ClientCodec.encodeRequests(List.of(request))));
+    return () -> {
+      Outcome outcome;
+      do {
+        outcome = nextReply(body);
+      } while (outcome instanceof Outcome.Partial);
+      if (!(outcome instanceof Outcome.Written written)) {
+        throw new AssertionError("an applied write has the outcome " + outcome);
+      } else if (written.reads().isEmpty()) {
+        throw new IllegalStateException("the last entries are missing");
+      }
+    };
+  }
+
+  private static Outcome nextReply(DataInputStream body) {
+    try {
+      return ClientCodec.decodeReplies(body.readNBytes(body.readInt())).getFirst().outcome();
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
   }
 
   @Override
@@ -65,6 +135,7 @@ record JavaDoor(SynodClient client) implements Door {
   @Override
   public void close() {
     client.close();
+    web.close();
   }
 
   private static <T> T take(BlockingQueue<T> queue) {

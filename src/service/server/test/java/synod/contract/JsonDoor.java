@@ -32,6 +32,29 @@ record JsonDoor(WebClient web) implements Door {
   }
 
   @Override
+  public void deleteAll(String prefix) {
+    values("kv/deleterange", rangeOf(prefix));
+  }
+
+  @Override
+  public long count(String prefix) {
+    return json(web.call("kv/range", rangeOf(prefix).replace("}", ",'count_only':true}")))
+        .path("count")
+        .asLong();
+  }
+
+  @Override
+  public List<String> putAndList(String key, String prefix) {
+    return values("kv/txn", transactionOf(key, prefix));
+  }
+
+  @Override
+  public Runnable beginPutAndList(String key, String prefix) {
+    InputStream body = web.call("kv/txn", transactionOf(key, prefix));
+    return () -> WebClient.text(body);
+  }
+
+  @Override
   public Optional<String> get(String key, boolean isStale) {
     return values("kv/range", "{'key':'%s','serializable':%s}".formatted(base64(key), isStale))
         .stream()
@@ -66,6 +89,11 @@ record JsonDoor(WebClient web) implements Door {
   @Override
   public void close() {
     web.close();
+  }
+
+  private static String transactionOf(String key, String prefix) {
+    return "{'success':[{'request_put':{'key':'%s'}},{'request_range':%s}]}"
+        .formatted(base64(key), rangeOf(prefix));
   }
 
   private static String rangeOf(String prefix) {

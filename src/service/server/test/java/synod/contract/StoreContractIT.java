@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -133,6 +134,59 @@ class StoreContractIT {
   }
 
   @ParameterizedTest
+  @EnumSource
+  void aRangeIsCountedAndDeletedAsAWhole(Interface api) {
+    Door door = open(api);
+    List.of("a", "b").forEach(key -> root.put(own + "in/" + key, "v"));
+    root.put(own + "out", "kept");
+
+    assertThat(door.count(own + "in/")).isEqualTo(2);
+    door.deleteAll(own + "in/");
+    assertThat(root.list(own)).containsExactly("kept");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "HTTP", mode = EXCLUDE)
+  void aTransactionWritesAndReads(Interface api) {
+    root.put(own + "a", "old");
+
+    assertThat(open(api).putAndList(own + "b", own)).first().isEqualTo("old");
+    assertThat(root.count(own)).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GRPC", "JSON", "JAVA"})
+  void aTransactionNeedsThePermissionsOfAllItsSteps(Interface api) {
+    Door door = open(api);
+
+    assertDenied(
+        () -> door.putAndList(own + "k", "secret/"), () -> door.putAndList(LARGE + "new", own));
+    assertThat(root.get(own + "k", false)).isEmpty();
+    assertThat(root.get(LARGE + "new", false)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JSON", "JAVA"})
+  void aRevocationEndsTheStreamedAnswerOfAnAppliedWrite(Interface api) {
+    Runnable rest = open(api).beginPutAndList(own + "k", LARGE);
+
+    revoke();
+
+    assertThatThrownBy(rest::run).isInstanceOf(RuntimeException.class);
+    assertThat(root.get(own + "k", false)).isPresent();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JSON", "JAVA"})
+  void anotherChangeOfTheUsersEndsNoStreamedAnswerOfAWrite(Interface api) {
+    Runnable rest = open(api).beginPutAndList(own + "k", LARGE);
+
+    grant("READ", "more/");
+
+    assertThatCode(rest::run).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
   @EnumSource(names = "EMBEDDED", mode = EXCLUDE)
   void everyOperationNeedsItsPermission(Interface api) {
     String readable = user + "-read/";
@@ -149,6 +203,8 @@ class StoreContractIT {
         () -> door.put(readable + "k", "new"),
         () -> door.replace(readable + "k", "new"),
         () -> door.delete(readable + "k"),
+        () -> door.deleteAll(readable),
+        () -> door.count(writable),
         () -> door.get(writable + "k", false),
         () -> door.get(writable + "k", true),
         () -> door.list(writable),
@@ -157,6 +213,7 @@ class StoreContractIT {
     assertThat(root.get(writable + "k", false)).hasValue("old");
     door.put(writable + "k", "new");
     door.delete(writable + "k");
+    door.deleteAll(writable);
   }
 
   @ParameterizedTest
@@ -171,6 +228,8 @@ class StoreContractIT {
         () -> door.get(own + "k", false),
         () -> door.get(own + "k", true),
         () -> door.list(own),
+        () -> door.count(own),
+        () -> door.deleteAll(own),
         () -> door.put(own + "k", "new"),
         () -> door.delete(own + "k"));
   }
@@ -213,9 +272,18 @@ class StoreContractIT {
   @ParameterizedTest
   @EnumSource(names = {"GRPC", "JSON"})
   void theMemoryOfAnAnswerReturnsWhenItsClientDisappears(Interface api) {
+    assertMemoryReturns(open(api), door -> door.beginList(LARGE));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JSON", "JAVA"})
+  void theMemoryOfAWritesAnswerReturnsWhenItsClientDisappears(Interface api) {
+    assertMemoryReturns(open(api), door -> door.beginPutAndList(own + "k", LARGE));
+  }
+
+  private static void assertMemoryReturns(Door door, Consumer<Door> begin) {
     LongSupplier used = node.resources().pools().limits().gauges().get(Limit.RESPONSES).used();
-    Door door = open(api);
-    door.beginList(LARGE);
+    begin.accept(door);
     ServerFixture.await(() -> used.getAsLong() > 0);
 
     door.close();
@@ -256,8 +324,9 @@ class StoreContractIT {
                       ClientSettings.builder()
                           .address("127.0.0.1:" + node.port())
                           .user(user, "secret")
-                          .build()));
-          case EMBEDDED -> new JavaDoor(node.localClient());
+                          .build()),
+                  new WebClient(node.port(), token));
+          case EMBEDDED -> new JavaDoor(node.localClient(), new WebClient(node.port(), token));
         };
     doors.add(door);
     return door;

@@ -29,9 +29,13 @@ final class WebClient {
 
   /** Returns the unread body of a success; null for the status 404. */
   InputStream send(String method, String target, String body) {
+    return send(method, target, body.getBytes(UTF_8));
+  }
+
+  InputStream send(String method, String target, byte[] body) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
             .header("Authorization", "Bearer " + token)
             .build();
     try {
