@@ -3,6 +3,7 @@ package synod.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import synod.log.Log;
+import synod.log.StoryEvent;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -57,7 +58,6 @@ public final class RequestLog {
   }
 
   public static void answered(String node, String request, String answer, long nanos) {
-    LOG.debug(
-        "{} answers {} with {} after {} ms", node, request, answer, Math.round(nanos / 1e5) / 10.0);
+    LOG.debug(StoryEvent.ANSWERED.format(), node, request, answer, Math.round(nanos / 1e5) / 10.0);
   }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -28,8 +27,6 @@ import synod.store.log.Descriptions;
 public final class MergedLogs {
   /** How long a new line waits for earlier lines that other nodes have not written yet. */
   private static final Duration FOLLOW_DELAY = Duration.ofMillis(500);
-
-  private static final Pattern CHOSEN = Pattern.compile(" is chosen in slot (\\d{1,18})\\b");
 
   @Option(names = "--all", description = "Show every line.")
   private boolean showsAll;
@@ -122,12 +119,11 @@ public final class MergedLogs {
   }
 
   private void explainSlots(LogFile.Line line, Consumer<String> say) {
-    Matcher chosen = CHOSEN.matcher(line.message());
-    if (key != null || !chosen.find()) {
+    if (key != null || hasExplainedSlots) {
       return;
     }
-    long slot = Long.parseLong(chosen.group(1));
-    if (!hasExplainedSlots && lastSlot > 0 && slot > lastSlot + 1) {
+    long slot = LoggedEvent.of(line.message()).flatMap(LoggedEvent::chosenSlot).orElse(0L);
+    if (lastSlot > 0 && slot > lastSlot + 1) {
       hasExplainedSlots = true;
       say.accept(
           "the slot numbers have gaps, because the slots in between hold internal commands, such as those that open a client's session");

@@ -1,13 +1,18 @@
 package synod.cli.logs;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import synod.model.Reason;
+import synod.model.request.Outcome;
+import synod.paxos.Role;
+import synod.store.log.Descriptions;
 
 /**
  * Selects the lines that show how Paxos overcomes failures: the failures, the restarts, the
@@ -15,44 +20,22 @@ import java.util.regex.Pattern;
  * lines report is shown once. It must see all lines, in order. Not thread-safe.
  */
 final class StoryFilter implements Predicate<LogFile.Line> {
-  private static final Pattern EVENT =
-      Pattern.compile(
-          "\\S+ (\\w+ is stopped by chaos|has stopped|is repaired|has joined the (Akka )?cluster"
-              + "|acceptor has missed"
-              + "|prepares ballot|leads at ballot|steps down|learns that|has installed a snapshot)");
-
   /** A client repeats a refused read at other nodes, so only the final answer is of interest. */
-  private static final Pattern READ =
-      Pattern.compile("\\S+ answers GET (?!.* with (a refusal|status 503))");
-
-  private static final Pattern START = Pattern.compile("(\\S+) is starting");
-  private static final Pattern RESTART =
-      Pattern.compile("(\\S+ \\w+) is restarted by its supervisor");
-  private static final Pattern RECOVERY = Pattern.compile("(\\S+ \\w+) is up");
-  private static final Pattern REACH =
-      Pattern.compile("(\\S+) can reach all members(?: except (.*))?");
-
-  /**
-   * Several nodes report these events: a chosen write that had no effect, a new epoch, and counted
-   * votes.
-   */
-  private static final Pattern COMMON =
-      Pattern.compile(
-          "\\S+ ((skips|evaluates|epoch \\d+ begins,) .*|learns that .* the votes itself)");
-
-  /**
-   * These lines only repeat what the start has printed, or what the stopped acceptors have logged.
-   */
-  private static final Pattern REPETITION = Pattern.compile("\\S+ (serves at|sees that) ");
+  private static final List<String> REFUSALS =
+      Stream.concat(
+              Arrays.stream(Reason.values())
+                  .map(reason -> Descriptions.of(new Outcome.Refused(reason, ""))),
+              Stream.of("status 503"))
+          .toList();
 
   private static final int REMEMBERED_EVENTS = 10_000;
 
   private final Set<String> started = new HashSet<>();
 
-  /** The roles whose next recovery follows a failure, such as "n1 acceptor". */
-  private final Set<String> recovering = new HashSet<>();
+  /** The roles whose next recovery follows a failure, each as its node's name and its label. */
+  private final Set<List<String>> recovering = new HashSet<>();
 
-  private final Set<String> reported = new LinkedHashSet<>();
+  private final Set<LoggedEvent> reported = new LinkedHashSet<>();
 
   /** For each node, the members that it could not reach when it last said so. */
   private final Map<String, Set<String>> unreachableFrom = new HashMap<>();
@@ -62,32 +45,38 @@ final class StoryFilter implements Predicate<LogFile.Line> {
 
   @Override
   public boolean test(LogFile.Line line) {
-    Matcher start = START.matcher(line.message());
-    Matcher restart = RESTART.matcher(line.message());
-    Matcher recovery = RECOVERY.matcher(line.message());
-    Matcher reach = REACH.matcher(line.message());
-    Matcher common = COMMON.matcher(line.message());
-    if (start.lookingAt()) {
-      return isRestart(start.group(1));
-    } else if (restart.lookingAt()) {
-      recovering.add(restart.group(1));
-      return false;
-    } else if (recovery.lookingAt()) {
-      return recovering.remove(recovery.group(1));
-    } else if (reach.matches()) {
-      String others = reach.group(2);
-      return isNews(reach.group(1), others == null ? Set.of() : Set.of(others.split(", ")));
-    } else if (common.matches()) {
-      if (reported.size() == REMEMBERED_EVENTS) {
-        reported.remove(reported.iterator().next());
+    return LoggedEvent.of(line.message())
+        .map(this::isShown)
+        .orElseGet(() -> !Set.of("TRACE", "DEBUG", "INFO").contains(line.level()));
+  }
+
+  private boolean isShown(LoggedEvent event) {
+    List<String> arguments = event.arguments();
+    return switch (event.kind()) {
+      case STARTING -> isRestart(event.node());
+      case ROLE_RESTARTED -> {
+        recovering.add(arguments.subList(0, 2));
+        yield false;
       }
-      return reported.add(common.group(1));
-    } else if (REPETITION.matcher(line.message()).lookingAt()) {
-      return false;
+      case ROLE_UP -> recovering.remove(arguments.subList(0, 2));
+      case REACHES_ALL -> isNews(event.node(), Set.of());
+      case REACHES_ALL_EXCEPT -> isNews(event.node(), Set.of(arguments.get(1).split(", ")));
+      case SKIPPED, WITHOUT_EFFECT, EPOCH_BEGAN, COUNTED -> isFirstReport(event.withoutNode());
+      // These only repeat what the start has printed, or what the stopped acceptors have logged.
+      case SERVES, SEES_HEALTH -> false;
+      case ANSWERED ->
+          arguments.get(1).startsWith("GET ")
+              && REFUSALS.stream().noneMatch(arguments.get(2)::startsWith);
+      case STOPPED, ROLE_STOPPED, JOINED, JOINED_AKKA, REPAIRED -> true;
+      case PREPARES, LEADS, STEPS_DOWN, CHOSEN, MISSED, SNAPSHOT_INSTALLED -> true;
+    };
+  }
+
+  private boolean isFirstReport(LoggedEvent event) {
+    if (reported.size() == REMEMBERED_EVENTS) {
+      reported.remove(reported.iterator().next());
     }
-    return !Set.of("TRACE", "DEBUG", "INFO").contains(line.level())
-        || READ.matcher(line.message()).lookingAt()
-        || EVENT.matcher(line.message()).lookingAt();
+    return reported.add(event);
   }
 
   /** Of the roles of a restarted node, only the acceptor shows what it remembers. */
@@ -96,7 +85,7 @@ final class StoryFilter implements Predicate<LogFile.Line> {
     if (started.add(node)) {
       return false;
     }
-    recovering.add(node + " acceptor");
+    recovering.add(List.of(node, Role.ACCEPTOR.label()));
     return true;
   }
 

@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
 import synod.concurrent.Causes;
 import synod.endpoint.ClientEndpoint;
 import synod.log.Log;
+import synod.log.StoryEvent;
 import synod.node.Endpoint;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -95,7 +96,8 @@ public final class NodeCommand implements Runnable {
         () -> {
           PrintWriter out = spec.commandLine().getOut();
           out.println(
-              name + " serves at " + node.self().url(node.security().clientTls().isPresent()));
+              StoryEvent.SERVES.message(
+                  name, node.self().url(node.security().clientTls().isPresent())));
           out.flush();
         },
         observers);

@@ -12,6 +12,7 @@ import synod.cli.local.PidFile;
 import synod.endpoint.ClientEndpoint;
 import synod.log.Log;
 import synod.log.LogQueue;
+import synod.log.StoryEvent;
 import synod.node.Endpoint;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
@@ -59,7 +60,7 @@ final class NodeProcess {
     // The log pattern uses this property to include the node name in each line.
     System.setProperty("synod.node", name);
     Log log = Log.of(NodeProcess.class);
-    log.info("{} is starting with the data in {}", name, config.dataDirectory());
+    log.info(StoryEvent.STARTING.format(), name, config.dataDirectory());
     log.info(
         "{} serves once it has a quorum; a new cluster first waits for {}",
         name,
@@ -78,7 +79,7 @@ final class NodeProcess {
           return node;
         },
         whenReady);
-    log.info("{} has stopped", name);
+    log.info(StoryEvent.STOPPED.format(), name);
     LogQueue.SHARED.flush();
     process.checkStopWasRequested();
   }

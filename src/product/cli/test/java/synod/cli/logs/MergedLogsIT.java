@@ -14,9 +14,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
+import synod.log.StoryEvent;
 
 class MergedLogsIT {
   @TempDir Path directory;
@@ -44,23 +48,24 @@ class MergedLogsIT {
         step("n1 acceptor is restarted by its supervisor"),
         step("n1 acceptor is up again"),
         step("n1 accepts PUT \"n1 steps down\" in slot 2"),
-        step("n1 skips PUT k in slot 2"),
-        step("n2 skips PUT k in slot 2"));
+        step("n1 skips PUT k in slot 2, because it is late"),
+        step("n2 skips PUT k in slot 2, because it is late"));
 
-    assertThat(print()).containsExactly("n1 acceptor is up again", "n1 skips PUT k in slot 2");
+    assertThat(print())
+        .containsExactly("n1 acceptor is up again", "n1 skips PUT k in slot 2, because it is late");
   }
 
   @Test
   void theStoryShowsReadsAndEachLossAndReturnOfANodeOnce() throws IOException {
     log(
-        step("n3 is starting"),
+        step("n3 is starting with the data in a"),
         step("n1 can reach all members except n3"),
         step("n2 can reach all members except n3"),
-        step("n1 learns that PUT k is chosen in slot 4"),
+        step("n1 learns that PUT k is chosen in slot 4 at 1.n1 by n1, n2"),
         step("n1 answers PUT k with ok after 1 ms"),
         step("n2 answers GET k with a refusal (unavailable) after 1 ms"),
         step("n1 answers GET k with 1 B after 1 ms"),
-        step("n3 is starting again"),
+        step("n3 is starting with the data in b"),
         step("n3 learner is up"),
         step("n3 acceptor is up"),
         step("n2 can reach all members"),
@@ -69,9 +74,9 @@ class MergedLogsIT {
     assertThat(print())
         .containsExactly(
             "n1 can reach all members except n3",
-            "n1 learns that PUT k is chosen in slot 4",
+            "n1 learns that PUT k is chosen in slot 4 at 1.n1 by n1, n2",
             "n1 answers GET k with 1 B after 1 ms",
-            "n3 is starting again",
+            "n3 is starting with the data in b",
             "n3 acceptor is up",
             "n2 can reach all members");
     assertThat(remarks).isEmpty();
@@ -82,14 +87,27 @@ class MergedLogsIT {
     List<String> story =
         List.of(
             "n2 has joined the Akka cluster through n1",
-            "n1 learns that PUT a is chosen in slot 4",
-            "n1 learns that PUT b is chosen in slot 6",
-            "n1 learns that PUT c is chosen in slot 9",
-            "n3 acceptor has missed slots 6 to 9");
+            "n1 learns that PUT a is chosen in slot 4 at 1.n1 by n1, n2",
+            "n1 learns that PUT b is chosen in slot 6 at 1.n1 by n1, n2",
+            "n1 learns that PUT c is chosen in slot 9 at 1.n1 by n1, n2",
+            "n3 acceptor has missed slots 6 to 9, which a quorum of the other acceptors has chosen");
     log(story.stream().map(line -> step(line)).toArray(String[]::new));
 
     assertThat(print()).isEqualTo(story);
     assertThat(remarks).singleElement().asString().contains("gaps");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyEventIsReadBackWithItsArguments(StoryEvent kind) {
+    int count = kind.format().split("\\{}", -1).length - 1;
+    List<String> arguments = IntStream.range(0, count).mapToObj(i -> "argument" + i).toList();
+    String message = kind.message(arguments.toArray());
+
+    assertThat(LoggedEvent.of(message)).hasValue(new LoggedEvent(kind, arguments));
+    assertThat(LoggedEvent.of(message + " (logged 2 s late)").map(LoggedEvent::kind))
+        .hasValue(kind);
+    assertThat(LoggedEvent.of("n1 accepts PUT " + message)).isEmpty();
   }
 
   @Test
