@@ -234,8 +234,7 @@ public final class ChaosCommand {
               StatusJson.class)
           .get(0)
           .body()
-          .map(status -> status.roles().get(role))
-          .filter(status -> status.state().equals("up"))
+          .filter(status -> status.isUp(role))
           .isPresent();
     }
   }

@@ -28,6 +28,7 @@ import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.http.live.HealthJson;
+import synod.model.HealthReport.Verdict;
 import synod.model.Reason;
 import synod.node.health.ClusterHealth.Finding;
 import synod.node.health.ClusterHealth.MemberHealth;
@@ -56,7 +57,7 @@ public final class HealthCommand extends StoreCommand {
    * reach.
    */
   private static final Comparator<HealthJson> BY_RELEVANCE =
-      Comparator.comparing((HealthJson health) -> !health.verdict().equals("unavailable"))
+      Comparator.comparing((HealthJson health) -> !health.is(Verdict.UNAVAILABLE))
           .thenComparing(health -> health.node().equals(health.leader()))
           .thenComparingInt(HealthJson::voting);
 
@@ -109,11 +110,10 @@ public final class HealthCommand extends StoreCommand {
     ObjectNode json = best.json().deepCopy();
     json.putArray("notices").addAll(notices.values());
     print(json, ProgramName.CURRENT.adapt(text(best.health(), notices.keySet())));
-    return switch (best.health().verdict()) {
-      case "healthy" -> ExitCode.OK;
-      case "degraded" -> ExitCodes.DEGRADED;
-      default -> ExitCodes.UNAVAILABLE;
-    };
+    if (best.health().is(Verdict.HEALTHY)) {
+      return ExitCode.OK;
+    }
+    return best.health().is(Verdict.DEGRADED) ? ExitCodes.DEGRADED : ExitCodes.UNAVAILABLE;
   }
 
   /**

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.JsonOutput;
@@ -24,7 +23,7 @@ import synod.cli.remote.StoreCommand;
 import synod.http.live.StatusJson;
 import synod.http.live.StatusJson.NodeJson;
 import synod.http.live.StatusJson.QuorumsJson;
-import synod.http.live.StatusJson.RoleJson;
+import synod.membership.MemberState.Kind;
 import synod.node.health.ClusterHealth;
 import synod.text.Durations;
 
@@ -37,10 +36,6 @@ public final class StatusCommand extends StoreCommand {
   private static final List<String> HEADINGS =
       List.of(
           "NODE", "KIND", "STATE", "LEADER", "ACCEPTED", "CHOSEN", "APPLIED", "REVISION", "ROUTES");
-
-  /** The states in which an acceptor does not vote, and that a quorum alone may not end. */
-  private static final Set<String> WITHOUT_DATA =
-      Set.of("forming", "applying", "catching_up", "damaged", "fenced", "diverged");
 
   @Override
   public int run() {
@@ -136,29 +131,33 @@ public final class StatusCommand extends StoreCommand {
     int proposers =
         (int)
             statuses.stream()
-                .filter(status -> isUp(status, "proposer") && isUp(status, "learner"))
+                .filter(status -> status.isUp("proposer") && status.isUp("learner"))
                 .count();
     return Optional.of(present + ClusterHealth.tolerance((int) up - needed, proposers));
-  }
-
-  private static boolean isUp(StatusJson status, String role) {
-    RoleJson found = status.roles().get(role);
-    return found != null && found.state().equals("up");
   }
 
   private static boolean votes(StatusJson status) {
     // A newly joined node runs its acceptor before it becomes a voter.
     return status.config().acceptors().contains(status.node())
-        && isUp(status, "acceptor")
+        && status.isUp("acceptor")
         && !lacksData(status);
   }
 
   private static boolean isForming(StatusJson status) {
-    return status.cluster().membership().equals("forming");
+    return status.cluster().is(Kind.FORMING);
   }
 
+  /** Whether an acceptor does not vote, in a state that a quorum alone may not end. */
   private static boolean lacksData(StatusJson status) {
-    return WITHOUT_DATA.contains(status.cluster().membership());
+    return status
+        .cluster()
+        .is(
+            Kind.FORMING,
+            Kind.APPLYING,
+            Kind.CATCHING_UP,
+            Kind.DAMAGED,
+            Kind.FENCED,
+            Kind.DIVERGED);
   }
 
   private static String kind(StatusJson status) {

@@ -1,6 +1,7 @@
 package synod.cli.io;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,9 +9,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
+import synod.membership.MemberState.Kind;
+import synod.model.HealthReport.Verdict;
 import synod.model.Reason;
 import synod.node.health.ClusterHealth;
 import synod.node.state.NotReadyReason;
+import synod.node.state.RoleState;
 import synod.paxos.Ballot;
 
 /**
@@ -31,7 +35,8 @@ public final class StateNames {
   public static final String UNREACHABLE = "unreachable";
   public static final String NOT_READY = "not ready";
 
-  private static final Set<String> SETTLED = Set.of("voting", "replicating");
+  private static final List<String> SETTLED =
+      Arrays.stream(Kind.values()).filter(Kind::isSettled).map(Kind::label).toList();
 
   /** The checks whose findings say why a member does not vote or serve. */
   private static final Set<String> SERVICE_CHECKS = Set.of("not_ready", "failed", "data_lost");
@@ -71,7 +76,7 @@ public final class StateNames {
   public static String of(StatusJson status) {
     List<String> roles =
         status.roles().entrySet().stream()
-            .filter(role -> !role.getValue().state().equals("up"))
+            .filter(role -> !role.getValue().is(RoleState.UP))
             .map(role -> role.getKey() + " " + role.getValue().state())
             .toList();
     return of(status.cluster().membership(), roles, status.ready());
@@ -98,7 +103,7 @@ public final class StateNames {
                     member.equals(finding.member()) && SERVICE_CHECKS.contains(finding.check()));
     NotReadyReason.RoleNotUp role = reported.roleNotUp();
     List<String> roles = role == null ? List.of() : List.of(role.role() + " " + role.state());
-    return of(reported.state(), roles, !hasProblem && !isUnavailable(health));
+    return of(reported.state(), roles, !hasProblem && !health.is(Verdict.UNAVAILABLE));
   }
 
   private static String of(String membership, List<String> rolesNotUp, boolean isReady) {
@@ -115,15 +120,9 @@ public final class StateNames {
    * node remembers its last leader during an outage, but nobody leads without a quorum.
    */
   public static String leader(StatusJson status) {
-    StatusJson.BallotJson leader = status.leader();
-    return leader == null || status.outage()
+    Ballot leader = status.leaderBallot();
+    return leader.equals(Ballot.NONE) || status.outage()
         ? "none"
-        : leader.proposer()
-            + " at "
-            + new Ballot(leader.epoch(), leader.round(), leader.proposer(), 0);
-  }
-
-  private static boolean isUnavailable(HealthJson health) {
-    return health.verdict().equals(ClusterHealth.Verdict.UNAVAILABLE.label());
+        : leader.proposer() + " at " + leader;
   }
 }

@@ -28,6 +28,7 @@ import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
+import synod.node.state.RoleState;
 import synod.paxos.Role;
 
 /**
@@ -37,9 +38,7 @@ import synod.paxos.Role;
 public final class LocalNode implements HttpNode {
   /** Orders the statuses of nodes by the ballots of their leaders. */
   public static final Comparator<StatusJson> BY_BALLOT =
-      Comparator.<StatusJson>comparingLong(
-              status -> status.leader() == null ? 0 : status.leader().epoch())
-          .thenComparingLong(status -> status.leader() == null ? 0 : status.leader().round());
+      Comparator.comparing(StatusJson::leaderBallot);
 
   /** State of a node's process. */
   public enum ProcessState {
@@ -361,7 +360,7 @@ public final class LocalNode implements HttpNode {
   Optional<String> whyRecovering() {
     return status().stream()
         .flatMap(status -> status.roles().entrySet().stream())
-        .filter(role -> role.getValue().state().equals("recovering"))
+        .filter(role -> role.getValue().is(RoleState.RECOVERING))
         .map(role -> "the " + role.getKey() + " is recovering")
         .findFirst();
   }

@@ -63,7 +63,7 @@ public final class AnsweringClusters {
   }
 
   public static boolean isFenced(StatusJson status) {
-    return status.cluster().membership().equals(MemberState.Kind.FENCED.label());
+    return status.cluster().is(MemberState.Kind.FENCED);
   }
 
   private static Optional<String> clusterOf(NodeAnswer<StatusJson> answer) {

@@ -16,17 +16,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import synod.cli.http.Http;
 import synod.cli.http.HttpNode;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.concurrent.Poll;
 import synod.http.live.StatusJson;
-import synod.http.live.StatusJson.BallotJson;
 import synod.http.live.StatusJson.QuorumsJson;
 import synod.http.live.StatusJson.RoleJson;
 import synod.node.health.AkkaStatus;
+import synod.node.state.RoleState;
 import synod.paxos.Quorums;
 
 /** A snapshot of the status of all nodes. Nodes that do not respond are omitted. */
@@ -78,11 +77,7 @@ public record NodeStatuses(Map<String, StatusJson> nodes) {
 
   /** The ballot of the leader that a node knows, in the notation of the logs. */
   public String ballot(String node) {
-    BallotJson leader = requireNonNull(of(node).leader(), node + " knows no leader");
-    return (leader.epoch() > 0 ? leader.epoch() + ":" : "")
-        + leader.round()
-        + "."
-        + leader.proposer();
+    return of(node).leaderBallot().toString();
   }
 
   /**
@@ -90,7 +85,8 @@ public record NodeStatuses(Map<String, StatusJson> nodes) {
    * restarts.
    */
   public Map<String, Long> down() {
-    return ofRoles(role -> requireNonNullElse(role.backInMillis(), 0L), role -> !isUp(role));
+    return ofRoles(
+        role -> requireNonNullElse(role.backInMillis(), 0L), role -> !role.is(RoleState.UP));
   }
 
   /** Returns a numeric field of each selected role, keyed by names such as {@code n3 acceptor}. */
@@ -118,7 +114,7 @@ public record NodeStatuses(Map<String, StatusJson> nodes) {
   /** The nodes whose acceptors are up. */
   public Set<String> upAcceptors() {
     return nodes.keySet().stream()
-        .filter(name -> isUp(of(name).roles().get("acceptor")))
+        .filter(name -> of(name).isUp("acceptor"))
         .collect(Collectors.toSet());
   }
 
@@ -177,10 +173,6 @@ public record NodeStatuses(Map<String, StatusJson> nodes) {
       }
     }
     return detours;
-  }
-
-  private static boolean isUp(@Nullable RoleJson role) {
-    return role != null && role.state().equals("up");
   }
 
   private StatusJson of(String node) {

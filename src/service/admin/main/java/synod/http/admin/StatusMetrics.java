@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import synod.membership.MemberState;
+import synod.model.HealthReport.Verdict;
 import synod.node.NodeApi;
 import synod.node.config.NodeConfig;
 import synod.node.health.ClusterHealth;
@@ -38,6 +39,7 @@ final class StatusMetrics {
   private final NodeMonitor monitor;
   private final MemberHeaps heaps;
   private final NodeSummary view;
+  private final Optional<ClusterHealth> health;
 
   private StatusMetrics(Scrape scrape, NodeApi nodeApi) {
     this.scrape = scrape;
@@ -46,6 +48,7 @@ final class StatusMetrics {
     monitor = nodeApi.monitor();
     heaps = monitor.admission().heaps();
     view = monitor.summary();
+    health = monitor.health();
   }
 
   /**
@@ -142,7 +145,6 @@ final class StatusMetrics {
         "synod_replicas_differing",
         "Nodes whose replica was found to differ from this node's",
         monitor.replica().differing().size());
-    Optional<ClusterHealth> health = monitor.health();
     scrape.gauge(
         "synod_members",
         "Members by their state, as in synod health; NaN while this node has no cluster",
@@ -150,11 +152,11 @@ final class StatusMetrics {
             "state",
             STATES,
             state -> state,
-            state -> members(health, member -> member.state().equals(state))));
+            state -> members(member -> member.state().equals(state))));
     scrape.gauge(
         "synod_members_without_disk",
         "Acceptors whose vote belongs to a lost disk; NaN while this node has no cluster",
-        members(health, ClusterHealth.MemberHealth::hasLostDisk));
+        members(ClusterHealth.MemberHealth::hasLostDisk));
     scrape.gauge(
         "synod_certificate_valid_seconds",
         "Time until the node's certificate or CA expires; NaN without TLS",
@@ -173,8 +175,7 @@ final class StatusMetrics {
         monitor.hungRoles().size());
   }
 
-  private static double members(
-      Optional<ClusterHealth> health, Predicate<ClusterHealth.MemberHealth> condition) {
+  private double members(Predicate<ClusterHealth.MemberHealth> condition) {
     return health
         .map(now -> (double) now.members().stream().filter(condition).count())
         .orElse(Double.NaN);
@@ -218,14 +219,13 @@ final class StatusMetrics {
         "etcd_server_id",
         "1 for this node's member ID, in hexadecimal; absent while this node has no cluster",
         by("server_id", ids, Long::toHexString, id -> 1));
-    Optional<ClusterHealth> health = monitor.health();
     scrape.gauge(
         "synod_health",
         "1 for the verdict of synod health (healthy, degraded or unavailable) as seen from this node; NaN while this node has no cluster",
         by(
             "verdict",
-            List.of(ClusterHealth.Verdict.values()),
-            ClusterHealth.Verdict::label,
+            List.of(Verdict.values()),
+            ClusterHealth::label,
             verdict -> health.map(now -> now.verdict() == verdict ? 1.0 : 0.0).orElse(Double.NaN)));
     scrape.gauge(
         "synod_failures_tolerated",

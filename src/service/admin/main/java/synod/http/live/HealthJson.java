@@ -2,6 +2,7 @@ package synod.http.live;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.model.HealthReport.Verdict;
 import synod.node.NodeApi;
 import synod.node.health.ClusterHealth;
 
@@ -25,9 +26,14 @@ public record HealthJson(
     List<ClusterHealth.Finding> findings,
     List<ClusterHealth.Finding> notices) {
 
+  /** A verdict that only a later release knows is none of this release's. */
+  public boolean is(Verdict wanted) {
+    return verdict.equals(ClusterHealth.label(wanted));
+  }
+
   public static HealthJson of(NodeApi nodeApi, ClusterHealth health) {
     return new HealthJson(
-        health.verdict().label(),
+        ClusterHealth.label(health.verdict()),
         health.summary(),
         nodeApi.config().self().name(),
         nodeApi.monitor().summary().clusterId(),

@@ -1,6 +1,7 @@
 package synod.http.live;
 
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.membership.Member;
+import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.node.NodeApi;
 import synod.node.config.NodeConfig;
@@ -19,6 +21,7 @@ import synod.node.health.NotReadyReasons;
 import synod.node.maintenance.CredentialRenewal;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaStats;
+import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -69,9 +72,13 @@ public record StatusJson(
 
   /**
    * @param id null while the cluster has not formed
-   * @param membership a {@link synod.membership.MemberState.Kind#label}
+   * @param membership a {@link MemberState.Kind#label}
    */
-  public record Cluster(String name, @Nullable String id, String membership) {}
+  public record Cluster(String name, @Nullable String id, String membership) {
+    public boolean is(MemberState.Kind... kinds) {
+      return Arrays.stream(kinds).anyMatch(kind -> kind.label().equals(membership));
+    }
+  }
 
   /**
    * @param incarnation a string, because the value may have more digits than JSON numbers preserve
@@ -173,6 +180,10 @@ public record StatusJson(
       long stops,
       long failures,
       String detail) {
+    public boolean is(RoleState wanted) {
+      return state.equals(wanted.label());
+    }
+
     static RoleJson of(RoleStatus role, long nowMillis) {
       boolean away = role.downUntilMillis() > 0;
       return new RoleJson(
@@ -213,6 +224,19 @@ public record StatusJson(
 
   public record QuorumsJson(int phase1, int phase2) {}
 
+  /** Whether the node has the role with this label, and the role is up. */
+  public boolean isUp(String role) {
+    RoleJson found = roles.get(role);
+    return found != null && found.is(RoleState.UP);
+  }
+
+  /** The ballot of the last known leader without its incarnation, or {@link Ballot#NONE}. */
+  public Ballot leaderBallot() {
+    return leader == null
+        ? Ballot.NONE
+        : new Ballot(leader.epoch(), leader.round(), leader.proposer(), 0);
+  }
+
   static StatusJson of(NodeApi nodeApi, List<RecentSlots.SlotJson> recentSlots) {
     NodeMonitor monitor = nodeApi.monitor();
     NodeConfig config = nodeApi.config();
@@ -247,7 +271,7 @@ public record StatusJson(
         view.leadership().elections(),
         view.lowSpace(),
         monitor.admission().overQuota(),
-        Disk.of(monitor.disk().use(), monitor.replica().dataBytes(), config.limits().quotaBytes()),
+        Disk.of(monitor.disk().use(), replica.dataBytes(), config.limits().quotaBytes()),
         config
             .security()
             .certificateExpiry()

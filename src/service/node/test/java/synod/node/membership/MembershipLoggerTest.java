@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.membership.Member;
+import synod.model.HealthReport.Verdict;
 import synod.node.health.ClusterHealth;
 import synod.node.health.ClusterHealth.MemberHealth;
-import synod.node.health.ClusterHealth.Verdict;
 
 class MembershipLoggerTest {
   @Test
