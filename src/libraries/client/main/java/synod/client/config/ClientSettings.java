@@ -1,5 +1,6 @@
 package synod.client.config;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
+import synod.io.SslContexts;
 
 /**
  * Immutable client settings. Use {@link #builder} to start from the defaults. An invalid setting
@@ -396,7 +398,11 @@ public final class ClientSettings {
      * @throws IllegalArgumentException if the file cannot be used
      */
     public Builder tls(Path ca) {
-      return tls(PemContexts.trusting(ca));
+      try {
+        return tls(SslContexts.forClient(ca));
+      } catch (IOException e) {
+        throw new IllegalArgumentException(e.getMessage(), e);
+      }
     }
 
     /**
@@ -410,7 +416,11 @@ public final class ClientSettings {
      *     the key belongs to another certificate
      */
     public Builder tls(Path ca, Path certificate, Path key) {
-      return tls(PemContexts.presenting(ca, certificate, key));
+      try {
+        return tls(SslContexts.forClient(ca, certificate, key));
+      } catch (IOException e) {
+        throw new IllegalArgumentException(e.getMessage(), e);
+      }
     }
 
     /** Sets a fixed bearer token. By default, the client sends no token. */

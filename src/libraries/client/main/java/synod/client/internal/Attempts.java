@@ -58,7 +58,7 @@ final class Attempts {
    * early retries would only add to their load.
    */
   private Duration attemptLimit(Call call) {
-    return timeout.multipliedBy(1L << Math.min(call.slowAttempts(), ClientCore.DOUBLINGS));
+    return timeout.multipliedBy(1L << Math.min(call.slowAttempts(), NodeRotation.DOUBLINGS));
   }
 
   /** Sends a long poll in a separate batch that does not count toward the in-flight limit. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.ReadPart;
 import synod.model.request.Outcome;
 
@@ -19,6 +20,7 @@ public final class Batch {
   private final Map<Long, List<ReadPart>> parts = new HashMap<>();
 
   private long partReceivedAt;
+  private @Nullable ConnectionFailure connectionFailure;
   private Runnable whenUnserved = () -> {};
 
   /** Sets what the batch's sender does each time that the node fails to serve one of its calls. */
@@ -33,6 +35,15 @@ public final class Batch {
   /** Records an error that is not a node's refusal, and so leaves the writes' outcomes unknown. */
   void mayBeApplied() {
     attempts.forEach(attempt -> attempt.call().mayBeApplied());
+  }
+
+  void connectionFailed(ConnectionFailure failure) {
+    connectionFailure = failure;
+  }
+
+  /** Null unless the batch's connection has failed. */
+  @Nullable ConnectionFailure connectionFailure() {
+    return connectionFailure;
   }
 
   void add(Call.Attempt attempt) {

@@ -57,12 +57,6 @@ public final class ClientCore {
   /** Resolution of timeouts. */
   public static final Duration TICK = Duration.ofMillis(25);
 
-  /** Initial backoff after all nodes have refused a call. The backoff doubles each time. */
-  private static final Duration BACKOFF = Duration.ofMillis(20);
-
-  /** Maximum number of times that a timeout or backoff doubles. */
-  static final int DOUBLINGS = 3;
-
   /**
    * Extra time to wait after a long poll's timeout, so that the node's timeout response can still
    * arrive.
@@ -160,6 +154,11 @@ public final class ClientCore {
     long now = clock.getAsLong();
     attempts.poll(
         new Call(read, now + timeout.toNanos(), whenDone), targets.current(), now, timeout);
+  }
+
+  /** See {@link ConnectionException.Source}. */
+  @Nullable ConnectionException connectionFailures() {
+    return targets.connectionFailures();
   }
 
   /** See {@link synod.concurrent.Worker#useOnly}. */
@@ -329,12 +328,11 @@ public final class ClientCore {
     failOver(attempt, why, clock.getAsLong());
     if (again) {
       Call call = attempt.call();
-      if (call.refusals() % targets.size() != 0) {
+      Duration pause = NodeRotation.pause(call.refusals(), targets.size());
+      if (pause.isZero()) {
         outbox.add(call);
       } else {
-        int round = call.refusals() / targets.size();
-        long pause = BACKOFF.toNanos() << Math.min(round - 1, DOUBLINGS);
-        call.pause(clock.getAsLong() + pause);
+        call.pause(clock.getAsLong() + pause.toNanos());
       }
     }
   }
@@ -342,7 +340,8 @@ public final class ClientCore {
   /** Moves on to the next node, and to the next address of the failed node's host name. */
   private void failOver(Call.Attempt attempt, String why, long now) {
     attempt.batch().unserved();
-    targets.failed(attempt.node(), why, now);
+    targets.failed(
+        attempt.node(), new NodeRotation.Trouble(why, attempt.batch().connectionFailure()), now);
   }
 
   /**

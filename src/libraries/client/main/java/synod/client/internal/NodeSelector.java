@@ -35,7 +35,7 @@ final class NodeSelector {
   private static final long LONG_DISTRUST_NANOS = Duration.ofMinutes(1).toNanos();
 
   /** The configured nodes and the discovered nodes. */
-  private List<Node> nodes;
+  private final NodeRotation<Node> rotation;
 
   private final List<Node> given;
   private final Log log;
@@ -43,7 +43,6 @@ final class NodeSelector {
   private final Map<Node, Long> heardAt = new HashMap<>();
   private final Map<Node, Long> failedAt = new HashMap<>();
   private final Set<Node> foreign = new HashSet<>();
-  private int current;
 
   /** The node that replaces all others for the time being; null if there is none. */
   private @Nullable Node only;
@@ -54,29 +53,25 @@ final class NodeSelector {
   /** The reason to report when another node replaces the {@link #served} node. */
   private String reason = NOT_LISTED;
 
-  /** The latest failure of each node since a request was last served, by its description. */
-  private final Map<String, String> troubles = new TreeMap<>();
-
   NodeSelector(ClientSettings settings, int first, Consumer<Failover> listener, Log log) {
-    this.nodes = settings.nodes();
-    this.given = nodes;
+    this.given = settings.nodes();
+    this.rotation = new NodeRotation<>(given, first);
     this.listener = listener;
-    this.current = first;
     this.log = log;
   }
 
   Node current() {
-    return only != null ? only : nodes.get(current);
+    return only != null ? only : rotation.current();
   }
 
   int size() {
-    return only != null ? 1 : nodes.size();
+    return only != null ? 1 : rotation.nodes().size();
   }
 
   /** Uses only the given node, or returns to the usual choice if it is null. */
   void useOnly(@Nullable Node node) {
     only = node;
-    troubles.clear();
+    rotation.forgetTroubles();
   }
 
   /**
@@ -86,19 +81,19 @@ final class NodeSelector {
   void learn(List<Node> members) {
     List<Node> all = new ArrayList<>(members);
     given.stream().filter(node -> members.stream().noneMatch(node::hasAddressOf)).forEach(all::add);
-    if (members.isEmpty() || all.equals(nodes)) {
+    if (members.isEmpty() || all.equals(rotation.nodes())) {
       return;
     }
-    Node before = nodes.get(current);
-    nodes = List.copyOf(all);
-    log.debug("The cluster's nodes are {}", nodes);
-    current = 0;
-    for (int i = 0; i < nodes.size(); i++) {
-      if (nodes.get(i).hasAddressOf(before)) {
-        current = i;
+    Node before = rotation.current();
+    log.debug("The cluster's nodes are {}", all);
+    int same = 0;
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).hasAddressOf(before)) {
+        same = i;
       }
     }
-    Node after = nodes.get(current);
+    rotation.use(all, same);
+    Node after = rotation.current();
     served = served == before && after.hasAddressOf(before) ? after : served;
   }
 
@@ -107,6 +102,8 @@ final class NodeSelector {
    * must not hide what the others say.
    */
   String trouble() {
+    Map<String, String> troubles = new TreeMap<>();
+    rotation.troubles().forEach((node, trouble) -> troubles.put(describe(node), trouble.why()));
     if (troubles.isEmpty()) {
       return "no node has answered yet; the client is trying " + describe(current());
     }
@@ -116,6 +113,11 @@ final class NodeSelector {
     return byReason.entrySet().stream()
         .map(entry -> "node " + entry.getValue() + ": " + entry.getKey())
         .collect(Collectors.joining("; "));
+  }
+
+  /** See {@link ConnectionException.Source}. */
+  @Nullable ConnectionException connectionFailures() {
+    return ConnectionException.of(rotation.troubles().values());
   }
 
   private static String describe(Node node) {
@@ -139,7 +141,7 @@ final class NodeSelector {
    */
   boolean areAllForeign(Node node) {
     foreign.add(node);
-    return heardAt.isEmpty() && foreign.containsAll(nodes);
+    return heardAt.isEmpty() && foreign.containsAll(rotation.nodes());
   }
 
   /** Whether the application gave a node's address, or the cluster has replied from it. */
@@ -155,8 +157,8 @@ final class NodeSelector {
 
   /** Records that a node served a request, and reports a failover if the node has changed. */
   void answered(Node node) {
-    troubles.clear();
-    if (node == served || node != nodes.get(current)) {
+    rotation.forgetTroubles();
+    if (node == served || node != rotation.current()) {
       return;
     }
     if (served != null) {
@@ -176,11 +178,12 @@ final class NodeSelector {
     if (current() != served || served.name().equals(leader)) {
       return;
     }
+    List<Node> nodes = rotation.nodes();
     for (int i = 0; i < nodes.size(); i++) {
       Long failed = failedAt.get(nodes.get(i));
       if (nodes.get(i).name().equals(leader)
           && (failed == null || now - failed >= distrust(nodes.get(i)))) {
-        current = i;
+        rotation.use(nodes, i);
         served = nodes.get(i);
       }
     }
@@ -194,15 +197,11 @@ final class NodeSelector {
    * Records that a node was unresponsive or unavailable. If it is the current node, switches to
    * another node.
    */
-  void failed(Node node, String why, long now) {
+  void failed(Node node, NodeRotation.Trouble trouble, long now) {
     failedAt.put(node, now);
-    troubles.put(describe(node), why);
-    if (node != nodes.get(current)) {
-      return;
+    if (node == served && node == rotation.current()) {
+      reason = trouble.why();
     }
-    if (node == served) {
-      reason = why;
-    }
-    current = (current + 1) % nodes.size();
+    rotation.failed(node, trouble);
   }
 }

@@ -23,7 +23,7 @@ import synod.model.request.Outcome;
  * if the worker stops. Outcomes arrive on an I/O thread or on a replica's thread, so the callbacks
  * and futures of this class must never be exposed to application code. Thread-safe.
  */
-public final class Operations {
+public final class Operations implements ConnectionException.Source {
   /** Replaces any longer timeout, which would overflow a deadline in nanoseconds. */
   private static final Duration ENDLESS = Duration.ofDays(100 * 365);
 
@@ -68,6 +68,13 @@ public final class Operations {
   /** See {@link Worker#useOnly}. */
   public void useOnly(Worker.@Nullable Target node) {
     worker.useOnly(node);
+  }
+
+  @Override
+  public @Nullable ConnectionException connectionFailures() {
+    return worker instanceof ConnectionException.Source source && !isStopped()
+        ? source.connectionFailures()
+        : null;
   }
 
   /** Returns the number of unfinished operations, including the long poll of the watches. */
@@ -153,12 +160,14 @@ public final class Operations {
     return result;
   }
 
-  private static <T> void complete(
+  private <T> void complete(
       CompletableFuture<T> result, Outcome outcome, Function<Outcome, T> reader) {
     if (outcome instanceof Outcome.Refused refused) {
-      result.completeExceptionally(new RefusedException(refused.reason(), refused.detail()));
+      Throwable cause = refused.reason() == Reason.UNAVAILABLE ? connectionFailures() : null;
+      result.completeExceptionally(new RefusedException(refused.reason(), refused.detail(), cause));
     } else if (outcome instanceof Outcome.Unknown unknown) {
-      result.completeExceptionally(new UnknownOutcomeException(unknown.detail()));
+      result.completeExceptionally(
+          new UnknownOutcomeException(unknown.detail(), connectionFailures()));
     } else {
       try {
         result.complete(reader.apply(outcome));

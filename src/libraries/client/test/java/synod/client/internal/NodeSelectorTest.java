@@ -36,7 +36,7 @@ class NodeSelectorTest {
     NodeSelector selector = new NodeSelector(settings, 0, failover -> {}, Log.silent());
 
     for (String why : List.of("it is off", "it is off", "it has no quorum")) {
-      selector.failed(selector.current(), why, 0);
+      selector.failed(selector.current(), new NodeRotation.Trouble(why, null), 0);
     }
 
     assertThat(selector.trouble())

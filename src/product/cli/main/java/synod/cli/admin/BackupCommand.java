@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -28,8 +30,12 @@ import picocli.CommandLine.Parameters;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.JsonOutput;
 import synod.cli.remote.HttpAddress;
+import synod.cli.remote.HttpNodes;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
+import synod.client.internal.ConnectionException;
+import synod.client.internal.ConnectionFailure;
+import synod.client.internal.NodeRotation.Trouble;
 import synod.concurrent.Causes;
 import synod.model.Reason;
 import synod.storage.backup.BackupFile;
@@ -89,7 +95,7 @@ public final class BackupCommand extends StoreCommand {
     }
     long begin = System.nanoTime();
     Path part = file.resolveSibling(file.getFileName() + ".part");
-    Map<HttpAddress, String> troubles = new LinkedHashMap<>();
+    Map<HttpAddress, Trouble> troubles = new LinkedHashMap<>();
     Queue<HttpAddress> nodes = new ArrayDeque<>(access().nodes().gatewaysInTurn());
     while (!nodes.isEmpty()) {
       HttpAddress node = nodes.remove();
@@ -104,24 +110,26 @@ public final class BackupCommand extends StoreCommand {
                   .formatted(backup.summary().revision()));
         }
         return ExitCode.OK;
-      } catch (ConnectException e) {
-        troubles.put(node, node.name() + ": " + Causes.unreachable(e) + " at " + node.url());
-      } catch (HttpConnectTimeoutException e) {
-        troubles.put(node, node.name() + ": accepts no connection at " + node.url());
+      } catch (ConnectException | HttpTimeoutException e) {
+        troubles.put(node, HttpNodes.trouble(node, e));
         // On a busy machine, the first TLS handshake of a JVM can outlast the connect timeout.
-        if (System.nanoTime() - begin < timeout().toNanos()) {
+        if (e instanceof HttpConnectTimeoutException
+            && System.nanoTime() - begin < timeout().toNanos()) {
           nodes.add(node);
         }
-      } catch (HttpTimeoutException e) {
-        troubles.put(node, node.name() + ": no answer");
       } catch (IOException | SnapshotException e) {
-        troubles.put(node, node.name() + ": " + Causes.message(e));
+        ConnectionFailure tls = e instanceof SSLException ? ConnectionFailure.of(e) : null;
+        troubles.put(node, new Trouble(Causes.message(e), tls));
       } finally {
         delete(part);
       }
     }
     throw new RefusedException(
-        Reason.UNAVAILABLE, "no backup was made (" + String.join("; ", troubles.values()) + ")");
+        Reason.UNAVAILABLE,
+        troubles.entrySet().stream()
+            .map(each -> each.getKey().name() + ": " + each.getValue().why())
+            .collect(Collectors.joining("; ", "no backup was made (", ")")),
+        ConnectionException.of(troubles.values()));
   }
 
   private void fetch(HttpAddress node, Path to) throws IOException {

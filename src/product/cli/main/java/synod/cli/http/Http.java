@@ -22,16 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CancelledException;
 import synod.cli.io.JsonOutput;
+import synod.client.internal.ConnectionFailure;
 import synod.concurrent.Causes;
 import synod.io.AddressRotation;
 import synod.io.HostLookups;
 import synod.membership.Hosts;
+import synod.model.request.HttpRefusals;
 
 /**
  * The HTTP/1.1 client used by all commands, tests and benchmarks. Supports TLS and bearer tokens.
@@ -51,7 +51,20 @@ public final class Http {
     System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
   }
 
+  private static final String BEARER = "Bearer ";
+  private static final int UNAUTHORIZED = 401;
   private static final int SERVICE_UNAVAILABLE = 503;
+
+  /** Supplies the bearer token of each request. Its exceptions propagate to the caller. */
+  public interface Token {
+    /** Returns an empty string if no token is to be sent. */
+    String get();
+
+    /** Returns whether there is another token to try, after a node has rejected this one. */
+    default boolean replace(String rejected) {
+      return false;
+    }
+  }
 
   private final HttpClient client;
   private final Optional<SSLContext> trust;
@@ -60,7 +73,7 @@ public final class Http {
   private final Map<String, Service> services = new ConcurrentHashMap<>();
 
   private final Duration timeout;
-  private final Optional<Supplier<String>> token;
+  private final Optional<Token> token;
 
   /**
    * @param client accepts only certificates for the service's name, although its URLs have IP
@@ -75,11 +88,9 @@ public final class Http {
 
   /**
    * @param timeout the connect timeout, and the default timeout for a response
-   * @param token supplies the token for each request; empty for none. Exceptions from the supplier
-   *     propagate to the caller
    * @param trust the TLS context, for nodes that use TLS
    */
-  public Http(Duration timeout, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
+  public Http(Duration timeout, Optional<Token> token, Optional<SSLContext> trust) {
     this.timeout = timeout;
     this.token = token;
     this.trust = trust;
@@ -124,14 +135,28 @@ public final class Http {
   /** Sends a request and waits for the complete response, regardless of its status code. */
   public HttpAnswer ask(HttpRequest.Builder request) throws IOException {
     HttpResponse<byte[]> response = ask(request, BodyHandlers.ofByteArray());
+    if (replacesToken(response, response.body())) {
+      response = ask(request, BodyHandlers.ofByteArray());
+    }
     return answer(response, response.body());
+  }
+
+  /** Whether a node has refused a request for its token, and another token is now at hand. */
+  private boolean replacesToken(HttpResponse<?> response, byte[] body) {
+    if (token.isEmpty()
+        || response.statusCode() != UNAUTHORIZED
+        || !HttpRefusals.isRefusal(UNAUTHORIZED, answer(response, body).text())) {
+      return false;
+    }
+    String shown = response.request().headers().firstValue("Authorization").orElse(BEARER);
+    return token.get().replace(shown.substring(BEARER.length()));
   }
 
   /** Sends a request and passes the response body to a handler, regardless of the status code. */
   public <T> HttpResponse<T> ask(HttpRequest.Builder request, BodyHandler<T> body)
       throws IOException {
     Duration limit = request.build().timeout().orElse(timeout);
-    HttpRequest built = authorized(request.timeout(limit));
+    HttpRequest built = authorized(request.copy().timeout(limit));
     long deadline = System.nanoTime() + limit.toNanos();
     List<InetAddress> found = addressesOf(built.uri().getHost(), limit);
     if (found.size() == 1) {
@@ -150,7 +175,7 @@ public final class Http {
         return response;
       } catch (IOException e) {
         service.addresses().failed(address);
-        if (!isNeverSent(e) || untried == 0 || System.nanoTime() - deadline >= 0) {
+        if (!failureOf(e).isNeverSent() || untried == 0 || System.nanoTime() - deadline >= 0) {
           throw e;
         }
       }
@@ -201,10 +226,13 @@ public final class Http {
         .build();
   }
 
-  private static boolean isNeverSent(IOException failure) {
-    return failure instanceof ConnectException
-        || failure instanceof HttpConnectTimeoutException
-        || failure instanceof SSLHandshakeException;
+  /** Classifies an exception of this class. */
+  public static ConnectionFailure failureOf(IOException failure) {
+    return switch (failure) {
+      case HttpConnectTimeoutException _ -> ConnectionFailure.NOT_ACCEPTED;
+      case HttpTimeoutException _ -> ConnectionFailure.NO_ANSWER;
+      default -> ConnectionFailure.of(failure);
+    };
   }
 
   private static <T> HttpResponse<T> send(
@@ -233,13 +261,18 @@ public final class Http {
    * @throws IOException with the server's description of the error, if the status is not 200
    */
   public HttpResponse<InputStream> open(HttpRequest.Builder request) throws IOException {
-    HttpResponse<InputStream> response = ask(request, BodyHandlers.ofInputStream());
-    if (response.statusCode() != 200) {
+    for (boolean isFirst = true; ; isFirst = false) {
+      HttpResponse<InputStream> response = ask(request, BodyHandlers.ofInputStream());
+      if (response.statusCode() == 200) {
+        return response;
+      }
       try (InputStream body = response.body()) {
-        throw new IOException(answer(response, body.readAllBytes()).problem());
+        byte[] error = body.readAllBytes();
+        if (!isFirst || !replacesToken(response, error)) {
+          throw new IOException(answer(response, error).problem());
+        }
       }
     }
-    return response;
   }
 
   private static HttpAnswer answer(HttpResponse<?> response, byte[] body) {
@@ -248,9 +281,9 @@ public final class Http {
 
   private HttpRequest authorized(HttpRequest.Builder request) {
     token
-        .map(Supplier::get)
+        .map(Token::get)
         .filter(shown -> !shown.isEmpty())
-        .ifPresent(shown -> request.setHeader("Authorization", "Bearer " + shown));
+        .ifPresent(shown -> request.setHeader("Authorization", BEARER + shown));
     return request.build();
   }
 }

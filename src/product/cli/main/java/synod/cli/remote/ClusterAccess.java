@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import synod.cli.http.Http;
@@ -17,6 +17,8 @@ import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
+import synod.client.internal.ConnectionException;
+import synod.client.internal.ConnectionFailure;
 import synod.concurrent.Causes;
 import synod.concurrent.Worker;
 import synod.model.Reason;
@@ -41,7 +43,7 @@ public final class ClusterAccess implements AutoCloseable {
   private Optional<Consumer<String>> answerListener = Optional.empty();
 
   /** Supplies the bearer token. Set by {@link #nodes()}. */
-  private Optional<Supplier<String>> token = Optional.empty();
+  private Optional<Http.Token> token = Optional.empty();
 
   public ClusterAccess() {}
 
@@ -93,7 +95,7 @@ public final class ClusterAccess implements AutoCloseable {
         requireReachable(addresses().get(0), timeout);
       } else if (refusesConnections()) {
         List<String> urls = addresses().stream().map(HttpAddress::describe).toList();
-        throw HttpNodes.unreachable(String.join(", ", urls));
+        throw HttpNodes.unreachable(String.join(", ", urls), null);
       }
       client = ofConsole == null ? connect(timeout) : borrow(ofConsole);
     }
@@ -158,12 +160,13 @@ public final class ClusterAccess implements AutoCloseable {
    */
   public String explain(RuntimeException failure) {
     String message = Causes.message(failure);
-    boolean isBroken =
-        message.contains("closed the connection") || message.contains("connection broke");
+    Set<ConnectionFailure> causes = ConnectionException.among(failure);
+    boolean isBroken = causes.contains(ConnectionFailure.BROKEN);
     if (!credentials.usesTls()) {
       return isBroken ? message + "; a node with TLS needs --ca" : message;
     }
-    return (isBroken || message.contains("fatal alert")) && !credentials.hasCertificate()
+    return (isBroken || causes.contains(ConnectionFailure.HANDSHAKE_REFUSED))
+            && !credentials.hasCertificate()
         ? message + "; a node that requires a client certificate needs --cert and --key"
         : message;
   }

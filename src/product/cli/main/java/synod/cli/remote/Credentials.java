@@ -5,16 +5,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import synod.cli.http.Http;
 import synod.cli.io.UsageException;
 import synod.client.config.ClientSettings;
+import synod.client.internal.Login;
 import synod.concurrent.Causes;
 import synod.io.SecretFile;
-import synod.node.security.Tls;
-import synod.node.security.TlsSettings.Identity;
+import synod.io.SslContexts;
 
 /**
  * The options with which a command proves its identity, and verifies that of the nodes. The methods
@@ -77,6 +77,8 @@ final class Credentials {
   /** The user's password. It is read lazily, because reading it may require a prompt. */
   private @Nullable String password;
 
+  private Optional<SSLContext> trust = Optional.empty();
+
   boolean usesTls() {
     return ca != null;
   }
@@ -98,12 +100,12 @@ final class Credentials {
    * Returns the token supplier. Logs in immediately, so that a wrong password is reported before
    * the first request.
    */
-  Optional<Supplier<String>> tokenSupplier(List<HttpAddress> addresses) {
+  Optional<Http.Token> tokenSupplier(List<HttpAddress> addresses) {
     if (user == null) {
       return token().map(token -> () -> token);
     }
-    UserToken ofUser =
-        new UserToken(new HttpNodes(addresses, Optional.empty(), trust()), user, password());
+    HttpNodes anonymous = new HttpNodes(addresses, Optional.empty(), trust());
+    UserToken ofUser = new UserToken(anonymous, new Login(user, password()));
     ofUser.get();
     return Optional.of(ofUser);
   }
@@ -143,24 +145,24 @@ final class Credentials {
     }
   }
 
-  /** The TLS context; empty for plain HTTP. */
+  /** The TLS context of all the command's connections; empty for plain HTTP. */
   Optional<SSLContext> trust() {
-    Optional<Identity> identity = identity();
+    boolean isAnonymous = certificate == null && key == null;
+    if (trust.isPresent() || (isAnonymous && ca == null)) {
+      return trust;
+    }
     try {
-      return ca == null ? Optional.empty() : Optional.of(Tls.trusting(ca, identity));
+      if (ca != null && isAnonymous) {
+        trust = Optional.of(SslContexts.forClient(ca));
+      } else if (ca != null && certificate != null && key != null) {
+        trust = Optional.of(SslContexts.forClient(ca, certificate, key));
+      } else {
+        throw new UsageException("a client certificate needs all of --cert, --key and --ca");
+      }
+      return trust;
     } catch (IOException e) {
       throw new UsageException(
-          (identity.isEmpty() ? "--ca: " : "--ca, --cert or --key: ") + Causes.message(e));
+          (isAnonymous ? "--ca: " : "--ca, --cert or --key: ") + Causes.message(e));
     }
-  }
-
-  private Optional<Identity> identity() {
-    if (certificate == null && key == null) {
-      return Optional.empty();
-    }
-    if (certificate == null || key == null || ca == null) {
-      throw new UsageException("a client certificate needs all of --cert, --key and --ca");
-    }
-    return Optional.of(new Identity(certificate, key));
   }
 }

@@ -1,30 +1,31 @@
 package synod.cli.remote;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CancellableWaits;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.client.internal.ConnectionException;
+import synod.client.internal.ConnectionFailure;
+import synod.client.internal.NodeRotation;
+import synod.client.internal.NodeRotation.Trouble;
 import synod.concurrent.Causes;
 import synod.model.Reason;
 import synod.text.Durations;
@@ -40,9 +41,6 @@ public final class HttpNodes {
   /** Extra time to wait for an answer beyond the node's own deadline. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
-  /** Delay before retrying after all nodes have been tried. */
-  private static final Duration PAUSE = Duration.ofMillis(100);
-
   private static final int SERVICE_UNAVAILABLE = 503;
 
   private final List<HttpAddress> addresses;
@@ -54,7 +52,7 @@ public final class HttpNodes {
    * @param trust the TLS context, for nodes that use TLS
    */
   public HttpNodes(
-      List<HttpAddress> addresses, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
+      List<HttpAddress> addresses, Optional<Http.Token> token, Optional<SSLContext> trust) {
     this(addresses, new Http(CONNECT_TIMEOUT, token, trust));
   }
 
@@ -141,52 +139,58 @@ public final class HttpNodes {
       Duration timeout,
       BiFunction<HttpAddress, Duration, HttpRequest.Builder> request) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    Map<HttpAddress, String> troubles = new HashMap<>();
-    while (true) {
-      int unreachable = 0;
-      List<HttpAddress> turns = gatewaysInTurn();
-      for (HttpAddress node : turns) {
-        Duration left = Duration.ofNanos(deadline - System.nanoTime());
-        if (left.toMillis() < 1) {
-          throw refused("not served within " + Durations.readable(timeout), troubles);
-        }
-        // Reads can be retried, so reserve time to try another node if this node doesn't respond.
-        Duration limit =
-            isWrite || turns.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
-        try {
-          HttpAnswer answer = ask(request.apply(node, limit), limit);
-          if (isWrite) {
-            answer.expectKnownOutcome();
-          }
-          if (answer.status() != SERVICE_UNAVAILABLE) {
-            return answer;
-          }
-          troubles.put(node, answer.problem());
-        } catch (HttpConnectTimeoutException e) {
-          // The request was never sent, so a retry is safe. The node or this machine may just be
-          // slow.
-          troubles.put(node, "accepts no connection at " + node.url());
-        } catch (ConnectException e) {
-          unreachable++;
-          troubles.put(node, Causes.unreachable(e) + " at " + node.url());
-        } catch (SSLHandshakeException e) {
-          // The request was never sent, so a retry is safe.
-          unreachable++;
-          troubles.put(node, "failed the TLS handshake at " + node.url() + ": " + e.getMessage());
-        } catch (IOException e) {
-          troubles.put(
-              node, e instanceof HttpTimeoutException ? "no answer" : "the connection broke");
-          if (isWrite) {
-            throw new UnknownOutcomeException(
-                "the write may or may not be applied (" + text(troubles) + ")");
-          }
-        }
+    NodeRotation<HttpAddress> turns = new NodeRotation<>(gatewaysInTurn(), 0);
+    int count = turns.nodes().size();
+    int unreachable = 0;
+    for (int attempts = 1; ; attempts++) {
+      Duration left = Duration.ofNanos(deadline - System.nanoTime());
+      if (left.toMillis() < 1) {
+        String what = "not served within " + Durations.readable(timeout);
+        throw new RefusedException(Reason.UNAVAILABLE, what + text(turns), cause(turns));
       }
-      if (unreachable == turns.size()) {
-        throw unreachable("all nodes (" + text(troubles) + ")");
+      // Reads can be retried, so reserve time to try another node if this node doesn't respond.
+      Duration limit = isWrite || count == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
+      HttpAddress node = turns.current();
+      try {
+        HttpAnswer answer = ask(request.apply(node, limit), limit);
+        if (isWrite) {
+          answer.expectKnownOutcome();
+        }
+        if (answer.status() != SERVICE_UNAVAILABLE) {
+          return answer;
+        }
+        turns.failed(node, new Trouble(answer.problem(), null));
+        unreachable = 0;
+      } catch (IOException e) {
+        ConnectionFailure failure = Http.failureOf(e);
+        turns.failed(node, trouble(node, e));
+        if (isWrite && !failure.isNeverSent()) {
+          throw new UnknownOutcomeException(
+              "the write may or may not be applied" + text(turns), cause(turns));
+        }
+        boolean isLasting = failure.isNeverSent() && failure != ConnectionFailure.NOT_ACCEPTED;
+        unreachable = isLasting ? unreachable + 1 : 0;
       }
-      CancellableWaits.pause(PAUSE);
+      if (unreachable == count) {
+        throw unreachable("all nodes" + text(turns), cause(turns));
+      }
+      CancellableWaits.pause(NodeRotation.pause(attempts, count));
     }
+  }
+
+  /** Describes an exception of a request to a node. */
+  public static Trouble trouble(HttpAddress node, IOException e) {
+    ConnectionFailure failure = Http.failureOf(e);
+    String why =
+        switch (failure) {
+          case UNREACHABLE -> Causes.unreachable(e) + " at " + node.url();
+          case NOT_ACCEPTED -> "accepts no connection at " + node.url();
+          case UNTRUSTED, HANDSHAKE_REFUSED ->
+              "failed the TLS handshake at " + node.url() + ": " + e.getMessage();
+          case NO_ANSWER -> "no answer";
+          case BROKEN -> "the connection broke";
+        };
+    return new Trouble(why, failure);
   }
 
   /**
@@ -213,21 +217,23 @@ public final class HttpNodes {
   }
 
   /** Returns the error for a command that has failed to connect to every address. */
-  static RefusedException unreachable(String tried) {
+  static RefusedException unreachable(String tried, @Nullable Throwable cause) {
     return new RefusedException(
         Reason.UNAVAILABLE,
         "no node can be reached. The command has tried %s. Start the cluster, or name other addresses with --http HOST:PORT (with \"synod etcd\", a client URL)"
-            .formatted(tried));
+            .formatted(tried),
+        cause);
   }
 
-  private RefusedException refused(String what, Map<HttpAddress, String> troubles) {
-    return new RefusedException(Reason.UNAVAILABLE, what + " (" + text(troubles) + ")");
+  private static @Nullable Throwable cause(NodeRotation<HttpAddress> turns) {
+    return ConnectionException.of(turns.troubles().values());
   }
 
-  private String text(Map<HttpAddress, String> troubles) {
+  private String text(NodeRotation<HttpAddress> turns) {
+    Map<HttpAddress, Trouble> troubles = turns.troubles();
     return gateways.stream()
         .filter(troubles::containsKey)
-        .map(node -> node.name() + ": " + troubles.get(node))
-        .collect(Collectors.joining("; "));
+        .map(node -> node.name() + ": " + requireNonNull(troubles.get(node)).why())
+        .collect(Collectors.joining("; ", " (", ")"));
   }
 }

@@ -3,7 +3,6 @@ package synod.cli.remote;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.time.Duration;
@@ -13,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
@@ -89,12 +87,14 @@ public final class NodeAnswers {
     } catch (RefusedException e) {
       return new NodeAnswer<>(
           node, Optional.empty(), NullNode.getInstance(), Causes.message(e), e.reason());
-    } catch (ConnectException | HttpConnectTimeoutException e) {
-      return new NodeAnswer<>(node, Causes.unreachable(e));
-    } catch (SSLHandshakeException e) {
-      return new NodeAnswer<>(node, "is not trusted: " + e.getMessage());
     } catch (IOException e) {
-      return new NodeAnswer<>(node, "no answer");
+      return new NodeAnswer<>(
+          node,
+          switch (Http.failureOf(e)) {
+            case UNREACHABLE, NOT_ACCEPTED -> Causes.unreachable(e);
+            case UNTRUSTED, HANDSHAKE_REFUSED -> "is not trusted: " + e.getMessage();
+            case NO_ANSWER, BROKEN -> "no answer";
+          });
     }
   }
 

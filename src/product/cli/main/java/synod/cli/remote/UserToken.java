@@ -1,80 +1,58 @@
 package synod.cli.remote;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
+import java.net.http.HttpRequest;
 import java.time.Duration;
-import java.util.Base64;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.client.exception.RefusedException;
+import synod.client.internal.Login;
 import synod.model.Reason;
 
 /**
- * Obtains tokens by logging in with a user's password. Logs in again periodically, because each
- * node expires a token after five minutes without use. Thread-safe.
+ * Sends the requests of a {@link Login} for the commands. Thread-safe.
+ *
+ * @param nodes a client that sends no token
  */
-final class UserToken implements Supplier<String> {
-  private static final Duration RENEWED_AFTER = Duration.ofMinutes(2);
+record UserToken(HttpNodes nodes, Login login) implements Http.Token {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final int CONFLICT = 409;
-
-  private final HttpNodes nodes;
-  private final String user;
-  private final String credentials;
-
-  /** The current token; null until a login has succeeded. */
-  private @Nullable String token;
-
-  private long since;
 
   /**
-   * @param nodes a client that sends no token
-   */
-  UserToken(HttpNodes nodes, String user, String password) {
-    this.nodes = nodes;
-    this.user = user;
-    credentials =
-        "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
-  }
-
-  /**
-   * Returns the token. Returns an empty string if authentication is disabled or login is currently
-   * impossible, for example without a quorum. In that case, endpoints that need no token can still
-   * be used.
+   * Returns an empty string if the cluster has no users or no node can check the password now, for
+   * example without a quorum. Endpoints that need no token can then still be used.
    *
    * @throws RefusedException if the password is wrong
    */
   @Override
   public synchronized String get() {
-    // Don't cache an empty token, because authentication may be enabled at any time.
-    if (token == null || token.isEmpty() || System.nanoTime() - since > RENEWED_AFTER.toNanos()) {
-      token = login();
-      since = System.nanoTime();
+    // Users may be enabled at any time, and a client certificate would then name another user.
+    login.refused("");
+    if (login.token() == null) {
+      logIn();
     }
-    return token == null ? "" : token;
+    return requireNonNullElse(login.token(), "");
   }
 
-  /** Logs in. Returns null if no node can check the password now. */
-  private @Nullable String login() {
+  @Override
+  public synchronized boolean replace(String rejected) {
+    login.refused(rejected);
+    return !get().equals(rejected);
+  }
+
+  private void logIn() {
     HttpAnswer answer;
     try {
-      answer =
-          nodes.askAny(
-              false,
-              "/v1/token",
-              TIMEOUT,
-              url -> Http.request("POST", url, null).header("Authorization", credentials));
-    } catch (RefusedException e) {
-      return null;
+      answer = nodes.askAny(false, Login.PATH, TIMEOUT, this::request);
+    } catch (RefusedException unavailable) {
+      return;
     }
-    if (answer.isOk()) {
-      return answer.text();
+    if (!login.answered(answer.status(), answer.text())) {
+      throw new RefusedException(Reason.INVALID, "user " + login.user() + ": " + answer.problem());
     }
-    if (answer.status() == CONFLICT) {
-      return "";
-    }
-    throw new RefusedException(Reason.INVALID, "user " + user + ": " + answer.problem());
+  }
+
+  private HttpRequest.Builder request(String url) {
+    return Http.request("POST", url, null).header("Authorization", login.credentials());
   }
 }

@@ -16,8 +16,9 @@ import synod.cli.http.HttpAnswer;
 import synod.cli.http.HttpNode;
 
 /**
- * Sends a request to random nodes, one after another, until a node returns a definite result. Not
- * thread-safe.
+ * Sends a request to random nodes, one after another, until a node returns a definite result.
+ * Unlike a client's failover, it scatters retries on purpose, so that a checked history has copies
+ * of one write from many gateways. Not thread-safe.
  */
 public final class FailoverSender {
   /** Backoff before the first retry. The backoff doubles with each retry, to let nodes recover. */
