@@ -29,7 +29,7 @@ record LoggedEvent(StoryEvent kind, List<String> arguments) {
       isLeading &= fixed[i].isBlank();
     }
     // A delayed line ends with a remark in parentheses.
-    return Pattern.compile(regex + "(?: \\(.*\\))?");
+    return Pattern.compile(regex + "(?: \\(.*\\))?", Pattern.DOTALL);
   }
 
   /** Returns empty if the message is no {@link StoryEvent}. */
