@@ -35,6 +35,7 @@
       <includes>
         <include>application.conf</include>
         <include>cluster.conf</include>
+        <include>examples/capitals.csv</include>
         <include>examples/capitals.txt</include>
         <include>examples/failure.txt</include>
         <include>LICENSE</include>

@@ -10,6 +10,7 @@ import synod.cli.console.ConsoleCommand;
 import synod.cli.io.AddedCommand;
 import synod.cli.kv.GetCommand;
 import synod.cli.node.NodeCommand;
+import synod.cli.transfer.ImportCommand;
 
 /** Groups the top-level commands by audience. Every command belongs to exactly one group. */
 public final class CommandGroups implements IHelpSectionRenderer {
@@ -85,7 +86,9 @@ public final class CommandGroups implements IHelpSectionRenderer {
       return Group.LEARN;
     } else if (command instanceof CompletionCommand) {
       return Group.SHELL;
-    } else if (command instanceof ConsoleCommand || isInPackageOf(GetCommand.class, command)) {
+    } else if (command instanceof ConsoleCommand
+        || isInPackageOf(GetCommand.class, command)
+        || isInPackageOf(ImportCommand.class, command)) {
       return Group.DATA;
     } else if (command instanceof ClusterCommand || isInPackageOf(NodeCommand.class, command)) {
       return Group.RUN;

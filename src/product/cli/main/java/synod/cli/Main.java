@@ -186,8 +186,8 @@ public final class Main {
               .formatted(first, address.group(1), address.group(2)));
     } else if (new File(first).isFile() || first.matches(".+\\.(txt|csv)")) {
       return Optional.of(
-          "there is no command %s. To run the commands in that file, run \"synod console < %s\""
-              .formatted(first, first));
+          "there is no command %s. To run the commands in that file, run \"synod console < %s\". To load keys and values from it, run \"synod import %s\""
+              .formatted(first, first, first));
     }
     return Optional.empty();
   }

@@ -6,7 +6,11 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.History;
 import org.jline.reader.LineReader;
@@ -77,14 +81,7 @@ final class Console {
     String prompt = styled(PROMPT, AttributedStyle.BOLD);
     while (!runner.hasExited()) {
       try {
-        // Pasted text arrives in one piece.
-        lines
-            .readLine(prompt)
-            .lines()
-            .takeWhile(line -> !runner.hasExited())
-            .forEach(
-                line ->
-                    runner.split(line).ifPresent(words -> interruptibly(() -> runner.run(words))));
+        runTyped(runner, lines, prompt);
       } catch (UserInterruptException e) {
         continue;
       } catch (EndOfFileException e) {
@@ -92,6 +89,24 @@ final class Console {
       }
     }
     return ExitCode.OK;
+  }
+
+  /** Runs the next input, which has several lines if it was pasted. */
+  private void runTyped(LineRunner runner, LineReader lines, String prompt) {
+    Iterator<String> typed = lines.readLine(prompt).lines().iterator();
+    Supplier<Optional<String>> more =
+        () -> Optional.of("\n" + (typed.hasNext() ? typed.next() : lines.readLine("> ")));
+    while (typed.hasNext() && !runner.hasExited()) {
+      String line = RequestRows.whole(typed.next(), more);
+      int exitCode =
+          runner
+              .split(line)
+              .map(statement -> interruptibly(() -> runner.run(statement)))
+              .orElse(ExitCode.USAGE);
+      if (typed.hasNext() && runner.stopsAfter(line, exitCode)) {
+        return;
+      }
+    }
   }
 
   /** Returns null if the file cannot be saved, which JLine would report with a stack trace. */
@@ -152,12 +167,12 @@ final class Console {
     return lines;
   }
 
-  private void interruptibly(Runnable command) {
+  private int interruptibly(IntSupplier command) {
     synchronized (this) {
       running = Thread.currentThread();
     }
     try {
-      command.run();
+      return command.getAsInt();
     } finally {
       synchronized (this) {
         running = null;

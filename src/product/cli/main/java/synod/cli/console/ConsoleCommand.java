@@ -2,7 +2,6 @@ package synod.cli.console;
 
 import static java.util.Objects.requireNonNull;
 
-import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -13,16 +12,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,7 +39,6 @@ import synod.client.config.ClientSettings.Failover;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
 import synod.http.live.HealthJson;
-import synod.text.ByteOrderMark;
 
 /** {@code console}: reads and runs commands from a terminal, a file or a pipe. */
 @Command(
@@ -179,36 +173,9 @@ public final class ConsoleCommand implements Callable<Integer> {
           err.flush();
         };
     Streams printed = new Streams(null, echo ? transcript : streams.out(), Streams.Format.LINES);
-    BufferedReader lines =
-        new BufferedReader(new InputStreamReader(commands, StandardCharsets.UTF_8));
     connect(notice -> complain.accept("synod: " + notice));
-    LineRunner runner = new LineRunner(access, printed, complain, List::of, () -> {}, commandList);
-    PipedPuts puts = new PipedPuts(access::sharedClient, printed, complain, runner::run);
-    List<Integer> exitCodes = new ArrayList<>();
-    String read;
-    while (!runner.hasExited() && (read = lines.readLine()) != null) {
-      // Files that were concatenated have a mark at the start of each.
-      String line = ByteOrderMark.strip(read);
-      if (echo) {
-        transcript.echo(line);
-      }
-      Optional<List<String>> words = runner.split(line).map(StoreCommands::normalized);
-      boolean isPut = !echo && words.filter(PipedPuts::isPlain).isPresent();
-      if (!(isPut && puts.hasRoomFor(words.get()))) {
-        exitCodes.add(puts.run());
-      }
-      if (isPut) {
-        puts.add(words.get());
-      } else {
-        exitCodes.add(words.map(runner::run).orElse(ExitCode.USAGE));
-      }
-      // The process that feeds the pipe may wait for a result before sending the next line.
-      if (isPut && !lines.ready()) {
-        exitCodes.add(puts.run());
-      }
-    }
-    exitCodes.add(puts.run());
-    return exitCodes.stream().filter(code -> code != ExitCode.OK).findFirst().orElse(ExitCode.OK);
+    return new Script(access, printed, complain, echo ? transcript : null, commandList)
+        .run(new InputLines(new InputStreamReader(commands, StandardCharsets.UTF_8)));
   }
 
   /**

@@ -21,7 +21,7 @@ import synod.paxos.Role;
 /** Completes commands, their options, keys and the arguments of chaos commands. */
 final class ConsoleCompleter implements Completer {
   private static final Set<String> TAKE_KEY =
-      Set.of("get", "put", "delete", "cas", "list", "watch", "usage");
+      Set.of("get", "put", "delete", "cas", "list", "watch", "export", "usage");
 
   private final List<String> names;
   private final Map<String, Supplier<CommandLine>> commands;

@@ -26,7 +26,7 @@ final class EchoOutput extends OutputStream {
   synchronized void echo(String input) throws IOException {
     replicaLabel = "";
     String text = input + System.lineSeparator();
-    if (input.isBlank() || input.startsWith("#")) {
+    if (input.isBlank() || input.stripLeading().startsWith("#")) {
       out.write(text.getBytes(UTF_8));
     } else {
       write((Console.PROMPT + text).getBytes(UTF_8));

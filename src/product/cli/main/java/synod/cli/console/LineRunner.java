@@ -76,7 +76,7 @@ final class LineRunner {
   }
 
   /** Splits a line into words. Reports a malformed line, and returns empty for it. */
-  Optional<List<String>> split(String line) {
+  Optional<Statement> split(String line) {
     try {
       return Optional.of(Words.of(line));
     } catch (UsageException e) {
@@ -88,10 +88,10 @@ final class LineRunner {
   /**
    * Runs a command.
    *
-   * @param words the words of a line, as split by {@link Words}; an empty list does nothing
    * @return the command's exit code
    */
-  int run(List<String> words) {
+  int run(Statement statement) {
+    List<String> words = statement.words();
     if (words.isEmpty()) {
       return ExitCode.OK;
     }
@@ -115,7 +115,21 @@ final class LineRunner {
     if (!commands.containsKey(name)) {
       return noSuch(name);
     }
-    return execute(commands.get(name).get(), arguments);
+    CommandLine command = commands.get(name).get();
+    return execute(command, statement.arguments(command));
+  }
+
+  /**
+   * Returns whether the input after a line must not run, and reports that.
+   *
+   * @param exitCode the line's result
+   */
+  boolean stopsAfter(String line, int exitCode) {
+    boolean stops = exitCode == ExitCode.USAGE && Words.leavesQuoteOpen(line);
+    if (stops) {
+      complain.accept("synod: no further line is run, because it may lie within the open quote");
+    }
+    return stops;
   }
 
   private int execute(CommandLine command, List<String> arguments) {
@@ -150,7 +164,10 @@ final class LineRunner {
   }
 
   private int noSuch(String name) {
-    String meant = UsageErrors.suggestion(name, names());
+    String meant =
+        name.matches("[^,;]+[,;].*")
+            ? ". For a file of keys and values, use import"
+            : UsageErrors.suggestion(name, names());
     complain.accept(UsageErrors.withHelp("synod", "there is no command " + name + meant, HELP));
     return ExitCode.USAGE;
   }

@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.ExitCodes;
@@ -39,23 +40,39 @@ final class PipedPuts {
 
   private static final int MAX_CHARACTERS = RequestLimits.DEFAULT_BYTES / 8;
 
+  /** A statement, and the line of the input on which it begins. */
+  record Numbered(long line, Statement statement) {
+    private String key() {
+      return statement.words().get(1);
+    }
+
+    private String value() {
+      return statement.words().get(2);
+    }
+
+    private int size() {
+      return key().length() + value().length();
+    }
+  }
+
   private final Supplier<SynodClient> client;
   private final Streams streams;
-  private final Consumer<String> complain;
-  private final ToIntFunction<List<String>> runner;
-  private final List<List<String>> lines = new ArrayList<>();
+  private final BiConsumer<Long, String> complain;
+  private final ToIntFunction<Numbered> runner;
+  private final List<Numbered> lines = new ArrayList<>();
   private final Set<String> keys = new HashSet<>();
   private int characters;
 
   /**
    * @param client supplies the client for each batch, or throws a {@link RefusedException}
+   * @param complain receives a line's number and its error
    * @param runner runs one line and returns its exit code
    */
   PipedPuts(
       Supplier<SynodClient> client,
       Streams streams,
-      Consumer<String> complain,
-      ToIntFunction<List<String>> runner) {
+      BiConsumer<Long, String> complain,
+      ToIntFunction<Numbered> runner) {
     this.client = client;
     this.streams = streams;
     this.complain = complain;
@@ -63,27 +80,23 @@ final class PipedPuts {
   }
 
   /** Whether a line is a put without options. */
-  static boolean isPlain(List<String> words) {
-    return words.size() == 3
-        && words.get(0).equals("put")
-        && words.stream().noneMatch(word -> word.startsWith("-"));
+  static boolean isPlain(Statement statement) {
+    return statement.words().size() == 3
+        && statement.words().get(0).equals("put")
+        && IntStream.of(1, 2).noneMatch(statement::mayBeOption);
   }
 
   /** Whether a plain put can join the pending batch. */
-  boolean hasRoomFor(List<String> put) {
+  boolean hasRoomFor(Numbered put) {
     return lines.size() < MAX
-        && characters + size(put) <= MAX_CHARACTERS
-        && !keys.contains(put.get(1));
+        && characters + put.size() <= MAX_CHARACTERS
+        && !keys.contains(put.key());
   }
 
-  void add(List<String> put) {
+  void add(Numbered put) {
     lines.add(put);
-    keys.add(put.get(1));
-    characters += size(put);
-  }
-
-  private static int size(List<String> put) {
-    return put.get(1).length() + put.get(2).length();
+    keys.add(put.key());
+    characters += put.size();
   }
 
   /**
@@ -92,7 +105,7 @@ final class PipedPuts {
    * @return the exit code of the first put that failed
    */
   int run() {
-    List<List<String>> puts = List.copyOf(lines);
+    List<Numbered> puts = List.copyOf(lines);
     lines.clear();
     keys.clear();
     characters = 0;
@@ -101,9 +114,9 @@ final class PipedPuts {
     }
     try {
       Txn all = client.get().transaction();
-      for (List<String> put : puts) {
-        KeyRange key = KeyRange.of(Text.utf8(put.get(1)));
-        all.put(put.get(1), put.get(2)).get(RangeQuery.of(key).keysOnly());
+      for (Numbered put : puts) {
+        KeyRange key = KeyRange.of(Text.utf8(put.key()));
+        all.put(put.key(), put.value()).get(RangeQuery.of(key).keysOnly());
       }
       TxnResult done = CancellableWaits.result(all.commit());
       for (int i = 0; i < puts.size(); i++) {
@@ -115,14 +128,14 @@ final class PipedPuts {
       // Nothing was applied, possibly because of one bad line. Retry the lines separately.
       return oneByOne(puts);
     } catch (UnknownOutcomeException e) {
-      puts.forEach(put -> complain.accept("synod: outcome unknown: " + e.getMessage()));
+      puts.forEach(put -> complain.accept(put.line(), "synod: outcome unknown: " + e.getMessage()));
       return ExitCodes.UNKNOWN_OUTCOME;
     }
   }
 
-  private int oneByOne(List<List<String>> puts) {
+  private int oneByOne(List<Numbered> puts) {
     int exitCode = ExitCode.OK;
-    for (List<String> put : puts) {
+    for (Numbered put : puts) {
       int result = runner.applyAsInt(put);
       exitCode = exitCode == ExitCode.OK ? result : exitCode;
     }

@@ -34,6 +34,8 @@ import synod.cli.kv.WatchCommand;
 import synod.cli.member.MemberCommand;
 import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
+import synod.cli.transfer.ExportCommand;
+import synod.cli.transfer.ImportCommand;
 
 /**
  * Registers the commands that use a running cluster.
@@ -65,6 +67,8 @@ public final class StoreCommands {
           ListCommand.class,
           CasCommand.class,
           WatchCommand.class,
+          ImportCommand.class,
+          ExportCommand.class,
           SessionsCommand.class,
           LogLevelCommand.class,
           MoveLeaderCommand.class,

@@ -1,7 +1,9 @@
 package synod.cli.console;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.cli.io.UsageException;
@@ -15,10 +17,12 @@ final class Words {
       """
       Keys and values are taken exactly as typed, including backslashes and any quotes within a word.
       Put a word that has spaces or begins with a quote in quotes of the other kind, as in '{"a": 1}'.
-      Only $'...' has escapes: \\n, \\t, \\' and \\\\. A line that begins with # is a comment.
+      Only $'...' has escapes: \\n, \\t, \\' and \\\\. A quoted word is never an option.
+      A line that begins with # is a comment.
       Results are shown with such escapes, so a stored backslash appears twice.
-      PUT, GET and DELETE also take the forms PUT (key, value) and PUT,key,value, so quote a key that \
-      begins with a parenthesis. GET,key and DELETE,key ignore a third column.\
+      PUT, GET and DELETE also take the form PUT (key, value), so quote a key that begins with a \
+      parenthesis. They also take rows of CSV, such as PUT,key,value. GET,key and DELETE,key ignore a \
+      third column.\
       """;
 
   private static final String ESCAPING = "$'";
@@ -28,8 +32,10 @@ final class Words {
 
   private static final String REQUEST = "(?is)\\s*(put|get|delete|del)";
 
-  /** Matches {@code PUT,key,value}. */
-  private static final Pattern COLUMNS = Pattern.compile(REQUEST + ",(.*)");
+  /** Matches a comment, and a spreadsheet's empty row. */
+  private static final Pattern NOTHING = Pattern.compile("(?s)[ \\t]*+#.*|[,;]++");
+
+  private static final Pattern OPENING_QUOTE = Pattern.compile("(^|[,;\\s])\"");
 
   /** Matches the start of a call, but not a key in parentheses, as in {@code put (1,2) value}. */
   private static final Pattern CALL_START =
@@ -52,15 +58,13 @@ final class Words {
    *
    * @throws UsageException if the line cannot be taken as typed
    */
-  static List<String> of(String line) {
-    if (line.startsWith("#")) {
-      return List.of();
+  static Statement of(String line) {
+    if (NOTHING.matcher(line).matches()) {
+      return Statement.EMPTY;
     } else if (line.indexOf(REPLACEMENT) >= 0) {
       throw new UsageException("the line is not valid UTF-8; put --file stores any bytes");
-    }
-    Matcher columns = COLUMNS.matcher(line);
-    if (columns.matches()) {
-      return request(columns.group(1), columns.group(2), "", true);
+    } else if (RequestRows.isRow(line)) {
+      return RequestRows.parse(line);
     } else if (!CALL_START.matcher(line).lookingAt()) {
       return new Words(line).split();
     }
@@ -68,31 +72,31 @@ final class Words {
     if (!call.matches()) {
       throw malformedRequest();
     }
-    return request(call.group(1), call.group(2), call.group(3), false);
+    List<String> arguments = new Words(call.group(2)).callArguments();
+    if (arguments.size() != fieldsOf(call.group(1))) {
+      throw malformedRequest();
+    }
+    return Statement.request(call.group(1), arguments, new Words(call.group(3)).split());
+  }
+
+  /** Returns the number of fields that a request has after its command. */
+  static int fieldsOf(String command) {
+    return command.equalsIgnoreCase("put") ? 2 : 1;
   }
 
   /**
-   * Returns the words of a request whose arguments are separated by commas.
-   *
-   * @param isTable whether the line may have a column for a value that its command does not need
+   * Whether a line that was not understood may end within double quotes. The following lines may
+   * then be the rest of a value, so they must not run.
    */
-  private static List<String> request(
-      String command, String arguments, String options, boolean isTable) {
-    List<String> fields = new Words(arguments).fields();
-    int needed = command.equalsIgnoreCase("put") ? 2 : 1;
-    if (fields.size() < needed || fields.size() > (isTable ? 2 : needed)) {
-      throw malformedRequest();
-    }
-    List<String> words = new ArrayList<>(List.of(command));
-    words.addAll(new Words(options).split());
-    if (fields.stream().anyMatch(field -> field.startsWith("-"))) {
-      words.add("--");
-    }
-    words.addAll(fields.subList(0, needed));
-    return words;
+  static boolean leavesQuoteOpen(String line) {
+    return hasOddQuotes(line) && OPENING_QUOTE.matcher(line).find();
   }
 
-  private static UsageException malformedRequest() {
+  static boolean hasOddQuotes(String line) {
+    return line.chars().filter(c -> c == '"').count() % 2 == 1;
+  }
+
+  static UsageException malformedRequest() {
     return new UsageException(
         "expected a request such as PUT (key, value), GET (key) or PUT,key,value."
             + " Quote a key or value that has commas or parentheses");
@@ -100,22 +104,30 @@ final class Words {
 
   /** Returns what a user must type for this word. */
   static String typed(String word) {
-    if (word.matches("(?!\\$?'|\"|\\()[^ \t\n]+")) {
+    if (word.matches("(?!\\$?'|\"|\\(|-)[^ \t\n]+")) {
       return word;
     }
     String escaped = word.replace("\\", "\\\\").replace("'", "\\'");
     return ESCAPING + escaped.replace("\n", "\\n").replace("\t", "\\t") + "'";
   }
 
-  private List<String> split() {
+  private Statement split() {
     List<String> words = new ArrayList<>();
+    Set<Integer> quoted = new HashSet<>();
     for (skipBlanks(); at < line.length(); skipBlanks()) {
+      if (line.startsWith(ESCAPING, at) || isAtQuote()) {
+        quoted.add(words.size());
+      }
       words.add(word(BLANKS));
     }
-    return words;
+    return new Statement(words, quoted);
   }
 
-  private List<String> fields() {
+  private boolean isAtQuote() {
+    return line.startsWith("'", at) || line.startsWith("\"", at);
+  }
+
+  private List<String> callArguments() {
     List<String> fields = new ArrayList<>();
     for (; at <= line.length(); at++) {
       skipBlanks();
@@ -142,7 +154,7 @@ final class Words {
     if (line.startsWith(ESCAPING, at)) {
       at += ESCAPING.length();
       return quoted('\'', true, separators);
-    } else if (line.startsWith("'", at) || line.startsWith("\"", at)) {
+    } else if (isAtQuote()) {
       return quoted(line.charAt(at++), false, separators);
     }
     int start = at;

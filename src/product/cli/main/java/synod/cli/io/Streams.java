@@ -35,7 +35,12 @@ public record Streams(@Nullable InputStream in, OutputStream out, Format format)
   }
 
   public void line(String text) {
-    bytes((text + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
+    text(text + System.lineSeparator());
+  }
+
+  /** Prints text without a line break. */
+  public void text(String text) {
+    bytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
   public void value(byte[] value) {

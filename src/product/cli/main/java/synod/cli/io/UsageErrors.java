@@ -12,17 +12,19 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class UsageErrors {
   /** The names that redis-cli, etcdctl and shells have for Synod's commands. */
   private static final Map<String, List<String>> OTHER_NAMES =
-      Map.of(
-          "put", List.of("set", "mset", "setnx"),
-          "get", List.of("cat", "mget", "exists"),
-          "delete", List.of("rm", "remove", "unlink"),
-          "list", List.of("keys", "scan", "dir", "find", "dbsize"),
-          "watch", List.of("subscribe", "psubscribe", "monitor", "tail"),
-          "status", List.of("info", "ping", "endpoint"),
-          "backup", List.of("snapshot", "save"),
-          "help", List.of("?", "man"),
-          "clear", List.of("cls"),
-          "exit", List.of("q", "bye", "logout"));
+      Map.ofEntries(
+          Map.entry("put", List.of("set", "mset", "setnx")),
+          Map.entry("get", List.of("cat", "mget", "exists")),
+          Map.entry("delete", List.of("rm", "remove", "unlink")),
+          Map.entry("list", List.of("keys", "scan", "dir", "find", "dbsize")),
+          Map.entry("watch", List.of("subscribe", "psubscribe", "monitor", "tail")),
+          Map.entry("import", List.of("load")),
+          Map.entry("export", List.of("dump")),
+          Map.entry("status", List.of("info", "ping", "endpoint")),
+          Map.entry("backup", List.of("snapshot", "save")),
+          Map.entry("help", List.of("?", "man")),
+          Map.entry("clear", List.of("cls")),
+          Map.entry("exit", List.of("q", "bye", "logout")));
 
   /** The commands of etcdctl that work with Synod, and that Synod's own client does not have. */
   private static final Set<String> ONLY_IN_ETCDCTL =
@@ -43,7 +45,7 @@ public final class UsageErrors {
     CommandSpec command = wrong.getCommandLine().getCommandSpec();
     String typed = unknown.getUnmatched().get(0);
     if (typed.equals("--prefix")
-        && Set.of("get", "list", "watch", "usage").contains(command.name())) {
+        && Set.of("get", "list", "watch", "export", "usage").contains(command.name())) {
       // This is how etcdctl selects keys.
       String meant = command.name().equals("get") ? "list" : command.name();
       return "unknown option --prefix. \"%s PREFIX\" selects all keys with a prefix"

@@ -1,6 +1,5 @@
 package synod.cli.kv;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,16 +8,13 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.CancellableWaits;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.io.Wildcards;
 import synod.cli.remote.StoreCommand;
-import synod.client.access.InternalClient;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.Query.RangeAnswer;
 import synod.model.internal.Selection.Content;
@@ -33,15 +29,20 @@ import synod.model.internal.Selection.Content;
     },
     exitCodeList = {"0:printed, even if no key matched", "1:could not be read", "2:wrong usage"})
 public final class ListCommand extends StoreCommand {
+  private static final int DEFAULT_LIMIT = 100;
+  private static final String JSON_START = "{\"entries\":[";
+
   @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", defaultValue = "")
   private String prefix;
 
   @Option(
       names = "--limit",
       paramLabel = "N",
-      defaultValue = "100",
-      description = "Maximum number of keys, 1 to 1000 (${DEFAULT-VALUE}).")
-  private int limit;
+      description = "Maximum number of keys (" + DEFAULT_LIMIT + ").")
+  private @Nullable Long limit;
+
+  @Option(names = "--all", description = "List all keys, without a limit.")
+  private boolean all;
 
   @Option(
       names = "--after",
@@ -76,42 +77,60 @@ public final class ListCommand extends StoreCommand {
 
   @Mixin private ReadOption read;
 
+  private long listed;
+
   @Override
   public int run() {
     Query.Range query = query();
-    RangeAnswer page =
-        CancellableWaits.result(InternalClient.readPage(client(), query, read.with(timeout())));
-    if (count ? page.count() == 0 : page.entries().isEmpty()) {
+    RangeAnswer last =
+        new Pages(client(), timeout()).read(query, read.with(timeout()), this::printPage);
+    if (count ? last.count() == 0 : listed == 0) {
       Wildcards.advice(prefix, "list").ifPresent(this::say);
     }
     if (count) {
-      return print(JsonOutput.object().put("count", page.count()), Long.toString(page.count()));
+      return print(JsonOutput.object().put("count", last.count()), Long.toString(last.count()));
     }
     if (wantsJson()) {
-      streams().line(json(page).toString());
-      return ExitCode.OK;
-    }
-    for (KeyValue entry : page.entries()) {
-      String key = Text.printable(entry.key());
-      streams().line(keysOnly ? key : key + "\t" + Text.printable(entry.value()));
-    }
-    if (page.isTruncated()) {
-      KeyValue last = page.entries().get(page.entries().size() - 1);
-      say("more keys follow: --after " + Text.printableWord(last.key()));
+      streams()
+          .line(
+              "%s],\"more\":%b,\"revision\":%d}"
+                  .formatted(listed == 0 ? JSON_START : "", last.isTruncated(), last.readAt()));
+    } else if (last.isTruncated()) {
+      say("more keys follow: --after " + Text.printableWord(last.entries().getLast().key()));
     }
     return ExitCode.OK;
   }
 
+  /** With {@code --json}, the pages are parts of one object, which need not fit into the heap. */
+  private void printPage(RangeAnswer page) {
+    StringBuilder text = new StringBuilder();
+    for (KeyValue entry : page.entries()) {
+      if (wantsJson()) {
+        ObjectNode shown = JsonOutput.of(entry);
+        text.append(listed == 0 ? JSON_START : ",");
+        text.append(keysOnly ? shown.remove(List.of("value", "value64")) : shown);
+      } else {
+        text.append(Text.printable(entry.key()));
+        text.append(keysOnly ? "" : "\t" + Text.printable(entry.value()));
+        text.append(System.lineSeparator());
+      }
+      listed++;
+    }
+    streams().text(text.toString());
+  }
+
   private Query.Range query() {
-    if (limit < 1 || limit > KvLimits.MAX_LIST_LIMIT) {
-      throw new UsageException("--limit: from 1 to " + KvLimits.MAX_LIST_LIMIT + ", not " + limit);
+    if (limit != null && (all || limit < 1)) {
+      throw new UsageException(
+          all ? "give --limit or --all, and not both" : "--limit: at least 1, not " + limit);
     }
     if (revision != null && revision < 0) {
       throw new UsageException("--revision: at least 0, not " + revision);
     }
     Content content = count ? Content.COUNT : keysOnly ? Content.KEYS : Content.ALL;
     long at = revision == null ? Query.Range.LATEST : revision;
-    return Query.Range.page(range(), Text.unescaped("--after", after), limit, content, at);
+    int most = all ? 0 : limit == null ? DEFAULT_LIMIT : Math.clamp(limit, 1, Integer.MAX_VALUE);
+    return Query.Range.page(range(), Text.unescaped("--after", after), most, content, at);
   }
 
   private KeyRange range() {
@@ -124,15 +143,5 @@ public final class ListCommand extends StoreCommand {
     return new KeyRange(
         from.isEmpty() ? KeyRange.ALL.key() : Text.utf8(from),
         to.isEmpty() ? KeyRange.ALL.end() : Text.utf8(to));
-  }
-
-  private ObjectNode json(RangeAnswer page) {
-    ObjectNode json = JsonOutput.object();
-    ArrayNode entries = json.putArray("entries");
-    for (KeyValue entry : page.entries()) {
-      ObjectNode shown = JsonOutput.of(entry);
-      entries.add(keysOnly ? shown.without(List.of("value", "value64")) : shown);
-    }
-    return json.put("more", page.isTruncated()).put("revision", page.readAt());
   }
 }

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import synod.cli.Main;
 import synod.cli.io.Streams;
@@ -250,6 +252,71 @@ class ConsoleIT {
   }
 
   @Test
+  void aCellIsNeverRunAsACommand() {
+    FakeNode node = node(request -> APPLIED);
+    String rows =
+        "\uFEFFPUT,a,\"To do:\r\ndelete keep\n\"\"now\"\"\"\r\nPUT;b;\"\nexit\"\rPUT,c,-h\r\n";
+
+    assertThat(pipe(rows, "--http", node.address())).as(err.toString()).isZero();
+
+    assertThat(node.values()).containsExactly("To do:\r\ndelete keep\n\"now\"", "\nexit", "-h");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PUT,a,", "POST,a,", "PUT\ta\t", "PUT,\"a\"b,"})
+  void nothingRunsAfterAQuoteThatIsLeftOpen(String start) {
+    FakeNode node = node(request -> APPLIED);
+
+    assertThat(pipe("put a 1\n" + start + "\"x\ndelete keep\n", "--http", node.address()))
+        .isEqualTo(2);
+
+    assertThat(node.values()).containsExactly("1");
+    assertThat(err.toString()).startsWith("line 2: ").contains("no further line is run");
+  }
+
+  @Test
+  void anErrorNamesItsLine() {
+    FakeNode node = node(request -> APPLIED);
+
+    pipe("PUT,a,\"two\nlines\"\nput '' 1\nput b 2\n\nPUT,c\n", "--http", node.address());
+
+    assertThat(err.toString().lines().filter(line -> line.startsWith("line ")))
+        .satisfiesExactlyInAnyOrder(
+            empty -> assertThat(empty).startsWith("line 3: synod: the key is empty"),
+            malformed -> assertThat(malformed).startsWith("line 6: synod: not run"));
+  }
+
+  @Test
+  void aQuotedWordIsNeverAnOption() {
+    FakeNode node = node(request -> APPLIED);
+    String lines =
+        """
+        put k "-x y"
+        put k '-h' --timeout 9s
+          # a comment
+        put --prev "--json" -5
+        put "--" -- --prev
+        """;
+
+    assertThat(pipe(lines, "--http", node.address())).as(err.toString()).isZero();
+    assertThat(pipe("put '-k' --prve\n", "--http", node.address())).isEqualTo(2);
+
+    assertThat(node.values()).containsExactly("-x y", "-h", "-5", "--prev");
+  }
+
+  @Test
+  void aTypedRowContinuesUntilItsQuoteIsClosed() throws IOException {
+    FakeNode node = node(request -> APPLIED);
+    byte[] typed = "PUT,a,\"x\ndelete keep\ny\"\n".getBytes(UTF_8);
+    try (Terminal terminal = new DumbTerminal(new ByteArrayInputStream(typed), out);
+        ClusterAccess access = http(node)) {
+      new Console(terminal, true, directory.resolve("history"))
+          .run(access, CommandLine.Help::commandList);
+    }
+    assertThat(node.values()).containsExactly("x\ndelete keep\ny");
+  }
+
+  @Test
   void valuesAreNeverExpandedAsArgumentFiles() throws IOException {
     FakeNode node = node(request -> APPLIED);
     Path file = Files.writeString(directory.resolve("arguments"), "x y z");
@@ -423,7 +490,7 @@ class ConsoleIT {
               List::of,
               () -> {},
               CommandLine.Help::commandList)
-          .run(List.of("member", "add", "a"));
+          .run(Words.of("member add a"));
     }
     // The command announces the file, asks for the members' ports, and ends with its advice.
     assertThat(requestsAtMessage).containsExactly(node.received.size() - 1, node.received.size());

@@ -11,34 +11,42 @@ import net.jqwik.api.constraints.NotEmpty;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 import synod.cli.io.UsageException;
+import synod.cli.kv.GetCommand;
 
 /** Checks that the words of a line are exactly what was typed, or that the line is refused. */
 class WordsTest {
+  private static List<String> words(String line) {
+    return Words.of(line).words();
+  }
+
   @Test
   void blanksSeparateAndQuotesJoin() {
-    assertThat(Words.of("  put  a\tb ")).containsExactly("put", "a", "b");
-    assertThat(Words.of("'{\"a\": 1}' \"it's so\"")).containsExactly("{\"a\": 1}", "it's so");
-    assertThat(Words.of("put '' \"\" ")).containsExactly("put", "", "");
+    assertThat(words("  put  a\tb ")).containsExactly("put", "a", "b");
+    assertThat(words("'{\"a\": 1}' \"it's so\"")).containsExactly("{\"a\": 1}", "it's so");
+    assertThat(words("put '' \"\" ")).containsExactly("put", "", "");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"{\"a\":1}", "C:\\temp\\new", "it's", "a\\", "a#b", "$HOME", "5\""})
   void aWordIsTakenAsTyped(String word) {
-    assertThat(Words.of("put k " + word)).containsExactly("put", "k", word);
+    assertThat(words("put k " + word)).containsExactly("put", "k", word);
   }
 
   @Test
   void onlyDollarQuotesHaveEscapes() {
-    assertThat(Words.of("\"C:\\temp\\new\" 'i\\nj' $'a\\n\\t\\'\\\\'"))
+    assertThat(words("\"C:\\temp\\new\" 'i\\nj' $'a\\n\\t\\'\\\\'"))
         .containsExactly("C:\\temp\\new", "i\\nj", "a\n\t'\\");
   }
 
   @Test
   void emptyLinesAndCommentsHaveNoWords() {
-    assertThat(Words.of("")).isEmpty();
-    assertThat(Words.of(" \t")).isEmpty();
-    assertThat(Words.of("# 'tis a comment")).isEmpty();
+    assertThat(words("")).isEmpty();
+    assertThat(words(" \t")).isEmpty();
+    assertThat(words("# 'tis a comment")).isEmpty();
+    assertThat(words(" \t# indented")).isEmpty();
+    assertThat(words(",,")).isEmpty();
   }
 
   @ParameterizedTest
@@ -50,26 +58,42 @@ class WordsTest {
   @Property(tries = 300)
   void everyWordCanBeTyped(
       @ForAll @NotEmpty List<@Chars({'a', ' ', '\t', '\n', '\'', '"', '\\', '$'}) String> words) {
-    assertThat(Words.of(String.join(" ", words.stream().map(Words::typed).toList())))
-        .isEqualTo(words);
+    assertThat(words(String.join(" ", words.stream().map(Words::typed).toList()))).isEqualTo(words);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"PUT,a,b c", "PUT, a , b c ", "PUT (a, b c)", "PUT(\"a\", 'b c');"})
+  @ValueSource(
+      strings = {
+        "PUT,a,b c",
+        "PUT;a;b c;;",
+        " \"PUT\",\"a\",\"b c\"",
+        "PUT, a , b c ",
+        "PUT (a, b c)",
+        "PUT(\"a\", 'b c');"
+      })
   void aRequestMayBeACallOrColumns(String line) {
-    assertThat(Words.of(line)).containsExactly("PUT", "a", "b c");
+    assertThat(words(line)).containsExactly("PUT", "a", "b c");
   }
 
   @Test
   void aThirdColumnIsIgnoredAndAFieldIsNeverAnOption() {
-    assertThat(Words.of("DELETE,a,7")).containsExactly("DELETE", "a");
-    assertThat(Words.of("GET (-a) --json")).containsExactly("GET", "--json", "--", "-a");
+    assertThat(words("DELETE,a,7")).containsExactly("DELETE", "a");
+    assertThat(Words.of("GET (-a) --json").arguments(new CommandLine(new GetCommand())))
+        .containsExactly("--json", "--", "-a");
+  }
+
+  @Test
+  void theCellsOfARowAreTakenAsCsv() {
+    assertThat(words("PUT,'tis, padded ")).containsExactly("PUT", "'tis", " padded ");
+    assertThat(words("PUT,\"a,b\",\"say \"\"hi\"\"\"")).containsExactly("PUT", "a,b", "say \"hi\"");
+    assertThat(words("PUT,a,")).containsExactly("PUT", "a", "");
+    assertThat(words("PUT, a, \"b, c\"")).containsExactly("PUT", "a", "b, c");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"put a,b c,d", "put ,a b", "put (1,2) (3,4)", "put a (b)"})
   void commasAndParenthesesInAnOrdinaryLineAreData(String line) {
-    assertThat(String.join(" ", Words.of(line))).isEqualTo(line);
+    assertThat(String.join(" ", words(line))).isEqualTo(line);
   }
 
   @ParameterizedTest

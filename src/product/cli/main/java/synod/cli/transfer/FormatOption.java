@@ -1,0 +1,34 @@
+package synod.cli.transfer;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import synod.cli.io.UsageException;
+import synod.cli.transfer.format.Format;
+
+/** The option that overrides a file's extension. */
+final class FormatOption {
+  @Option(
+      names = "--format",
+      paramLabel = "NAME",
+      description = Format.NAMES + " (by the file's extension).")
+  private @Nullable String name;
+
+  /** Returns the format of a file, or empty if neither the option nor its extension names one. */
+  Optional<Format> of(String file) {
+    if (name != null && Format.named(name).isEmpty()) {
+      throw new UsageException("--format: " + Format.NAMES + ", not " + name);
+    }
+    return name == null ? Format.ofFile(file) : Format.named(name);
+  }
+
+  /** Like {@link #of}, but throws a {@link UsageException} instead of returning empty. */
+  Format require(String file) {
+    return of(file)
+        .orElseThrow(
+            () ->
+                new UsageException(
+                    "the name %s does not show the format. Give --format %s"
+                        .formatted(file, Format.NAMES)));
+  }
+}

@@ -1,0 +1,54 @@
+package synod.cli.transfer.format;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import synod.text.ByteOrderMark;
+
+/**
+ * One row of a table. Columns are counted from 0.
+ *
+ * @param line the line on which the row begins
+ */
+public record Cells(long line, List<String> all) {
+  /** Returns whether a cell has a column's name, as a person would compare them. */
+  static boolean isNamed(String cell, String name) {
+    return plain(cell).equalsIgnoreCase(plain(name));
+  }
+
+  private static String plain(String name) {
+    return Apostrophes.remove(ByteOrderMark.strip(name).replace('\u00A0', ' ').strip());
+  }
+
+  /** Returns a cell, which is empty if the row is shorter. */
+  String get(int column) {
+    return column < all.size() ? all.get(column) : "";
+  }
+
+  /** Whether the row has nothing but delimiters, or is a line of blanks. */
+  boolean isEmpty() {
+    return all.size() == 1 ? get(0).isBlank() : all.stream().allMatch(String::isEmpty);
+  }
+
+  /** Returns the columns that have text. */
+  List<Integer> filled() {
+    return IntStream.range(0, all.size()).filter(at -> !get(at).isBlank()).boxed().toList();
+  }
+
+  /** Whether the row can be a header or have a key and a value, unlike a title. */
+  boolean isWide() {
+    return filled().size() >= 2;
+  }
+
+  List<Integer> columnsNamed(String name) {
+    return filled().stream().filter(at -> isNamed(get(at), name)).toList();
+  }
+
+  boolean hasAll(List<String> names) {
+    return names.stream().noneMatch(name -> columnsNamed(name).isEmpty());
+  }
+
+  /** Returns the cells for a message. */
+  String shown() {
+    return Excerpt.quoted(all);
+  }
+}

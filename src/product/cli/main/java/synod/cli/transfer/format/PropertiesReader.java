@@ -1,0 +1,55 @@
+package synod.cli.transfer.format;
+
+import java.io.IOException;
+import java.io.LineNumberReader;
+import java.io.StringReader;
+import java.util.Properties;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * Reads Java properties. {@link Properties} parses one entry at a time, because it would otherwise
+ * hold the whole file, and keep only the last of a key's values.
+ */
+final class PropertiesReader {
+  private static final Pattern COMMENT = Pattern.compile("[ \\t\\f]*[#!]");
+
+  private PropertiesReader() {}
+
+  static void read(TextSource text, Consumer<Row> rows) throws IOException {
+    LineNumberReader lines = new LineNumberReader(text);
+    for (String line; (line = lines.readLine()) != null; ) {
+      long number = lines.getLineNumber();
+      StringBuilder entry = new StringBuilder(line);
+      if (!COMMENT.matcher(line).lookingAt()) {
+        while (isContinued(line) && (line = lines.readLine()) != null) {
+          entry.append('\n').append(line);
+        }
+        parse(number, entry.toString(), rows);
+      }
+      text.beginRow(lines.getLineNumber() + 1L);
+    }
+  }
+
+  private static boolean isContinued(String line) {
+    int end = line.length();
+    while (end > 0 && line.charAt(end - 1) == '\\') {
+      end--;
+    }
+    return (line.length() - end) % 2 == 1;
+  }
+
+  private static void parse(long line, String entry, Consumer<Row> rows) throws IOException {
+    Properties parsed = new Properties();
+    try {
+      parsed.load(new StringReader(entry));
+    } catch (IllegalArgumentException e) {
+      throw new BadInputException(
+          line, "\\u is not followed by four hexadecimal digits. Write a backslash as \\\\");
+    }
+    parsed.forEach(
+        (key, value) ->
+            rows.accept(
+                new Row(line, Row.utf8(line, (String) key), Row.utf8(line, (String) value))));
+  }
+}
