@@ -1,6 +1,5 @@
 package synod.cli.kv;
 
-
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;

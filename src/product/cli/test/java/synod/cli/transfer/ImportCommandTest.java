@@ -123,6 +123,14 @@ class ImportCommandTest {
   }
 
   @Test
+  void quotesInPropertiesAreKeptAndMentionedOnce() {
+    Ended ended = check("a=1\nb=\"2\"\nc=\"3\"\n", "properties");
+
+    assertThat(rows(ended)).containsExactly("a\t1", "b\t\"2\"", "c\t\"3\"");
+    assertThat(ended.err()).contains("line 2: in properties, quotes are part").hasLineCount(1);
+  }
+
+  @Test
   void otherJsonValuesAreStoredAsTheirText() {
     String file =
         "{\"a\": 1.10, \"b\": null, \"c\": {\"d\": [1E+400, -0, true, \"e\"], \"f\": {}}}";

@@ -36,7 +36,7 @@ public enum Format {
   /**
    * Reads all rows of a file, in their order.
    *
-   * @param notes receives a sentence about each part of the file that is left out
+   * @param notes receives a sentence about each part of the file that is left out, or may surprise
    * @throws BadInputException at the first line that is invalid or ambiguous
    */
   public void read(
@@ -47,7 +47,7 @@ public enum Format {
       case CSV -> TableReader.read(text, ",;\t", settings, rows, notes);
       case TSV -> TableReader.read(text, "\t", settings, rows, notes);
       case JSON, JSONL -> new JsonReader(text, settings, rows).read(this == JSONL, notes);
-      case PROPERTIES -> PropertiesReader.read(text, rows);
+      case PROPERTIES -> new PropertiesReader(rows, notes).read(text);
     }
   }
 

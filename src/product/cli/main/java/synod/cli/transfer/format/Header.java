@@ -66,7 +66,7 @@ final class Header {
   private static BadInputException narrow(Cells row) {
     return new BadInputException(
         row.line(),
-        "the row has only one column: %s. A key and a value need two. If another character separates them, give --delimiter"
+        "the row has only one column: %s. If another character separates the cells, give --delimiter. If it is a title without a header, remove it"
             .formatted(row.shown()));
   }
 }

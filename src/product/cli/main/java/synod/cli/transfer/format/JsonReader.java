@@ -76,7 +76,8 @@ final class JsonReader {
       }
     } catch (JsonProcessingException e) {
       // The library's advice, such as a feature to enable, is for programmers.
-      String problem = e.getOriginalMessage().split("(?i):? enable `| \\(for |\\(start marker")[0];
+      String problem =
+          e.getOriginalMessage().split("(?i):? enable `| \\((for |start marker|not recognized)")[0];
       throw new BadInputException(
           e.getLocation() == null ? line : e.getLocation().getLineNr(),
           "the text is not valid JSON. " + problem.strip());

@@ -14,9 +14,16 @@ import java.util.regex.Pattern;
 final class PropertiesReader {
   private static final Pattern COMMENT = Pattern.compile("[ \\t\\f]*[#!]");
 
-  private PropertiesReader() {}
+  private final Consumer<Row> rows;
+  private final Consumer<String> notes;
+  private boolean hasSeenQuotes;
 
-  static void read(TextSource text, Consumer<Row> rows) throws IOException {
+  PropertiesReader(Consumer<Row> rows, Consumer<String> notes) {
+    this.rows = rows;
+    this.notes = notes;
+  }
+
+  void read(TextSource text) throws IOException {
     LineNumberReader lines = new LineNumberReader(text);
     for (String line; (line = lines.readLine()) != null; ) {
       long number = lines.getLineNumber();
@@ -25,7 +32,7 @@ final class PropertiesReader {
         while (isContinued(line) && (line = lines.readLine()) != null) {
           entry.append('\n').append(line);
         }
-        parse(number, entry.toString(), rows);
+        parse(number, entry.toString());
       }
       text.beginRow(lines.getLineNumber() + 1L);
     }
@@ -39,7 +46,7 @@ final class PropertiesReader {
     return (line.length() - end) % 2 == 1;
   }
 
-  private static void parse(long line, String entry, Consumer<Row> rows) throws IOException {
+  private void parse(long line, String entry) throws IOException {
     Properties parsed = new Properties();
     try {
       parsed.load(new StringReader(entry));
@@ -47,9 +54,13 @@ final class PropertiesReader {
       throw new BadInputException(
           line, "\\u is not followed by four hexadecimal digits. Write a backslash as \\\\");
     }
-    parsed.forEach(
-        (key, value) ->
-            rows.accept(
-                new Row(line, Row.utf8(line, (String) key), Row.utf8(line, (String) value))));
+    for (String key : parsed.stringPropertyNames()) {
+      String value = parsed.getProperty(key);
+      if (!hasSeenQuotes && value.startsWith("\"") && value.endsWith("\"")) {
+        hasSeenQuotes = true;
+        notes.accept("line " + line + ": in properties, quotes are part of the value");
+      }
+      rows.accept(new Row(line, Row.utf8(line, key), Row.utf8(line, value)));
+    }
   }
 }

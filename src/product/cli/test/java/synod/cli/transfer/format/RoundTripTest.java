@@ -145,7 +145,7 @@ class RoundTripTest {
         notes::add);
 
     assertThat(hex(read)).as(file).isEqualTo(hex(admitted));
-    assertThat(notes).isEmpty();
+    assertThat(notes).noneMatch(note -> note.contains("left out"));
     return admitted;
   }
 
