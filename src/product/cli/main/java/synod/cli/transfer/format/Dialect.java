@@ -44,8 +44,9 @@ record Dialect(char delimiter, boolean isPadded) {
       return new Dialect(delimiter, first.size() == 2 && first.stream().allMatch(Trial::isPadded));
     }
 
+    /** Later cells prove nothing, because a quote after a space does not protect a delimiter. */
     private static boolean isPadded(Cells row) {
-      return row.all().stream().skip(1).allMatch(cell -> cell.isEmpty() || cell.startsWith(" "));
+      return row.get(1).startsWith(" ");
     }
   }
 
