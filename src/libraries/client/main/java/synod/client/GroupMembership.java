@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.RefusedException;
-import synod.client.internal.RecipeKind;
 import synod.client.thread.Cleanup;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SerialListener;
@@ -24,6 +23,7 @@ import synod.model.KeyValue;
 import synod.model.LossReason;
 import synod.model.Reason;
 import synod.model.internal.LeaseBudget;
+import synod.model.recipe.RecipeKind;
 
 /**
  * Shows which processes of a group are alive, and optionally makes this process one of them.

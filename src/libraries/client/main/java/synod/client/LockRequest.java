@@ -88,7 +88,7 @@ final class LockRequest {
   }
 
   private static LockRequest startForThisThread(LockQueue queue, long nanos) {
-    return start(queue, LockQueue.NO_VALUE, nanos, retryLogger(queue), Thread.currentThread());
+    return start(queue, queue.value(), nanos, retryLogger(queue), Thread.currentThread());
   }
 
   private static RetryLogger retryLogger(LockQueue queue) {
@@ -138,7 +138,7 @@ final class LockRequest {
   /** Makes a request without blocking. A caller that gives up the result withdraws it. */
   static <T> Pending<T> submit(
       LockQueue queue, long nanos, Function<Optional<Ownership>, T> converter) {
-    LockRequest request = start(queue, LockQueue.NO_VALUE, nanos);
+    LockRequest request = start(queue, queue.value(), nanos);
     return Pending.owning(
         request.granted.handleAsync(
             (ownership, failure) -> {
@@ -273,7 +273,7 @@ final class LockRequest {
               retries.succeeded();
               if (!own.isOwnKey(read)) {
                 atFront.completeExceptionally(unavailable("the request's key was deleted"));
-              } else if (queue.admits(found.entries())) {
+              } else if (queue.rule().admits(found.entries())) {
                 atFront.complete(true);
               } else if (waits) {
                 awaitChange(found, own, atFront);

@@ -11,11 +11,11 @@ import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.HttpWorker;
-import synod.client.internal.RecipeKind;
 import synod.client.thread.SystemScheduler;
 import synod.model.ClusterMember;
 import synod.model.HealthReport;
 import synod.model.KeyChange;
+import synod.model.recipe.RecipeKind;
 
 /**
  * The Java client. It handles sessions, retries and failover. Create one instance per process. It

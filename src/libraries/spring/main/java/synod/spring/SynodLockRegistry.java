@@ -9,8 +9,8 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 import synod.client.SynodClient;
 import synod.client.SynodLock;
-import synod.client.internal.RecipeKind;
 import synod.model.internal.LeaseBudget;
+import synod.model.recipe.RecipeKind;
 
 /**
  * A Spring Integration {@link LockRegistry} backed by Synod. Its locks behave like {@link

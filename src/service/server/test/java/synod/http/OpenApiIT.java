@@ -103,13 +103,15 @@ class OpenApiIT {
       check("PUT /v1/kv/*", lease + "&prev=true", "second");
       check("GET /v1/kv", "", "");
       check("GET /v1/usage", "", "");
+      client.semaphore("exports", 2).acquireAsync().block();
+      check("GET /v1/locks", "", "");
     }
     check("GET /v1/kv", "?count=true", "");
     check("DELETE /v1/kv", "?prefix=", "");
     check("POST /v1/sessions", "", "");
     check("POST /v1/leader", "?node=n1", "");
     check("POST /v1/finalize", "", "");
-    for (String read : "sessions members log-level chaos digest".split(" ")) {
+    for (String read : "sessions members log-level chaos digest caller".split(" ")) {
       check("GET /v1/" + read, "", "");
     }
   }

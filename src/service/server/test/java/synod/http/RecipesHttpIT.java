@@ -2,10 +2,10 @@ package synod.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static synod.client.internal.RecipeKind.ELECTION;
-import static synod.client.internal.RecipeKind.GROUP;
-import static synod.client.internal.RecipeKind.LOCK;
-import static synod.client.internal.RecipeKind.SEMAPHORE;
+import static synod.model.recipe.RecipeKind.ELECTION;
+import static synod.model.recipe.RecipeKind.GROUP;
+import static synod.model.recipe.RecipeKind.LOCK;
+import static synod.model.recipe.RecipeKind.SEMAPHORE;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;

@@ -3,7 +3,7 @@ package synod.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import synod.client.internal.RecipeKind;
+import synod.model.recipe.RecipeKind;
 
 /**
  * Exposes the request that the locks and the semaphore block on, because the single thread of a
@@ -33,7 +33,7 @@ public final class SimulatedWaiter {
           case READ -> LockQueue.exclusive(client, name, prefix, ttl).shared();
           case PERMIT -> LockQueue.counting(client, name, prefix, ttl, PERMITS);
         };
-    request = LockRequest.start(queue, LockQueue.NO_VALUE, nanos);
+    request = LockRequest.start(queue, queue.value(), nanos);
   }
 
   /** Returns the prefix of the keys of a lock or a semaphore. */

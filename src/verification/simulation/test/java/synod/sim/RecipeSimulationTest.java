@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.client.SimulatedWaiter.Mode;
-import synod.client.internal.RecipeKind;
+import synod.model.recipe.RecipeKind;
 import synod.sim.base.Reduction;
 import synod.sim.base.SimulationFailure;
 import synod.sim.base.Swarm;

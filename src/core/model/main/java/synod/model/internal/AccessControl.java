@@ -281,6 +281,19 @@ public final class AccessControl {
     return held < free && (writes || held < MAX_HELD_BY_READER);
   }
 
+  /**
+   * Returns the keys that a principal may read or write, as sorted and disjoint ranges with an end.
+   *
+   * @param writes true for the writable keys, false for the readable keys
+   */
+  public List<KeyRange> permittedRanges(Principal principal, boolean writes) {
+    return switch (authorizeUnrestricted(principal)) {
+      case ALLOWED -> List.of(KeyRange.ALL);
+      case DENIED -> permitted.combined(Objects.requireNonNull(users.get(principal.user())), writes).ranges();
+      case NO_USER, OUTDATED -> List.of();
+    };
+  }
+
   /** Whether the combined roles of a user cover all keys in a range. */
   boolean covers(User user, KeyRange range, boolean writes) {
     return permitted.covers(user, range, writes);

@@ -96,7 +96,7 @@ final class PermittedKeys {
     return sets;
   }
 
-  private KeyRangeSet combined(User user, boolean writes) {
+  KeyRangeSet combined(User user, boolean writes) {
     Combined keys = combine(user);
     return writes ? keys.writable : keys.readable;
   }

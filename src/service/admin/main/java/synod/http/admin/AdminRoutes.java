@@ -11,6 +11,7 @@ import static synod.server.Requirement.INSPECT;
 import static synod.server.Requirement.MEMBERS;
 import static synod.server.Requirement.METRICS;
 import static synod.server.Requirement.NONE;
+import static synod.server.Requirement.READ_KEYS;
 
 import java.util.Set;
 import org.slf4j.LoggerFactory;
@@ -18,8 +19,10 @@ import synod.http.Routes;
 import synod.http.io.Bodies;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
+import synod.http.live.CallerHandler;
 import synod.http.live.ClusterView;
 import synod.http.live.EventsHandler;
+import synod.http.live.LocksHandler;
 import synod.http.live.PageHandler;
 import synod.http.live.RecentSlots;
 import synod.http.live.StatusHandler;
@@ -89,6 +92,9 @@ public final class AdminRoutes {
     routes
         .at("/v1/events")
         .on("GET", INSPECT, events::handle, Set.of("kind", "node", "slot", "key"));
+    LocksHandler locks = new LocksHandler(shared.store(), options);
+    routes.at("/v1/locks").onRead(READ_KEYS, locks::handle, LocksHandler.PARAMETERS);
+    routes.at("/v1/caller").onRead(DISCOVER, new CallerHandler(shared.store())::handle, NO_PARAMETERS);
     PageHandler page = new PageHandler(shared.cors(), nodeApi.threads().blocking());
     routes.at("/").onRead(NONE, (request, target) -> page.file("index.html"), NO_PARAMETERS);
     routes

@@ -1,5 +1,5 @@
 /**
- * HTTP handlers for status, events and the live page.
+ * HTTP handlers for status, events, locks and the live page.
  *
  * <p>Internal API: may change in any release.
  */

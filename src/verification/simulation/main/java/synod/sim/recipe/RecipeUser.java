@@ -22,9 +22,9 @@ import synod.client.access.InternalClient;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.client.internal.RecipeKind;
 import synod.model.KeyValue;
 import synod.model.LossReason;
+import synod.model.recipe.RecipeKind;
 import synod.sim.client.Workload;
 import synod.sim.node.World;
 

@@ -1,4 +1,4 @@
-package synod.client.internal;
+package synod.model.recipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -17,12 +17,12 @@ public enum RecipeKind {
   GROUP("groups"),
   COUNTER("counters");
 
-  private static final String RESERVED = "_synod/";
+  static final String RESERVED = "_synod/";
 
   /** Keeps a key with an escaped name and a member's ID below the store's allowance of 4 KiB. */
   private static final int MAX_NAME_BYTES = 900;
 
-  private final String directory;
+  final String directory;
 
   RecipeKind(String directory) {
     this.directory = directory;
@@ -32,6 +32,11 @@ public enum RecipeKind {
   public String key(String name) {
     check(subject(), name);
     return RESERVED + directory + "/" + name.replace("%", "%25").replace("/", "%2F");
+  }
+
+  /** Reverses the escaping of a name in {@link #key}. */
+  static String unescape(String segment) {
+    return segment.replace("%2F", "/").replace("%25", "%");
   }
 
   /** Returns the prefix of a recipe's keys. Throws as {@link #check} does. */
