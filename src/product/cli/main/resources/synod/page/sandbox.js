@@ -6,6 +6,8 @@ const STEP_MILLIS = 3000;
 
 /** The server's answer: { rule, instead, why, steps, broken, kept }, the last two with an outcome for each number of steps. */
 let play = null;
+/** The rule of `play`, and its schedule if that is the rule's example. */
+let loaded = { rule: null, example: '' };
 let taken = 0;
 let timer = null;
 
@@ -16,12 +18,15 @@ async function load(schedule) {
   if (!response?.ok) {
     setText(byId('error'), response ? await response.text() : 'The sandbox does not answer. Start it again with the same command.');
     byId('error').scrollIntoView({ block: 'nearest' });
+    // The page still shows the previous rule.
+    document.getElementsByName('rule').forEach((choice) => { choice.checked = choice.value === (loaded.rule ?? rule); });
     return;
   }
   play = await response.json();
   ['rule', 'instead', 'why'].forEach((id) => setText(byId(id), play[id]));
   setText(byId('error'), '');
   byId('schedule').value = play.steps.join(', ');
+  loaded = { rule, example: schedule.trim() ? '' : byId('schedule').value };
   byId('stepper').replaceChildren(...play.steps.map((step, at) => el('button', { type: 'button', click: () => { pause(); show(at + 1); } }, step)));
   byId('play').disabled = false;
   show(0);
@@ -48,6 +53,7 @@ function caption(step) {
   switch (kind) {
     case 'leads': return `${who} wants to lead, and asks ${list(reached)} for a promise and for their earlier votes (phase 1).`;
     case 'writes': return `A client sends a write to ${who}, which can reach ${list(reached)} (phase 2).`;
+    case 'wiped': return `The acceptor ${who} loses its disk, and starts again with an empty one.`;
     default: return `The acceptor ${who} crashes and starts again.`;
   }
 }
@@ -87,7 +93,7 @@ function disks({ acceptors, lost }) {
 }
 
 byId('play').addEventListener('click', () => (timer === null ? advance() : pause()));
-byId('rules').addEventListener('change', () => load(''));
+byId('rules').addEventListener('change', () => load(byId('schedule').value === loaded.example ? '' : byId('schedule').value));
 byId('own').addEventListener('submit', (event) => {
   event.preventDefault();
   load(byId('schedule').value);
