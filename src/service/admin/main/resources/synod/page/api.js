@@ -6,6 +6,9 @@ const TOKEN = 'synod-token';
 /** Delay before a failed read is repeated, so that its error disappears with its cause. */
 const RETRY_MILLIS = 2000;
 
+/** The time after which a request is given up. A node answers within five seconds by default, even without a quorum. */
+const DEADLINE_MILLIS = 10000;
+
 /** Returns when to repeat a failed read: never, if the request itself was at fault. */
 export const retryTime = (error) => (error.status < 500 && error.status !== 429 ? Infinity : Date.now() + RETRY_MILLIS);
 
@@ -26,7 +29,18 @@ export function describeFailure(what, error) {
 export class Api {
   constructor() {
     this.base = '';
+    /** Ends the requests to the current node. */
+    this.ofNode = new AbortController();
     this.onUnauthorized = () => {};
+  }
+
+  /** Sends all further requests to a node, and ends those that wait for another node. */
+  moveTo(base) {
+    if (base !== this.base) {
+      this.base = base;
+      this.ofNode.abort(new Error('the page has switched to another node'));
+      this.ofNode = new AbortController();
+    }
   }
 
   get token() {
@@ -41,14 +55,27 @@ export class Api {
     }
   }
 
-  /** Returns a successful response. Throws a Refusal for an error response, or a TypeError if the node cannot be reached. */
-  async request(method, path, { body, headers = {}, signal, base = this.base } = {}) {
-    const all = { ...headers };
-    if (this.token) {
-      all.Authorization = `Bearer ${this.token}`;
+  /**
+   * Returns a successful response. Throws a Refusal for an error response, and another error if the node does not answer.
+   *
+   * @param {string} method
+   * @param {string} path
+   * @param {{ body?: string, headers?: Record<string, string>, signal?: AbortSignal, millis?: number }} options `millis` is the deadline,
+   *     which includes reading the body. Only a caller with a deadline of its own may pass Infinity
+   */
+  async request(method, path, { body, headers = {}, signal, millis = DEADLINE_MILLIS } = {}) {
+    const deadline = new AbortController();
+    if (millis < Infinity) {
+      setTimeout(() => deadline.abort(new Error('the node did not answer in time')), millis);
     }
-    const response = await fetch(base + path, {
-      method, body, headers: all, signal, cache: 'no-store', credentials: 'omit', referrerPolicy: 'no-referrer',
+    const response = await fetch(this.base + path, {
+      method,
+      body,
+      headers: { ...(this.token && { Authorization: `Bearer ${this.token}` }), ...headers },
+      signal: AbortSignal.any([deadline.signal, this.ofNode.signal, ...(signal ? [signal] : [])]),
+      cache: 'no-store',
+      credentials: 'omit',
+      referrerPolicy: 'no-referrer',
     });
     if (!response.ok) {
       const problem = await response.json().catch(() => ({}));

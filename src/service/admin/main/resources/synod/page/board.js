@@ -25,7 +25,7 @@ export class Board {
     this.model = model;
     this.plots = new Plots(model);
     this.sequence = new Sequence(model);
-    const stopAcceptor = (node) => controls.stop(node, 'acceptor', '10s');
+    const stopAcceptor = (node) => controls.stop([node], 'acceptor');
     this.strip = new Strip(model, (node, slot) => this.player.flights.isArriving(node, slot), (slot) => {
       showView('#/paxos');
       this.strip.place();

@@ -5,30 +5,60 @@ import { byId, el, list, setAttribute, setHidden, setText } from './dom.js';
 /** Interval at which the schedules are read. No event reports that another client has changed them. */
 const REFRESH_MILLIS = 2000;
 
-/** Describes the nodes' schedules, and groups nodes that have the same schedule. */
-function describeSchedules(nodes, answers) {
-  const words = answers.map(({ value, reason }) => (reason ? reason.message : value.roles.length === 0 ? 'off'
-    : `${list(value.roles)}, each stopped every ${value.meanTimeBetweenFailures} for ${value.downtimeMin} to ${value.downtimeMax}`));
-  return [...new Set(words)].map((word) => {
-    const alike = nodes.filter((node, at) => words[at] === word);
-    return `On ${alike.length === nodes.length && nodes.length > 1 ? 'all nodes' : list(alike)}: ${word}.`;
+const DOWNTIME = '10s';
+
+/** Says each of the nodes' texts once, with the nodes to which it applies. */
+function describeNodes(nodes, texts) {
+  return [...new Set(texts)].filter(Boolean).map((text) => {
+    const alike = nodes.filter((node, at) => texts[at] === text);
+    return `On ${alike.length === nodes.length && nodes.length > 1 ? 'all nodes' : list(alike)}: ${text}.`;
   }).join(' ');
 }
 
-/** Opens a dialog without its previous answer, which Escape would otherwise repeat. */
+function describeSchedules(nodes, answers) {
+  return describeNodes(nodes, answers.map(({ value, reason }) => (reason ? reason.message : value.roles.length === 0 ? 'off'
+    : `${list(value.roles)}, each stopped every ${value.meanTimeBetweenFailures} for ${value.downtimeMin} to ${value.downtimeMax}`)));
+}
+
+/** Returns the errors among the nodes' answers; empty if there are none. */
+const describeErrors = (nodes, answers) => describeNodes(nodes, answers.map(({ reason }) => reason?.message));
+
+/** Opens a dialog without its previous error. */
 function ask(dialog) {
-  dialog.returnValue = '';
+  setText(dialog.querySelector('[role=alert]'), '');
   dialog.showModal();
 }
 
+/** Keeps a dialog open until its order has been carried out. `act` gets the button's value, and returns an error or an empty text. */
+function onOrder(dialog, act) {
+  let isBusy = false;
+  dialog.addEventListener('submit', async (event) => {
+    if (event.submitter.value === 'cancel') {
+      return;
+    }
+    event.preventDefault();
+    if (!isBusy) {
+      isBusy = true;
+      const error = await act(event.submitter.value);
+      isBusy = false;
+      setText(dialog.querySelector('[role=alert]'), error);
+      if (!error) {
+        dialog.close();
+      }
+    }
+  });
+}
+
 export class Controls {
-  constructor(api, model) {
+  /** @param beforeOrder called before anything is changed in the cluster, so that the page can show the effect */
+  constructor(api, model, beforeOrder) {
+    this.beforeOrder = beforeOrder;
     this.api = api;
     this.model = model;
     this.aim = null;
     this.refreshAt = 0;
-    byId('stop-dialog').addEventListener('close', () => byId('stop-dialog').returnValue === 'stop' && this.stop(...this.aim, byId('downtime').value));
-    byId('chaos-dialog').addEventListener('close', () => this.configure());
+    onOrder(byId('stop-dialog'), () => this.kill([this.aim.node], this.aim.role, byId('downtime').value));
+    onOrder(byId('chaos-dialog'), (choice) => this.configure(choice === 'on'));
     byId('chaos-open').addEventListener('click', () => {
       const chosen = byId('chaos-node').value;
       byId('chaos-node').replaceChildren(el('option', { value: '' }, 'all nodes'),
@@ -44,6 +74,7 @@ export class Controls {
   /** Shows the controls if the token and the node's configuration allow chaos. */
   offer() {
     ['stop-leader', 'chaos-open', 'chaos-hint'].forEach((id) => setHidden(byId(id), !this.model.may('chaos')));
+    setHidden(byId('lose-quorum'), !this.model.may('chaos') || !this.model.may('write'));
   }
 
   schedules(nodes) {
@@ -66,22 +97,55 @@ export class Controls {
   }
 
   aimAt(node, role) {
-    this.aim = [node, role];
+    this.aim = { node, role };
     setText(byId('stop-title'), `Stop the ${role} of ${node}`);
     ask(byId('stop-dialog'));
     byId('downtime').select();
   }
 
-  stop(node, role, downtime) {
-    return this.send([node], 'POST', '/v1/chaos/kill', { role, downtime });
+  /** Stops a role on some nodes. Returns the errors, or an empty text. */
+  async kill(nodes, role, downtime) {
+    const answers = await this.send(nodes, 'POST', '/v1/chaos/kill', { role, downtime });
+    this.announce(answers.flatMap(({ value }) => value?.detail ?? []).join('; '));
+    return describeErrors(nodes, answers);
+  }
+
+  /** Stops a role on some nodes for ten seconds, and returns whether that has worked. */
+  async stop(nodes, role) {
+    const errors = await this.kill(nodes, role, DOWNTIME);
+    if (errors) {
+      this.announce(errors);
+    }
+    return !errors;
   }
 
   stopLeader() {
     const leader = this.model.leader();
     if (leader) {
-      this.stop(leader.node, 'proposer', '10s');
+      this.stop([leader.node], 'proposer');
     } else {
+      this.beforeOrder();
       this.announce('There is no leader now. Wait for the election.');
+    }
+  }
+
+  /**
+   * Stops acceptors until one vote is missing, and writes. A leader without a quorum steps down within a second, and proposes nothing
+   * afterwards. The last acceptor is therefore stopped alone, directly before the write.
+   */
+  async loseQuorum(write) {
+    const leader = this.model.leader()?.node;
+    const { up } = this.model.acceptors();
+    const spare = up.length - this.model.config.quorums.phase2;
+    if (!leader || spare < 0) {
+      this.beforeOrder();
+      this.announce('There is no leader with a quorum now. Wait until the cluster is available.');
+      return;
+    }
+    const victims = up.toSorted((a, b) => (a === leader) - (b === leader)).slice(0, spare + 1);
+    if (await this.stop(victims.slice(0, -1), 'acceptor') && await this.stop(victims.slice(-1), 'acceptor')) {
+      write();
+      this.announce(`The ${spare > 0 ? 'acceptors' : 'acceptor'} of ${list(victims)} will return in 10 s.`);
     }
   }
 
@@ -112,21 +176,28 @@ export class Controls {
     setText(byId('chaos-now'), describeSchedules(nodes, answers));
   }
 
-  async configure() {
-    const choice = byId('chaos-dialog').returnValue;
-    if (choice !== 'on' && choice !== 'off') {
-      return;
-    }
+  /** Turns the schedule of the dialog on or off. Returns the errors, or an empty text. */
+  async configure(isOn) {
     const roles = [...document.querySelectorAll('#chaos-dialog [name=role]:checked')].map((box) => box.value);
-    await this.send(this.chosenNodes(), 'PUT', '/v1/chaos', choice === 'off' ? { roles: [] } : {
+    if (isOn && roles.length === 0) {
+      return 'Select at least one role.';
+    }
+    const nodes = this.chosenNodes();
+    const errors = describeErrors(nodes, await this.send(nodes, 'PUT', '/v1/chaos', !isOn ? { roles: [] } : {
       roles, meanTimeBetweenFailures: byId('mtbf').value, downtimeMin: byId('down-min').value, downtimeMax: byId('down-max').value,
-    });
+    }));
+    // The order may have failed on only some of the nodes.
+    const now = describeSchedules(nodes, await this.schedules(nodes));
+    setText(byId('chaos-now'), now);
+    if (!errors) {
+      this.announce(`Random failures. ${now}`);
+    }
+    return errors;
   }
 
-  async send(nodes, method, path, body) {
-    const one = (node) => this.api.json(method, `${path}?node=${encodeURIComponent(node)}`, body)
-      .then((answer) => answer.detail, (error) => `${node}: ${error.message}`);
-    this.announce((await Promise.all(nodes.map(one))).join('; '));
+  send(nodes, method, path, body) {
+    this.beforeOrder();
+    return Promise.allSettled(nodes.map((node) => this.api.json(method, `${path}?node=${encodeURIComponent(node)}`, body)));
   }
 
   /** Shows the outcome of a click for a few seconds, after which it may contradict the picture. */

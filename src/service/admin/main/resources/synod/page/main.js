@@ -1,6 +1,6 @@
 // Connects the parts of the page: events update the model, and the model is drawn.
 
-import { Api, bytesOf, describeFailure, retryTime } from './api.js';
+import { Api, describeFailure, retryTime } from './api.js';
 import { Board } from './board.js';
 import { Controls } from './controls.js';
 import { byId, setAttribute, setText } from './dom.js';
@@ -16,17 +16,14 @@ import { Writer } from './writer.js';
 const SETTLED_MILLIS = 1500;
 const SETTLED_CHECK_MILLIS = 50;
 
-/** Long enough for a stopped acceptor to return, so that a write without a quorum is seen to complete. */
-const WRITE_TIMEOUT = '60s';
-
 const api = new Api();
 /** The present state of the cluster. The board has its own model, which the user can rewind. */
 const model = new Model();
-const controls = new Controls(api, model);
+const controls = new Controls(api, model, () => board.player.goLive());
 const keys = new Keys(api, model);
 const leases = new Leases(api);
 const usage = new Usage(api);
-const writer = new Writer(keys, (text) => controls.announce(text));
+const writer = new Writer(api, (event) => board.player.addOwnEvent(event), (text) => controls.announce(text));
 const board = new Board(controls);
 const recorder = new Recorder();
 const stream = new Stream(api, take, showConnection);
@@ -53,10 +50,15 @@ function drawConnection() {
   const seconds = Math.round((Date.now() - since) / 1000);
   // A switch to another node takes a moment, and is no outage.
   const [shown, text, outage] = state === 'live' ? [state, `live, from ${model.servedBy ?? 'the node'}`, null]
+    : state === 'quiet' ? ['connecting', `waiting for ${model.servedBy ?? 'the node'}`, null]
     : state === 'unauthorized' ? [state, `no access: ${detail}`, ['unknown', 'No access.', 'The state of the cluster is unknown.']]
       : refusal ? ['connecting', 'waiting', ['waiting', 'Waiting for the cluster.', refusal]]
         : seconds <= 1 ? ['connecting', 'connecting', null]
           : ['lost', `connection lost ${seconds} s ago`, ['unknown', 'No node answers.', 'The state of the cluster is unknown, and the data below is outdated.']];
+  if (outage && !board.outage) {
+    // No node is left to report the silence of the others.
+    model.nodes.forEach(({ name }) => board.player.addOwnEvent({ kind: 'silent', node: name }));
+  }
   board.outage = outage;
   setText(byId('connection'), text);
   setAttribute(byId('connection'), 'data-state', shown);
@@ -99,22 +101,20 @@ byId('token-form').addEventListener('submit', (event) => {
   stream.retry();
 });
 
-async function write() {
+function write() {
   board.player.goLive();
-  board.player.addOwnEvent({ kind: 'write-sent', writes: 'PUT slow/motion' });
-  try {
-    return await keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString(), `?timeout=${WRITE_TIMEOUT}`);
-  } finally {
-    board.player.addOwnEvent({ kind: 'write-answered' });
-  }
+  return writer.write('motion');
 }
 
-byId('write').addEventListener('click', () => write().then(() => '', (error) => describeFailure('write', error)).then((text) => controls.announce(text)));
+const writeAndAnnounce = () => write().then(() => '', (error) => describeFailure('write', error)).then((text) => controls.announce(text));
+
+byId('write').addEventListener('click', writeAndAnnounce);
+byId('lose-quorum').addEventListener('click', () => controls.loseQuorum(writeAndAnnounce));
 
 byId('follow').addEventListener('click', async () => {
   setText(byId('motion-note'), 'Writing slow/motion…');
   try {
-    const { slot } = await write();
+    const slot = await write();
     const reported = await completeSlot(slot);
     if (!reported) {
       setText(byId('motion-note'), `Slot ${slot} was written, but its events have not arrived.`);

@@ -181,7 +181,7 @@ export class Model {
         node.noted = contact;
         // A late report can be older than the silence that it ends.
         node.notedMicros = Math.max(node.notedMicros, atMicros);
-        this.addNews({ kind: contact, node: node.name, atMicros: node.notedMicros });
+        this.addNews({ kind: contact, node: node.name, atMicros: node.notedMicros, reportMicros: node.reportMicros });
       }
     }
   }
@@ -250,6 +250,19 @@ export class Model {
     }
     // The acceptor may have stopped before the page was opened.
     return changes.length > 0 ? changes[0].kind === 'role-up' : this.node(name).status?.roles.acceptor?.state === 'down';
+  }
+
+  /** Whether an acceptor that was down at a time has run since. */
+  hasAcceptorReturned(name, micros) {
+    const isReturn = ({ node, kind, atMicros }) => node === name && atMicros > micros && ['role-up', 'heard'].includes(kind) && !this.wasAcceptorDown(name, atMicros);
+    return this.role(name, 'acceptor').state === 'up' || this.news.some(isReturn);
+  }
+
+  /** Whether a ballot's proposer is known to have led after a time. */
+  ledAfter(ballot, micros) {
+    const text = ballotText(ballot);
+    const leader = this.leader();
+    return this.elections.get(text)?.leadingMicros > micros || (leader !== null && ballotText(leader.leader) === text);
   }
 
   /** The acceptors that have not voted in a slot, and were down when it was proposed or chosen. */
@@ -406,6 +419,9 @@ const HANDLERS = {
     node.status = { ...event.status, slots, revision };
     node.at = model.now();
     node.statusMicros = event.atMicros;
+    if (event.status.leading && event.status.leader) {
+      election(model, ballotText(event.status.leader)).leadingMicros = event.atMicros;
+    }
   },
   progress(model, event) {
     const node = contactMade(model, event);
@@ -517,8 +533,9 @@ const HANDLERS = {
   'write-sent'(model, event) {
     model.unanswered.push(event.writes);
   },
-  'write-answered'(model) {
-    model.unanswered.shift();
+  'write-answered'(model, event) {
+    const at = model.unanswered.indexOf(event.writes);
+    model.unanswered = model.unanswered.filter((writes, index) => index !== at);
   },
 };
 
@@ -530,7 +547,7 @@ const CONTACT = new Set(['status', 'progress', 'silent', 'heard']);
 
 function election(model, ballot) {
   if (!model.elections.has(ballot)) {
-    model.elections.set(ballot, { ballot, promised: new Map(), elected: null });
+    model.elections.set(ballot, { ballot, promised: new Map(), elected: null, leadingMicros: 0 });
     if (model.elections.size > 50) {
       model.elections.delete(model.elections.keys().next().value);
     }

@@ -19,6 +19,9 @@ const KEPT_ENTRIES = 50000;
 /** How long a live event waits for earlier events of other nodes, which report every 200 ms. */
 const REORDER_MILLIS = 300;
 
+/** The events of an interruption up to this length are shown as if they had arrived in time. */
+const FAILOVER_MILLIS = 8000;
+
 /** The events at which stepping stops. */
 const STEPS = new Set(['leader-missed', 'prepare', 'promised', 'rejected', 'elected', 'stepped-down', 'accepted', 'chosen', 'applied',
   'role-stopped', 'role-failed', 'role-failed-permanently', 'role-up']);
@@ -56,7 +59,7 @@ export class Player {
     this.firstStatus = Infinity;
     /** How far the serving node's clock is ahead of the browser's. */
     this.skew = 0;
-    /** The serving node's time when the stream began. */
+    /** The time up to which events are the past of a new stream. */
     this.connectedAt = Infinity;
     this.tickedAt = performance.now();
     this.listen();
@@ -71,8 +74,8 @@ export class Player {
     on('live', 'click', () => this.goLive());
     on('position', 'input', ({ target }) => this.slideTo(target.valueAsNumber, Number(target.max)));
     const keys = { ArrowLeft: this.stepBack, ArrowDown: this.stepBack, ArrowRight: this.stepForward, ArrowUp: this.stepForward, ' ': this.toggle };
-    byId('position').addEventListener('keydown', (event) => {
-      if (keys[event.key] && !event.altKey && !event.metaKey) {
+    document.addEventListener('keydown', (event) => {
+      if (keys[event.key] && this.ownsKey(event)) {
         event.preventDefault();
         keys[event.key].call(this);
         this.onJump();
@@ -81,6 +84,15 @@ export class Player {
     // The time in a hidden tab doesn't count.
     document.addEventListener('visibilitychange', () => { this.tickedAt = performance.now(); });
     setHidden(byId('live'), this.isRecording);
+  }
+
+  /** The slider takes all of its keys. Left and right step from anywhere on a rewound page, unless the focused element needs them. */
+  ownsKey({ key, target, altKey, metaKey }) {
+    if (altKey || metaKey || byId('player').hidden) {
+      return false;
+    }
+    const isNear = this.mode !== 'live' || byId('player').contains(target);
+    return target === byId('position') || (isNear && ['ArrowLeft', 'ArrowRight'].includes(key) && !target.closest('dialog, select, .scroll'));
   }
 
   /** The moment that is shown. */
@@ -113,8 +125,12 @@ export class Player {
     const at = event.atMicros / 1000;
     if (event.kind === 'hello') {
       this.skew = at - Date.now();
-      this.connectedAt = at;
-      this.skipFlights();
+      // After a failover, the new node's past contains the election that the page has just missed.
+      const isFailover = this.connectedAt < Infinity && at - this.end < FAILOVER_MILLIS;
+      this.connectedAt = isFailover ? this.end : at;
+      if (!isFailover) {
+        this.skipFlights();
+      }
     } else if (event.kind === 'status') {
       this.firstStatus = Math.min(this.firstStatus, at);
     }

@@ -2,8 +2,11 @@
 
 import { Refusal } from './api.js';
 
-/** Time without data after which the stream counts as broken; keep-alives come at least every five seconds. */
-const SILENCE_MILLIS = 8000;
+/**
+ * Time without data after which the stream no longer counts as live. After twice this time, it counts as broken. A node sends its own
+ * progress twice a second.
+ */
+const QUIET_MILLIS = 1500;
 const FIRST_ANSWER_MILLIS = 3000;
 
 /** A page that is hidden for this long closes its stream, so that the nodes needn't collect events for it. */
@@ -19,7 +22,7 @@ const isolated = (listener) => (argument) => {
 };
 
 export class Stream {
-  /** Calls onEvent(event), and onState({ state, since, detail, refusal }) with state: connecting, live, lost, unauthorized. */
+  /** Calls onEvent(event), and onState({ state, since, detail, refusal }) with state: connecting, live, quiet, lost, unauthorized. */
   constructor(api, onEvent, onState) {
     this.api = api;
     this.onData = isolated((data) => onEvent(JSON.parse(data)));
@@ -72,10 +75,10 @@ export class Stream {
         await this.pause(600000);
       }
       const base = this.bases[this.at];
-      this.api.base = base;
+      this.api.moveTo(base);
       this.report('connecting', '');
       try {
-        await this.read(base, () => { failures = 0; });
+        await this.read(() => { failures = 0; });
       } catch (error) {
         this.refusals.set(base, error instanceof Refusal ? `${this.nameOf(base)} reports: ${error.message}.` : '');
         if (error instanceof Refusal && (error.status === 401 || error.status === 403)) {
@@ -120,13 +123,13 @@ export class Stream {
     });
   }
 
-  async read(base, onLive) {
+  async read(onLive) {
     const abort = new AbortController();
     this.stop = () => abort.abort();
     let timer = setTimeout(() => abort.abort(), FIRST_ANSWER_MILLIS);
     try {
       const headers = this.lastId ? { 'Last-Event-ID': this.lastId } : {};
-      const response = await this.api.request('GET', '/v1/events', { headers, signal: abort.signal, base });
+      const response = await this.api.request('GET', '/v1/events', { headers, signal: abort.signal, millis: Infinity });
       const reader = response.body.getReader();
       const decoder = new TextDecoder();
       let rest = '';
@@ -136,7 +139,11 @@ export class Stream {
           return;
         }
         clearTimeout(timer);
-        timer = setTimeout(() => abort.abort(), SILENCE_MILLIS);
+        // With two timers, a browser that was busy for long reads the waiting data before it gives up the node.
+        timer = setTimeout(() => {
+          this.report('quiet', '');
+          timer = setTimeout(() => abort.abort(), QUIET_MILLIS);
+        }, QUIET_MILLIS);
         if (this.state !== 'live') {
           this.report('live', '');
           onLive();

@@ -61,8 +61,8 @@ function caption(slot, model) {
 
 const tally = (slot, model) => `${votersOf(slot).length} of ${model.config.quorums.phase2} votes`;
 
-/** The acceptors that run again, and were down when a slot was chosen. Nobody asks them to vote in it later. */
-const missedBy = (slot, model) => (slot.chosen ? model.absentFrom(slot).filter((name) => model.role(name, 'acceptor').state === 'up') : []);
+/** The acceptors that were down when a slot was chosen, and have run since. Nobody asks them to vote in it later. */
+const missedBy = (slot, model) => (slot.chosen ? model.absentFrom(slot).filter((name) => model.hasAcceptorReturned(name, slot.chosen.atMicros)) : []);
 
 /** Explains the marks of missed slots; empty if there are none. */
 function describeMissed(slots, model) {
@@ -71,9 +71,9 @@ function describeMissed(slots, model) {
 }
 
 /** Returns a write of this page that has no slot, because no leader can propose it; undefined if there is none. */
-function unproposed(last, model) {
-  const [writes] = model.unanswered;
-  return model.leader() || (last && last.writes === writes && !last.chosen) ? undefined : writes;
+function unproposed(columns, model) {
+  const isProposed = (writes) => columns.some(({ slot }) => slot.writes === writes && stateOf(slot, model) === 'accepted');
+  return model.leader() ? undefined : model.unanswered.find((writes) => !isProposed(writes));
 }
 
 function describeUnproposed(model) {
@@ -180,11 +180,12 @@ export class Strip {
       setText(cell.ballot, stateOf(slot, model) === 'accepted' ? `: ${tally(slot, model)}` : slot.ballot ? ` at ${slot.ballot}` : '');
     });
     const last = columns.at(-1)?.slot;
-    const writes = unproposed(last, model);
+    const writes = unproposed(columns, model);
     this.lastChosen = last?.chosen;
     this.drawWaiting(writes);
     const missed = describeMissed(columns.slice(-COLUMNS_SEEN).map(({ slot }) => slot), model);
-    setText(byId('latest'), writes ? describeUnproposed(model) : caption(last, model) + missed);
+    const isOpen = last && stateOf(last, model) === 'accepted';
+    setText(byId('latest'), writes && !isOpen ? describeUnproposed(model) : caption(last, model) + missed);
     if (this.isAtEnd) {
       strip.scrollLeft = strip.scrollWidth;
     }

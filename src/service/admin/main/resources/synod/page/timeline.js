@@ -48,8 +48,12 @@ export function words(event) {
   }
 }
 
-/** Returns the states with their time spans: { lane, from, to, label, kind }. */
-export function bars(news, now) {
+/**
+ * Returns the states with their time spans: { lane, from, to, label, kind }.
+ *
+ * @param ledAfter returns whether a ballot is known to have led after a time in microseconds
+ */
+export function bars(news, now, ledAfter) {
   const all = [];
   const open = new Map();
   const end = (key, at) => {
@@ -66,14 +70,21 @@ export function bars(news, now) {
   };
   for (const event of news) {
     const role = `${event.node} ${event.role}`;
+    const reign = open.get('leader');
+    if (reign?.node === event.node) {
+      if (event.kind === 'stepped-down' || (event.role === 'proposer' && event.kind !== 'role-up')) {
+        end('leader', event.at);
+      } else if (['silent', 'down'].includes(event.kind) && !ledAfter(reign.ballot, event.atMicros)) {
+        // A killed leader cannot report that it steps down.
+        end('leader', Math.max(reign.from, event.reportMicros / 1000));
+      }
+    }
     if (event.kind === 'elected') {
       const ballot = ballotOf(event.ballot);
       // The loser of an election may collect its promises later than the winner does.
       if (!open.has('leader') || isAbove(ballot, open.get('leader').ballot)) {
         begin('leader', { lane: 'leader', from: event.at, label: `${event.node} at ${event.ballot}`, kind: 'reign', node: event.node, ballot });
       }
-    } else if (event.kind === 'stepped-down' && open.get('leader')?.node === event.node) {
-      end('leader', event.at);
     } else if (event.kind.startsWith('role-') && event.kind !== 'role-up') {
       begin(role, { lane: event.node, from: event.at, label: `${event.role} down`, kind: event.role });
     } else if (event.kind === 'role-up') {
@@ -168,7 +179,7 @@ export class Timeline {
     const width = byId('timeline').clientWidth;
     const x = (at) => LABEL + ((Math.max(at, now - SPAN) - now + SPAN) / SPAN) * (width - LABEL);
     const picture = svg('svg', { role: 'img', 'aria-label': 'Leaders and stopped roles, also listed below' });
-    const all = bars(this.model.news, now);
+    const all = bars(this.model.news, now, (ballot, micros) => this.model.ledAfter(ballot, micros));
     let y = 0;
     for (const lane of lanes) {
       // Old bars are dropped last, so that the others keep their tracks.

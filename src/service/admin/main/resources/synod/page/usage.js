@@ -6,6 +6,7 @@ import { shown } from './keys.js';
 import { isSeen } from './seen.js';
 
 const ROWS = 50;
+const SCAN_MILLIS = 60000;
 
 const sum = (size) => size.bytes + size.historyBytes;
 
@@ -42,9 +43,10 @@ export class Usage {
     this.reading = new AbortController();
     const { signal } = this.reading;
     const prefix = path.at(-1);
+    const startedAt = Date.now();
     setText(byId('usage-note'), 'Counting…');
     try {
-      const usage = await this.api.json('GET', `/v1/usage?consistency=stale&limit=${ROWS}&prefix=${encoded(prefix)}`, undefined, { signal });
+      const usage = await this.api.json('GET', `/v1/usage?consistency=stale&limit=${ROWS}&prefix=${encoded(prefix)}`, undefined, { signal, millis: SCAN_MILLIS });
       const { groups, otherGroups, others, total } = usage;
       this.path = path;
       byId('usage').tBodies[0].replaceChildren(
@@ -57,7 +59,7 @@ export class Usage {
       if (!signal.aborted) {
         setText(byId('usage-note'), `Cannot read the usage: ${error.message}`);
         // A scan that has timed out is too expensive to repeat unasked.
-        this.retryAt = error.status === 504 ? Infinity : retryTime(error);
+        this.retryAt = error.status === 504 || Date.now() - startedAt >= SCAN_MILLIS ? Infinity : retryTime(error);
       }
     }
   }

@@ -1,19 +1,27 @@
-// The switch "Keep writing". It writes one key at a time, so that there is Paxos to watch. Nothing runs on the nodes, so the writes end with the page.
+// The page's own writes, which give the picture something to show. The switch "Keep writing" writes one key at a time. Nothing runs on the
+// nodes, so the writes end with the page.
 
-import { bytesOf, describeFailure, retryTime } from './api.js';
+import { describeFailure, retryTime } from './api.js';
 import { byId } from './dom.js';
 
-/** The writes rotate through the keys slow/1 to slow/5. */
+/** "Keep writing" rotates through the keys slow/1 to slow/5. */
 const PREFIX = 'slow/';
 const KEYS = 5;
 
 /** The pause after a write, in which the picture shows its messages. */
 const PAUSE_MILLIS = 2500;
 
+/** Long enough for a stopped acceptor to return, so that a write without a quorum is seen to complete. */
+const TIMEOUT_SECONDS = 60;
+
 export class Writer {
-  /** @param announce shows a sentence to the user */
-  constructor(keys, announce) {
-    this.keys = keys;
+  /**
+   * @param report receives the events write-sent and write-answered
+   * @param announce shows a sentence to the user
+   */
+  constructor(api, report, announce) {
+    this.api = api;
+    this.report = report;
     this.announce = announce;
     this.switches = document.querySelectorAll('.keep-writing input');
     this.isOn = false;
@@ -31,6 +39,19 @@ export class Writer {
     this.switches.forEach((each) => { each.checked = isOn; });
   }
 
+  /** Writes the time to a key below slow/, and returns the write's slot. */
+  async write(name) {
+    const writes = `PUT ${PREFIX}${name}`;
+    this.report({ kind: 'write-sent', writes });
+    try {
+      const options = { body: new Date().toISOString(), millis: 1000 * (TIMEOUT_SECONDS + 1) };
+      const response = await this.api.request('PUT', `/v1/kv/${PREFIX}${name}?timeout=${TIMEOUT_SECONDS}s`, options);
+      return Number(response.headers.get('Synod-Slot'));
+    } finally {
+      this.report({ kind: 'write-answered', writes });
+    }
+  }
+
   /** Writes the next key if that is due. */
   async refresh() {
     if (!this.isOn || Date.now() < this.writeAt) {
@@ -38,7 +59,7 @@ export class Writer {
     }
     this.writeAt = Infinity;
     try {
-      await this.keys.write('PUT', bytesOf(`${PREFIX}${(this.count++ % KEYS) + 1}`), {}, new Date().toISOString());
+      await this.write((this.count++ % KEYS) + 1);
       this.isFailing = false;
     } catch (error) {
       if (retryTime(error) === Infinity) {
