@@ -144,6 +144,28 @@ public final class Browser implements AutoCloseable {
     return id(id).getText();
   }
 
+  public void click(String selector) {
+    driver.findElement(By.cssSelector(selector)).click();
+  }
+
+  /** Replaces the text of an input field. */
+  public void fill(String id, String text) {
+    id(id).clear();
+    id(id).sendKeys(text);
+  }
+
+  /** Returns the value of a JavaScript expression. */
+  public Object evaluate(String expression) {
+    return driver.executeScript("return " + expression);
+  }
+
+  /** Saves the page's downloads in a directory. */
+  public void downloadTo(Path directory) {
+    driver.executeCdpCommand(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", directory.toString()));
+  }
+
   /** Waits until the text of the element with the given ID matches a regular expression. */
   public void await(String id, String regex, Duration timeout) {
     await("document.getElementById('" + id + "').textContent.match(/" + regex + "/)", timeout);
@@ -157,14 +179,15 @@ public final class Browser implements AutoCloseable {
         timeout);
   }
 
-  /**
-   * Waits for the row of a key or folder, and clicks it. This is one script, because the page
-   * replaces the rows whenever it reads the keys again.
-   */
+  /** Waits for the row of a key or folder, and clicks it. */
   public void clickKey(String label, Duration timeout) {
     await(
-        "(row => row && (row.click(), true))(document.querySelector(\"[aria-label='%s']\"))"
-            .formatted(label),
+        label,
+        () ->
+            Boolean.TRUE.equals(
+                driver.executeScript(
+                    "return [...document.querySelectorAll('#keys button')].some(row => row.ariaLabel === arguments[0] && (row.click(), true))",
+                    label)),
         timeout);
   }
 

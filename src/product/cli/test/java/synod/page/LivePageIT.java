@@ -152,7 +152,7 @@ class LivePageIT {
       assertThat(browser.id("down-min").getAttribute("value")).isEqualTo("7ms");
       assertThat(checkedRoles()).isEqualTo("gateway");
       browser.driver().findElement(By.cssSelector("#chaos-dialog [value=off]")).click();
-      browser.await("order-answer", "n2", TIMEOUT);
+      browser.await("order-answer", "^Random failures. On all nodes: off.$", TIMEOUT);
       browser.id("chaos-open").click();
       browser.await("chaos-now", "On all nodes: off", TIMEOUT);
       browser.driver().findElement(By.cssSelector("#chaos-dialog [value=cancel]")).click();
@@ -162,25 +162,39 @@ class LivePageIT {
   }
 
   @Test
-  void escapeInTheChaosDialogGivesNoOrder() {
+  void theChaosDialogKeepsABadOrderOpenAndEscapeGivesNone() throws Exception {
     open("n1");
     browser.id("chaos-open").click();
-    browser.driver().findElement(By.cssSelector("#chaos-dialog [value=off]")).click();
-    browser.await("order-answer", "n2", TIMEOUT);
+    browser.await("chaos-now", "On all nodes: off", TIMEOUT);
+    String error = "document.querySelector('#chaos-dialog[open] [role=alert]').textContent";
 
-    browser.id("chaos-open").click();
+    browser.fill("mtbf", "soon");
+    browser.click("#chaos-dialog [value=on]");
+    browser.await(error, TIMEOUT);
+    assertThat((String) browser.evaluate(error))
+        .startsWith("On all nodes: ")
+        .containsOnlyOnce("soon");
 
-    // Some browsers keep this value when Escape closes the dialog.
-    assertThat(browser.id("chaos-dialog").getDomProperty("returnValue")).isEmpty();
+    browser.fill("mtbf", "1h");
+    browser.click("#chaos-dialog [value=acceptor]");
+    browser.click("#chaos-dialog [value=on]");
+    browser.await(error + " === 'Select at least one role.'", TIMEOUT);
+
+    browser.click("#chaos-dialog [value=gateway]");
+    browser.id("mtbf").sendKeys(Keys.ESCAPE);
+    browser.await("!document.getElementById('chaos-dialog').open", TIMEOUT);
+    assertThat(get("n1", "/v1/chaos")).contains("\"roles\":[]");
   }
 
   @Test
-  void oneClickStopsTheLeader() throws Exception {
+  void oneClickStopsTheLeaderAndShowsThePresent() throws Exception {
     open("n1");
     browser.await("summary", "n. leads", TIMEOUT);
 
+    browser.id("play").click();
     browser.id("stop-leader").click();
 
+    browser.await("moment", "now", TIMEOUT);
     browser.await("order-answer", "the proposer of n. is stopped for 10 s", TIMEOUT);
     String old = browser.text("order-answer").replaceAll(".*proposer of (n.).*", "$1");
     browser.await(
@@ -217,14 +231,15 @@ class LivePageIT {
             const { Writer } = await import('/page/writer.js');
             const { Refusal } = await import('/page/api.js');
             const log = [];
-            const write = async (method, key) => {
-              log.push(new TextDecoder().decode(key));
+            const request = async (method, path) => {
+              log.push(path.match(/slow.\\d/)[0]);
               const code = [503, 503, 0, 0, 0, 403][writer.count - 1];
               if (code) {
-                throw new Refusal(code, {});
+                throw new Refusal(code, { type: 'urn:synod:' });
               }
+              return new Response();
             };
-            const writer = new Writer({ write }, (text) => log.push(text));
+            const writer = new Writer({ request }, () => {}, (text) => log.push(text));
             await writer.refresh();
             log.push('on');
             writer.turn(true);
@@ -305,12 +320,13 @@ class LivePageIT {
     open("n1");
     show("Keys");
     browser.clickKey("crlf", TIMEOUT);
+    browser.await("entry-value", "CRLF", TIMEOUT);
 
     browser.id("entry-edit").click();
     browser.id("put-value").sendKeys("\nc");
     browser.id("put-save").click();
 
-    browser.await("keys-note", "Put at revision", TIMEOUT);
+    browser.await("keys-outcome", "Put at revision", TIMEOUT);
     assertThat(get("n1", "/v1/kv/crlf")).isEqualTo("a\r\nb\r\nc");
   }
 
@@ -430,7 +446,7 @@ class LivePageIT {
     browser.id("put-key").sendKeys(key);
     browser.id("put-value").sendKeys("<b>bold</b> & \"quoted\"");
     browser.id("put-save").click();
-    browser.await("keys-note", "Put at revision", TIMEOUT);
+    browser.await("keys-outcome", "Put at revision", TIMEOUT);
 
     String read = get("n3", "/v1/kv/%3Cimg%20src%3Dx%20onerror%3Dalert%281%29%3E");
     assertThat(read).isEqualTo("<b>bold</b> & \"quoted\"");
@@ -461,9 +477,8 @@ class LivePageIT {
     // them.
     browser.await("keys", "open.*orders.owner *ann", TIMEOUT);
     browser.clickKey("shop/open", TIMEOUT);
-    browser.await(
-        "entry-value", "^{\\n  \"open\": true,\\n  \"id\": 9007199254740993\\n}$", TIMEOUT);
-    browser.await("past", "revision \\d+ no$", TIMEOUT);
+    browser.await("entry-value", "^{\"open\":true,\"id\":9007199254740993}Revision", TIMEOUT);
+    browser.await("past", "^noRevision \\d+: 2 bytes", TIMEOUT);
     browser.id("prefix").sendKeys("orders/5");
     browser.await("keys", "^KeyValue5x50x51x[^]*59x$", TIMEOUT);
     browser.id("up").click();
@@ -496,6 +511,7 @@ class LivePageIT {
     show("Keys");
     // Editing a key keeps it attached to its lease.
     browser.clickKey("worker", TIMEOUT);
+    browser.await("entry-value", "here", TIMEOUT);
     browser.id("entry-edit").click();
     browser.id("put-value").sendKeys(" too");
     browser.id("put-save").click();
@@ -504,20 +520,6 @@ class LivePageIT {
     browser.await("!document.getElementById('keys').textContent.match(/here too/)", TIMEOUT);
     show("Locks");
     browser.await("leases", "^(?![^]*5eed)", TIMEOUT);
-  }
-
-  @Test
-  void theOldestKeyOfAQueueIsShownAsItsHolder() throws Exception {
-    for (String lease : List.of("b2", "a1")) {
-      grant(lease);
-      put("n1", "backup%2F" + lease + "?lease=" + lease, "");
-      put("n1", "primary%2F" + lease + "?lease=" + lease, "host-" + lease + ".");
-    }
-    open("n1");
-    show("Locks");
-    browser.await("locks", "backupLocklease b2[\\d,]+1primaryElectionhost-b2.[\\d,]+1$", TIMEOUT);
-    revoke("b2");
-    browser.await("locks", "backupLocklease a1[\\d,]+0primaryElectionhost-a1.[\\d,]+0$", TIMEOUT);
   }
 
   @Test
@@ -615,6 +617,106 @@ class LivePageIT {
   }
 
   @Test
+  void oneClickShowsASlotThatWaitsForItsLastVote() throws Exception {
+    open("n1");
+    browser.leave();
+    try {
+      browser.id("lose-quorum").click();
+      browser.await("!document.querySelector('.node[data-leader=true]')", TIMEOUT);
+      browser.await("latest", "is open, with 1 of 2 votes. It waits for an acceptor", TIMEOUT);
+
+      browser.click(".keep-writing input");
+      browser.await("strip", "PUT\\sslow.1no slot yet", TIMEOUT);
+      browser.click(".keep-writing input");
+    } finally {
+      for (LocalNode node : cluster.nodes()) {
+        send("POST", node.name(), "/v1/chaos/restart", "{\"role\":\"acceptor\"}");
+      }
+    }
+    browser.await("latest", "chose slot", TIMEOUT);
+  }
+
+  @Test
+  void aMissedSlotStaysMissedWhenItsAcceptorFailsAgain() {
+    String marks =
+        withModel(
+            """
+            model.configure(status);
+            const { Strip } = await import('/page/strip.js');
+            for (const slot of [7, 8]) {
+              take('role-stopped', 'n3', { role: 'acceptor' });
+              take('chosen', 'n1', { slot, ballot: '1.n1', acceptedBy: ['n1', 'n2'], micros: 0 });
+              if (slot === 7) {
+                take('role-up', 'n3', { role: 'acceptor' });
+              }
+            }
+            const strip = new Strip(model, () => false);
+            strip.draw();
+            return strip.cells.map((cell) => cell.marks[2].textContent).join();
+            """);
+
+    assertThat(marks).isEqualTo("missed,down");
+  }
+
+  @Test
+  void aSilentLeaderLeadsUntilItsLastReportUnlessItTurnsOutToHaveLedOn() {
+    String ends =
+        withModel(
+            """
+            const { bars } = await import('/page/timeline.js');
+            const end = () => bars(model.news, 99, (ballot, micros) => model.ledAfter(ballot, micros))[0].to;
+            const report = (atMicros) => take('status', 'n1', { atMicros, status: { ...status, node: 'n1', leading: true, leader: { epoch: 0, round: 4, proposer: 'n1' } } });
+            take('elected', 'n1', { ballot: '4.n1' });
+            report(5000);
+            take('silent', 'n1', { atMicros: 7000 });
+            const first = end();
+            report(8000);
+            const second = end();
+            take('silent', 'n1', { atMicros: 9000 });
+            return [first, second, end()].join();
+            """);
+
+    assertThat(ends).isEqualTo("5,99,8");
+  }
+
+  @Test
+  void theArrowKeysStepAfterAClickOnPause() {
+    open("n1");
+    browser.id("write").click();
+    browser.await("latest", "chose slot", TIMEOUT);
+    browser.await("document.querySelector('.slot:last-child[data-state=applied]')", TIMEOUT);
+
+    browser.id("play").click();
+    browser.driver().switchTo().activeElement().sendKeys(Keys.ARROW_LEFT);
+
+    browser.await("step", "slot \\d", TIMEOUT);
+  }
+
+  @Test
+  void aPhoneShowsThePictureWithTheSliderAndNoLabelCoversTheStatus() {
+    open("n1");
+    browser.size(390, 664);
+    try {
+      browser.id("play").click();
+      Object overlaps =
+          browser
+              .driver()
+              .executeScript(
+                  """
+                  scrollTo(0, 0);
+                  const box = (id) => document.getElementById(id).getBoundingClientRect();
+                  const labels = [...document.querySelectorAll('.node p')];
+                  labels.forEach((label) => { label.firstChild.textContent = 'Leader, acceptor down (10 s)'; });
+                  const lowest = Math.max(...labels.map((label) => label.getBoundingClientRect().bottom));
+                  return [lowest > box('summary').top, box('picture').bottom > box('player').top, box('position').bottom > innerHeight];
+                  """);
+      assertThat(overlaps).isEqualTo(List.of(false, false, false));
+    } finally {
+      browser.size(1280, 900);
+    }
+  }
+
+  @Test
   void anOpenSlotCountsItsVotesAndALateVoteIsAVote() {
     String shown =
         withModel(
@@ -634,6 +736,25 @@ class LivePageIT {
     assertThat(shown)
         .startsWith("Slot 7 is open, with 1 of 2 votes.")
         .endsWith(" voted,also voted,voted");
+  }
+
+  @Test
+  void aRequestToAFrozenNodeEndsAtItsDeadline() {
+    open("n1");
+    LocalNode frozen = cluster.node("n3");
+    frozen.pause();
+    try {
+      Object error =
+          browser.evaluate(
+              """
+              import('/page/api.js').then(({ Api }) => Object.assign(new Api(), { base: '%s' }).request('GET', '/v1/status', { millis: 50 }))
+                .catch((error) => error.message)
+              """
+                  .formatted(frozen.url()));
+      assertThat(error).isEqualTo("the node did not answer in time");
+    } finally {
+      frozen.resume();
+    }
   }
 
   /**
@@ -707,8 +828,7 @@ class LivePageIT {
     browser.size(390, 900);
     try {
       browser.await("innerWidth < 760 && !document.getElementById('picture').hidden", TIMEOUT);
-      assertThat(List.of(top("picture"), top("verdict"), top("write"), top("log"), top("player")))
-          .isSorted();
+      assertThat(List.of(top("picture"), top("verdict"), top("write"), top("log"))).isSorted();
     } finally {
       browser.size(1280, 900);
     }
@@ -886,14 +1006,18 @@ class LivePageIT {
   }
 
   @Test
-  void thePageKeepsWorkingWhenItsNodeIsKilled() {
+  void thePageKeepsWorkingAndShowsTheElectionWhenTheLeaderThatServesItIsKilled() {
     open("n1");
-    LocalNode first = cluster.node("n1");
+    LocalNode first = cluster.leader().orElseThrow();
+    String old = first.name();
+    open(old);
+    sampleFrames("messages");
     first.kill();
     try {
-      browser.await("connection", "live, from n[23]", TIMEOUT);
-      browser.await("summary", "is available.* 1 of 3 acceptors is down .n1.", TIMEOUT);
-      browser.await("members", "n1Unreachable[a-z]*–––––––127", TIMEOUT);
+      browser.await("connection", "live, from (?!" + old + ")", TIMEOUT);
+      browser.await("summary", "is available.* 1 of 3 acceptors is down ." + old, TIMEOUT);
+      assertThat(samples()).containsSubsequence("prepare", "promise");
+      browser.await("members", old + "Unreachable[a-z]*–––––––127", TIMEOUT);
       show("Paxos");
       browser.id("follow").click();
       browser.await("steps", "is chosen", TIMEOUT);
@@ -901,7 +1025,7 @@ class LivePageIT {
       first.start();
       cluster.awaitServing(List.of(first), Duration.ofSeconds(60), System.out::println);
     }
-    browser.await(role("n1", "acceptor") + " === 'up'", TIMEOUT);
+    browser.await(role(old, "acceptor") + " === 'up'", TIMEOUT);
   }
 
   @Test
@@ -1080,12 +1204,20 @@ class LivePageIT {
   }
 
   @Test
-  void thePageKeepsWorkingWhenItsNodeIsFrozen() {
+  void thePageKeepsWritingWhenItsNodeIsFrozen() {
     open("n2");
+    browser.leave();
+    sampleFrames(
+        "`${connection.textContent}: ${document.getElementById('order-answer').textContent}`");
     LocalNode behind = cluster.node("n2");
     behind.pause();
     try {
+      browser.evaluate("document.querySelector('.keep-writing input').click()");
       browser.await("connection", "live, from n[13]", TIMEOUT);
+      browser.await("strip", "PUT\\sslow.2[^P]*down[^P]*$", TIMEOUT);
+      assertThat(samples())
+          .contains("waiting for n2: ")
+          .anyMatch(frame -> frame.contains("The outcome of the write is unknown"));
       browser.await("summary", "is available.* 1 of 3 acceptors is down .n2.", TIMEOUT);
     } finally {
       behind.resume();

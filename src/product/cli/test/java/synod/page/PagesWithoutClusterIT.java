@@ -2,10 +2,11 @@ package synod.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,17 +52,34 @@ class PagesWithoutClusterIT {
     try (PageServer server = SandboxPage.serve()) {
       browser.driver().get(server.url());
       for (String rule : List.of("memory", "promise", "value", "majority")) {
-        click("[value=" + rule + "]");
+        browser.click("[value=" + rule + "]");
         browser.await("caption", "Press the button", TIMEOUT);
-        click("#stepper :nth-last-child(2)");
+        browser.click("#stepper :nth-last-child(2)");
         assertThat(browser.text("broken")).as(rule).contains("Nothing is lost", "Acknowledged: w1");
-        click("#play");
+        browser.click("#play");
         assertThat(browser.text("broken")).as(rule).contains("Lost: w1", "A reader finds: w2.");
         assertThat(browser.text("kept")).as(rule).contains("Nothing is lost");
         assertThat(browser.id("why").isDisplayed()).isTrue();
       }
       browser.id("schedule").sendKeys(", D", Keys.ENTER);
       browser.await("error", "\"D\" is not a step", TIMEOUT);
+    }
+  }
+
+  @Test
+  void oneOwnScheduleIsCaptionedAndSurvivesAChangeOfTheRule() throws Exception {
+    try (PageServer server = SandboxPage.serve()) {
+      browser.driver().get(server.url());
+      browser.await("stepper", "B restarts", TIMEOUT);
+      browser.fill("schedule", "p leads A B, B wiped" + Keys.ENTER);
+      browser.await("stepper", "B wiped$", TIMEOUT);
+      browser.click("#stepper :last-child");
+      assertThat(browser.text("caption")).contains("B loses its disk");
+
+      browser.click("[value=majority]");
+
+      browser.await("instead", "One acceptor is enough", TIMEOUT);
+      assertThat(browser.id("schedule").getDomProperty("value")).isEqualTo("p leads A B, B wiped");
     }
   }
 
@@ -88,27 +106,30 @@ class PagesWithoutClusterIT {
       browser.await("news", "^(?!.*stopped)", TIMEOUT);
       assertThat(browser.text("votes")).contains("1 of 1 can vote");
     }
+
+    Files.writeString(recording, "{\"event\":{\"ki", StandardOpenOption.APPEND);
+    try (PageServer server = PlaybackCommand.serve(recording)) {
+      browser.driver().get(server.url());
+      browser.await("record-note", "cut off in line \\d+", TIMEOUT);
+      browser.await("summary", "n1 leads", TIMEOUT);
+
+      Files.writeString(recording, "\n{}\n", StandardOpenOption.APPEND);
+      browser.driver().navigate().refresh();
+      browser.await("summary", "cannot be played: line \\d+ is damaged", TIMEOUT);
+    }
   }
 
   private static Path recordAStoppedAcceptor(LocalNode node) {
-    browser
-        .driver()
-        .executeCdpCommand(
-            "Browser.setDownloadBehavior",
-            Map.of("behavior", "allow", "downloadPath", directory.toString()));
+    browser.downloadTo(directory);
     browser.driver().get(node.url() + "/");
     browser.await("summary", "n1 leads", TIMEOUT);
-    click("#record");
+    browser.click("#record");
     browser.await("record-note", "Recording", TIMEOUT);
-    click("[aria-label='Stop the acceptor of n1']");
+    browser.click("[aria-label='Stop the acceptor of n1']");
     browser.await("record-note", "Stopped roles: 1", TIMEOUT);
-    click("#record");
+    browser.click("#record");
     Path file = directory.resolve(browser.text("record-note").replaceAll(".*/", ""));
     browser.await("the download", () -> file.toFile().length() > 0, TIMEOUT);
     return file;
-  }
-
-  private static void click(String selector) {
-    browser.driver().findElement(By.cssSelector(selector)).click();
   }
 }

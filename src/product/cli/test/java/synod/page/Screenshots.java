@@ -194,16 +194,12 @@ public final class Screenshots {
     awaitSettled("sweden");
     take("two-down", "summary", "summary", 1000, "light");
 
-    stop("n3", "acceptor", "30s");
-    browser.await("summary", "no quorum of 3", TIMEOUT);
-    CompletableFuture<HttpResponse<String>> waiting =
-        HTTP.sendAsync(
-            put("n1", "/v1/kv/capital/peru?timeout=60s", "Lima"), BodyHandlers.ofString());
+    browser.id("lose-quorum").click();
     // A leader without a quorum soon steps down, and that is the state that a reader sees.
+    browser.await("latest", "2 of 3 votes. It waits", TIMEOUT);
     browser.await("!document.querySelector('.node[data-leader=true], .message')", TIMEOUT);
-    browser.await("alerts", "4 alerts", TIMEOUT);
     take("no-quorum", "summary", "summary", 1000, "light");
-    expect(waiting.join());
+    browser.await("latest", "chose slot", TIMEOUT);
     for (String node : List.of("n1", "n2")) {
       order(node, "restart", "{\"role\":\"acceptor\"}");
     }

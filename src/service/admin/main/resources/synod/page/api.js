@@ -17,12 +17,19 @@ export class Refusal extends Error {
   constructor(status, problem) {
     super(problem.detail ?? problem.title ?? problem.message ?? `status ${status}`);
     this.status = status;
+    /** Whether a write is known to have had no effect. Only Synod's own API says so with a status of 500 or more. */
+    this.isDefinite = status < 500 || ([503, 507].includes(status) && Boolean(problem.type?.startsWith('urn:synod:')));
+    /** The gRPC status of an error of etcd's API. */
+    this.code = problem.code;
   }
 }
 
+/** @param {unknown} error */
+export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
 /** Describes a write that was not acknowledged. Only a refusal proves that it had no effect. */
 export function describeFailure(what, error) {
-  const isRefused = error instanceof Refusal && ![500, 502, 504].includes(error.status);
+  const isRefused = error instanceof Refusal && error.isDefinite;
   return isRefused ? `The ${what} was refused: ${error.message}` : `The outcome of the ${what} is unknown: ${error instanceof Refusal ? error.message : 'the node did not answer'}`;
 }
 
@@ -31,6 +38,7 @@ export class Api {
     this.base = '';
     /** Ends the requests to the current node. */
     this.ofNode = new AbortController();
+    this.onAuthorized = () => {};
     this.onUnauthorized = () => {};
   }
 
@@ -60,10 +68,13 @@ export class Api {
    *
    * @param {string} method
    * @param {string} path
-   * @param {{ body?: string, headers?: Record<string, string>, signal?: AbortSignal, millis?: number }} options `millis` is the deadline,
-   *     which includes reading the body. Only a caller with a deadline of its own may pass Infinity
+   * @param {{ body?: string, headers?: Record<string, string>, signal?: AbortSignal, millis?: number, authorization?: string }} options
+   *     `millis` is the deadline, which includes reading the body. Only a caller with a deadline of its own may pass Infinity.
+   *     `authorization` tries another credential than the page's
    */
-  async request(method, path, { body, headers = {}, signal, millis = DEADLINE_MILLIS } = {}) {
+  async request(method, path, { body, headers = {}, signal, millis = DEADLINE_MILLIS, authorization } = {}) {
+    const { token } = this;
+    const credential = authorization ?? (token && `Bearer ${token}`);
     const deadline = new AbortController();
     if (millis < Infinity) {
       setTimeout(() => deadline.abort(new Error('the node did not answer in time')), millis);
@@ -71,19 +82,21 @@ export class Api {
     const response = await fetch(this.base + path, {
       method,
       body,
-      headers: { ...(this.token && { Authorization: `Bearer ${this.token}` }), ...headers },
+      headers: { ...(credential && { Authorization: credential }), ...headers },
       signal: AbortSignal.any([deadline.signal, this.ofNode.signal, ...(signal ? [signal] : [])]),
       cache: 'no-store',
       credentials: 'omit',
       referrerPolicy: 'no-referrer',
     });
+    const isOfPage = !authorization && token === this.token;
     if (!response.ok) {
-      const problem = await response.json().catch(() => ({}));
-      const refusal = new Refusal(response.status, problem);
-      if (response.status === 401) {
-        this.onUnauthorized(refusal);
+      if (response.status === 401 && isOfPage) {
+        this.onUnauthorized();
       }
-      throw refusal;
+      throw new Refusal(response.status, await response.json().catch(() => ({})));
+    }
+    if (isOfPage) {
+      this.onAuthorized();
     }
     return response;
   }
@@ -91,28 +104,5 @@ export class Api {
   async json(method, path, body, options = {}) {
     const json = body === undefined ? {} : { body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } };
     return (await this.request(method, path, { ...options, ...json })).json();
-  }
-}
-
-export const encoded = (bytes) => Array.from(bytes, percent).join('');
-
-export const keyPath = (bytes) => `/v1/kv/${encoded(bytes)}`;
-
-/** Percent-encodes every byte except letters, digits, _ and -. Slashes and dots are encoded too. */
-function percent(byte) {
-  const char = String.fromCharCode(byte);
-  return /[A-Za-z0-9_-]/.test(char) ? char : `%${byte.toString(16).toUpperCase().padStart(2, '0')}`;
-}
-
-export const bytesOf = (text) => new TextEncoder().encode(text);
-
-export const fromBase64 = (text) => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
-
-/** Decodes UTF-8; null if the bytes are invalid. */
-export function textOf(bytes) {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return null;
   }
 }

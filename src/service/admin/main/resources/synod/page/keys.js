@@ -1,286 +1,190 @@
-// The key browser. Keys that share a prefix up to the next slash are grouped into one folder row. A side panel shows the selected key, its
-// earlier values, and a form to edit it.
+// The table of keys. Keys that share a prefix up to the next slash are grouped into one folder. The URL holds the prefix, the page and the
+// selected key, so that they can be linked to, and the browser's history buttons work.
 
-import { bytesOf, fromBase64, keyPath, retryTime, textOf, describeFailure } from './api.js';
-import { byId, el, number, setHidden, setText } from './dom.js';
-import { isSeen } from './seen.js';
+import { describeFailure, messageOf } from './api.js';
+import { escaped, percentDecoded, percentEncoded, unescaped } from './bytes.js';
+import { el, number, setHidden, setText } from './dom.js';
+import { Editor } from './editor.js';
+import { EntryPanel } from './entry.js';
+import { Pace } from './pace.js';
+import { part, partOf } from './parts.js';
+import { change, folderOf, listFolder, readAll } from './store.js';
+import { preview } from './value.js';
+
+/** @typedef {import('./bytes.js').Bytes} Bytes */
+/** `first` is the key at which the page begins. @typedef {{ prefix: Bytes, first: Bytes, key: Bytes }} Place */
 
 const ROWS = 50;
-const SHOWN = 200;
-
-/** Values longer than this are truncated even in the detail view. */
-const SHOWN_ALONE = 20000;
-
-const EARLIER = 10;
-
-/** Minimum interval between updates of the table, multiplied by the number of requests that the last update needed. */
-const REFRESH_MILLIS = 2000;
 
 /** Delay after the last keystroke before the keys are read. */
 const TYPED_MILLIS = 150;
 
-/** A key or value as text, truncated if it is long. */
-export const shown = (bytes, length = SHOWN) => {
-  const text = textOf(bytes);
-  if (text === null) {
-    return `${number(bytes.length)} bytes: ${Array.from(bytes.slice(0, 24), (byte) => byte.toString(16).padStart(2, '0')).join(' ')}`;
-  }
-  return text.length > length ? `${text.slice(0, length)}…` : text;
-};
-
-/** Formats a value for display; JSON is pretty-printed. */
-function readable(bytes) {
-  const text = textOf(bytes);
-  if (text !== null && /^\s*[[{]/.test(text) && text.length <= SHOWN_ALONE) {
-    try {
-      // Preserve the digits of numbers if the browser supports it; a 64-bit ID would otherwise be rounded.
-      const exact = (name, value, context) => (typeof value === 'number' && context ? JSON.rawJSON(context.source) : value);
-      return JSON.stringify(JSON.parse(text, exact), null, 2);
-    } catch {
-      // The text looked like JSON but is invalid.
-    }
-  }
-  return shown(bytes, SHOWN_ALONE);
+/** @param {Partial<Place>} place */
+function linkTo(place) {
+  const query = Object.entries(place).filter(([, bytes]) => bytes).map(([name, bytes]) => `${name}=${percentEncoded(bytes)}`).join('&');
+  return query ? `#/keys?${query}` : '#/keys';
 }
 
-/** Gives a text the line endings of the original value, because a text area turns all of them into LF. */
-const withEndingsOf = (original, text) => text.replace(/\r\n?|\n/g, original.match(/\r\n?|\n/)?.[0] ?? '\n');
+/** @param {Bytes} key */
+export const linkToKey = (key) => linkTo({ prefix: folderOf(key), key });
 
-const folderOf = (path) => path.slice(0, path.lastIndexOf('/') + 1);
+/** @returns {Place} */
+function placeInUrl() {
+  /** @param {string} name */
+  const parameter = (name) => percentDecoded(location.hash.match(`[?&]${name}=([^&]*)`)?.[1] ?? '');
+  return { prefix: parameter('prefix'), first: parameter('first'), key: parameter('key') };
+}
 
 export class Keys {
-  constructor(api, model) {
+  /**
+   * @param {import('./api.js').Api} api
+   * @param {import('./session.js').Session} session
+   */
+  constructor(api, session) {
     this.api = api;
-    this.model = model;
-    this.after = '';
+    this.session = session;
+    this.prefix = partOf('prefix', HTMLInputElement);
+    this.body = partOf('keys', HTMLTableElement).tBodies[0];
+    this.pace = new Pace(part('keys-view'), (outdated) => Promise.all([this.read(outdated), this.panel.read(outdated)]));
+    this.panel = new EntryPanel(api);
+    this.editor = new Editor(api, (key, outcome) => {
+      this.go({ key });
+      this.changed(outcome);
+    });
+    this.place = placeInUrl();
+    /** The first key of the next page; empty on the last page. */
     this.next = '';
-    this.slots = new Map();
-    /** The selected key: { key, value, revision, created, version, lease } */
-    this.chosen = null;
-    this.edited = null;
-    this.revision = 0;
-    this.readAt = 0;
-    this.retryAt = Infinity;
-    this.retryPastAt = Infinity;
-    this.requests = 1;
-    byId('prefix').addEventListener('input', () => {
-      clearTimeout(this.typing);
-      this.typing = setTimeout(() => this.show(''), TYPED_MILLIS);
+    /** The rows of the table. @type {Map<Bytes, { changed: number, row: HTMLTableRowElement }>} */
+    this.rows = new Map();
+    this.listen();
+    this.follow();
+  }
+
+  listen() {
+    let typing = 0;
+    this.prefix.addEventListener('input', () => {
+      clearTimeout(typing);
+      typing = window.setTimeout(() => {
+        history.replaceState(null, '', linkTo({ ...this.place, prefix: unescaped(this.prefix.value), first: '' }));
+        this.follow();
+      }, TYPED_MILLIS);
     });
-    byId('up').addEventListener('click', () => this.open(folderOf(byId('prefix').value.replace(/\/$/, ''))));
-    byId('first').addEventListener('click', () => this.show(''));
-    byId('next').addEventListener('click', () => this.show(this.next));
-    byId('put-open').addEventListener('click', () => this.edit(null));
-    byId('put-save').addEventListener('click', () => this.save());
-    byId('entry-edit').addEventListener('click', () => this.edit(this.chosen));
-    byId('entry-delete').addEventListener('click', () => this.remove(this.chosen));
-    // Without this, Enter in the key's field would close the dialog without saving.
-    byId('put-key').addEventListener('keydown', (event) => {
-      if (event.key === 'Enter') { event.preventDefault(); byId('put-value').focus(); }
-    });
+    addEventListener('hashchange', () => this.follow());
+    /** @type {(id: string, act: () => void) => void} */
+    const onClick = (id, act) => part(id).addEventListener('click', act);
+    onClick('up', () => this.go({ prefix: folderOf(this.place.prefix.replace(/\/$/, '')), first: '' }));
+    onClick('first', () => this.go({ first: '' }));
+    onClick('next', () => this.go({ first: this.next }));
+    onClick('put-open', () => this.editor.open(folderOf(this.place.prefix), null));
+    onClick('entry-edit', () => this.editor.open(this.panel.key, this.panel.entry));
+    onClick('entry-delete', () => this.remove());
   }
 
-  /** Shows the controls that the user has permission to use. */
-  offer() {
-    document.querySelectorAll('#put-open, #entry-edit, #entry-delete, #follow, #write, #start-writing, .keep-writing')
-      .forEach((control) => setHidden(control, !this.model.may('write')));
+  /** @param {Partial<Place>} changes */
+  go(changes) {
+    history.pushState(null, '', linkTo({ ...this.place, ...changes }));
+    this.follow();
   }
 
-  open(folder) {
-    byId('prefix').value = folder;
-    this.show('');
-  }
-
-  /** @param after the last key of the previous page, already percent-encoded */
-  async show(after = this.after, note = '', consistency = 'linearizable') {
-    const prefix = byId('prefix').value;
-    this.readAt = Date.now();
-    this.retryAt = Infinity;
-    try {
-      const page = await this.read(prefix, after, consistency);
-      if (prefix !== byId('prefix').value) {
-        return;
-      }
-      this.after = after;
-      this.next = page.next;
-      this.revision = page.revision;
-      byId('keys').tBodies[0].replaceChildren(...page.rows.map((row) => this.row(row, folderOf(prefix))));
-      this.markChosen();
-      setHidden(byId('next'), !page.next);
-      setHidden(byId('first'), !after);
-      setHidden(byId('up'), folderOf(prefix) === '');
-      setText(byId('keys-note'), note || (page.rows.length === 0 ? 'No keys.' : ''));
-      const chosen = page.rows.find(({ entry }) => entry && entry.key64 === this.chosen?.key64)?.entry;
-      if (chosen && chosen.modRevision !== this.chosen.modRevision) {
-        this.choose(chosen);
-      }
-    } catch (error) {
-      setText(byId('keys-note'), `Cannot read: ${error.message}`);
-      this.retryAt = retryTime(error);
+  /** Shows the place that the URL names. */
+  follow() {
+    const [old, place] = [this.place, placeInUrl()];
+    this.place = place;
+    if (place.prefix !== old.prefix || place.first !== old.first) {
+      this.draw(new Map(), '');
+      setText(part('keys-note'), '');
     }
-  }
-
-  /** Reads a page of { folder } and { entry } rows, skipping the keys inside folders. */
-  async read(prefix, after, consistency) {
-    const rows = [];
-    let next = after;
-    let revision = 0;
-    for (this.requests = 0; rows.length < ROWS && next !== null; this.requests++) {
-      const query = `limit=${ROWS - rows.length}&consistency=${consistency}&prefix=${encodeURIComponent(prefix)}${next ? `&after=${next}` : ''}`;
-      const page = await this.api.json('GET', `/v1/kv?${query}`);
-      revision = page.revision;
-      next = page.next;
-      for (const entry of page.entries) {
-        const end = entry.key?.indexOf('/', folderOf(prefix).length) ?? -1;
-        if (end < 0) {
-          rows.push({ entry });
-        } else if (rows.at(-1)?.folder !== entry.key.slice(0, end + 1)) {
-          rows.push({ folder: entry.key.slice(0, end + 1) });
-        }
-      }
-      const last = rows.at(-1)?.folder;
-      if (next !== null && last && page.entries.at(-1).key?.startsWith(last)) {
-        // UTF-8 text never contains this byte, so all keys in the folder sort before it.
-        next = `${encodeURIComponent(last)}%FF`;
-      }
+    if (unescaped(this.prefix.value) !== place.prefix) {
+      this.prefix.value = escaped(place.prefix);
     }
-    return { rows, next, revision };
+    setHidden(part('first'), place.first === '');
+    setHidden(part('up'), folderOf(place.prefix) === '');
+    this.panel.select(place.key);
+    this.markChosen();
+    this.changed('');
   }
 
-  /** Repeats failed reads. Refreshes the table from the node's local replica, unless the user is interacting with it. */
+  /**
+   * Reads everything again at once.
+   *
+   * @param {string} outcome of the write that was the cause, if any
+   */
+  changed(outcome) {
+    setText(part('keys-outcome'), outcome);
+    this.pace.restart();
+    this.refresh();
+  }
+
   refresh() {
-    if (!isSeen(byId('keys').closest('section'))) {
-      return;
-    }
-    if (this.chosen && Date.now() >= this.retryPastAt) {
-      this.showPast(this.chosen, fromBase64(this.chosen.key64));
-    }
-    const isBusy = byId('put-dialog').open || byId('keys').contains(document.activeElement) || document.activeElement === byId('prefix');
-    const isDue = Date.now() - this.readAt > REFRESH_MILLIS * this.requests;
-    if (Date.now() >= this.retryAt) {
-      this.show();
-    } else if (this.model.revision() > this.revision && isDue && !isBusy) {
-      this.show(this.after, '', 'stale');
+    if (this.session.caller) {
+      this.pace.refresh();
     }
   }
 
-  row({ folder, entry }, parent) {
-    const name = folder ?? shown(fromBase64(entry.key64));
-    const open = folder ? () => this.open(folder) : () => this.choose(entry);
-    const label = name.startsWith(parent) ? name.slice(parent.length) : name;
-    return el('tr', { 'data-key': entry?.key64 },
-      el('td', {}, el('button', { type: 'button', class: folder ? 'folder' : 'key', 'aria-label': name, click: open }, label || '(empty)')),
-      el('td', {}, folder ? '' : shown(fromBase64(entry.value64))));
+  /**
+   * Reads the table, and only the values that have changed.
+   *
+   * @param {AbortSignal} outdated
+   */
+  async read(outdated) {
+    const { prefix, first } = this.place;
+    try {
+      const { rows, next, revision } = await listFolder(this.api, this.session.caller?.readable ?? [], prefix, first, ROWS);
+      const known = this.rows;
+      const entries = await readAll(this.api, rows.filter(({ key, changed }) => changed > 0 && known.get(key)?.changed !== changed).map(({ key }) => key), revision);
+      outdated.throwIfAborted();
+      this.draw(new Map(rows.map(({ key, changed }) => [key, { changed, row: known.get(key)?.row ?? this.row(key, changed === 0) }])), next);
+      entries.forEach(({ key, value }) => setText(this.rows.get(key)?.row.cells[1], preview(value)));
+      const scope = this.session.readsAll() ? '' : 'Only the keys that you may read are shown.';
+      setText(part('keys-note'), rows.length === 0 ? `No keys. ${scope}` : scope);
+    } catch (error) {
+      if (!outdated.aborted) {
+        this.draw(new Map(), '');
+        setText(part('keys-note'), `Cannot read: ${messageOf(error)}`);
+      }
+    }
+  }
+
+  /**
+   * Leaves the rows that remain in their places, so that they keep the focus.
+   *
+   * @param {Keys['rows']} rows
+   * @param {Bytes} next
+   */
+  draw(rows, next) {
+    this.rows.forEach(({ row }, key) => rows.has(key) || row.remove());
+    [...rows.values()].forEach(({ row }, at) => row.isConnected || this.body.insertBefore(row, this.body.rows[at] ?? null));
+    this.rows = rows;
+    this.next = next;
+    setHidden(part('next'), next === '');
+    this.markChosen();
+  }
+
+  /**
+   * @param {Bytes} key
+   * @param {boolean} isFolder
+   * @returns {HTMLTableRowElement}
+   */
+  row(key, isFolder) {
+    const click = () => this.go(isFolder ? { prefix: key, first: '' } : { key });
+    const label = escaped(key.slice(folderOf(this.place.prefix).length)) || '(empty)';
+    return el('tr', {}, el('td', {}, el('button', { type: 'button', class: isFolder ? 'folder' : 'key', 'aria-label': escaped(key), click }, label)), el('td'));
   }
 
   markChosen() {
-    for (const row of byId('keys').tBodies[0].rows) {
-      row.classList.toggle('chosen', this.chosen !== null && row.dataset.key === this.chosen.key64);
-    }
+    this.rows.forEach(({ row, changed }, key) => row.classList.toggle('chosen', changed > 0 && key === this.place.key));
   }
 
-  /** Shows the details of a key. */
-  choose(entry) {
-    this.chosen = entry;
-    this.markChosen();
-    const key = fromBase64(entry.key64);
-    const slot = this.slots.get(entry.modRevision) ?? this.model.keySlots.get(shown(key));
-    setHidden(byId('entry'), false);
-    setText(byId('entry-key'), shown(key));
-    setText(byId('entry-note'), [
-      `Changed at revision ${number(entry.modRevision)}${slot === undefined ? '' : `, slot ${number(slot)}`}`,
-      `created at ${number(entry.createRevision)}`,
-      `version ${number(entry.version)}`,
-      ...(entry.lease ? [`lease ${entry.lease}`] : []),
-    ].join('; '));
-    setText(byId('entry-value'), readable(fromBase64(entry.value64)));
-    this.showPast(entry, key);
-    byId('entry').scrollIntoView({ block: 'nearest' });
-  }
-
-  /** Reads the key's most recent earlier versions. */
-  async showPast(entry, key) {
-    this.retryPastAt = Infinity;
-    const found = [];
-    let note = '';
-    let { modRevision } = entry;
-    while (modRevision > entry.createRevision && found.length < EARLIER) {
-      try {
-        const response = await this.api.request('GET', `${keyPath(key)}?revision=${modRevision - 1}`);
-        modRevision = Number(response.headers.get('ETag').replaceAll('"', ''));
-        found.push({ modRevision, value: new Uint8Array(await response.arrayBuffer()) });
-      } catch (error) {
-        note = error.status === 410 ? 'Older values were compacted.' : `Cannot read: ${error.message}`;
-        this.retryPastAt = retryTime(error);
-        break;
-      }
-    }
-    if (this.chosen !== entry) {
-      return;
-    }
-    byId('past').replaceChildren(...found.map((one) =>
-      el('li', {}, el('span', { class: 'soft' }, `revision ${number(one.modRevision)}`), ' ', el('code', {}, shown(one.value)))));
-    setText(byId('past-note'), note || (found.length === 0 ? 'No earlier values.' : found.length === EARLIER ? `Only the last ${EARLIER} are shown.` : ''));
-  }
-
-  edit(entry) {
-    const key = entry && textOf(fromBase64(entry.key64));
-    const value = entry ? textOf(fromBase64(entry.value64)) : '';
-    if (value === null || (entry && key === null) || withEndingsOf(value, value) !== value) {
-      setText(byId('entry-note'), 'Binary data and text with mixed line endings cannot be edited here. Use the put command.');
-      return;
-    }
-    this.edited = entry;
-    setText(byId('put-title'), entry ? 'Edit' : 'Put');
-    byId('put-key').value = key ?? folderOf(byId('prefix').value);
-    byId('put-key').readOnly = entry !== null;
-    byId('put-value').value = value;
-    setText(byId('put-note'), entry ? `Saved only if the key is still at revision ${entry.modRevision}.` : '');
-    byId('put-dialog').showModal();
-    byId(entry ? 'put-value' : 'put-key').focus();
-  }
-
-  async save() {
-    const key = this.edited ? fromBase64(this.edited.key64) : bytesOf(byId('put-key').value);
-    if (key.length === 0) {
-      setText(byId('put-note'), 'The key is missing.');
-      return;
-    }
-    const value = withEndingsOf(this.edited ? textOf(fromBase64(this.edited.value64)) : '', byId('put-value').value);
-    const headers = this.edited ? { 'If-Match': `"${this.edited.modRevision}"` } : {};
-    try {
-      const answer = await this.write('PUT', key, headers, value, this.edited?.lease ? `?lease=${this.edited.lease}` : '');
-      byId('put-dialog').close();
-      this.show(this.after, `Put at revision ${number(answer.revision)}, slot ${number(answer.slot)}.`);
-    } catch (error) {
-      setText(byId('put-note'), describeFailure('put', error));
-    }
-  }
-
-  async remove({ key64, modRevision }) {
-    const key = fromBase64(key64);
-    if (!confirm(`Delete ${shown(key)}?`)) {
+  async remove() {
+    const { key, entry } = this.panel;
+    if (!confirm(`Delete ${escaped(key)}?`)) {
       return;
     }
     try {
-      const answer = await this.write('DELETE', key, { 'If-Match': `"${modRevision}"` });
-      this.chosen = null;
-      setHidden(byId('entry'), true);
-      this.show(this.after, `Deleted ${shown(key)} at revision ${number(answer.revision)}, slot ${number(answer.slot)}.`);
+      const { isDone, revision, current } = await change(this.api, key, entry, null);
+      this.changed(isDone ? `Deleted at revision ${number(revision)}.` : `Not deleted: the key ${current ? 'has changed' : 'no longer exists'}.`);
     } catch (error) {
-      this.show(this.after, describeFailure('delete', error));
+      this.changed(describeFailure('delete', error));
     }
-  }
-
-  /** Returns { revision, slot } of the write. The query is empty, or begins with a question mark. */
-  async write(method, key, headers = {}, body = undefined, query = '') {
-    const response = await this.api.request(method, keyPath(key) + query, { headers, body });
-    const revision = Number(response.headers.get('Synod-Revision'));
-    const slot = Number(response.headers.get('Synod-Slot'));
-    this.slots.set(revision, slot);
-    if (this.slots.size > SHOWN) {
-      this.slots.delete(this.slots.keys().next().value);
-    }
-    return { revision, slot };
   }
 }

@@ -1,74 +1,74 @@
-// The tables of leases, and of the locks and elections that use them. A lock or election is a queue of keys NAME/LEASE, as in etcd. The
-// oldest key is the holder, and only the keys of an election have values.
+// The table of leases, with their first keys and the time that they have left.
 
-import { fromBase64 } from './api.js';
-import { byId, duration, el, number, setText } from './dom.js';
-import { shown } from './keys.js';
-import { isSeen } from './seen.js';
+import { messageOf } from './api.js';
+import { escaped } from './bytes.js';
+import { duration, el, number, setHidden, setText } from './dom.js';
+import { Pace } from './pace.js';
+import { part, partOf } from './parts.js';
 
 const LEASES = 25;
 const KEYS = 3;
-const QUEUE = 1000;
-const REFRESH_MILLIS = 3000;
 
-/** Shows times below three minutes in seconds. */
+/**
+ * Shows times below three minutes in seconds.
+ *
+ * @param {number} seconds
+ */
 const time = (seconds) => (seconds < 180 ? `${seconds} s` : duration(seconds * 1000));
 
-const fill = (id, rows) => byId(id).tBodies[0].replaceChildren(...rows.map((cells) => el('tr', {}, ...cells.map((text) => el('td', {}, text)))));
-
-/** The name of the queue that a key is in; undefined for other keys. */
-const queueOf = (key, lease) => (key?.endsWith(`/${lease}`) ? key.slice(0, -lease.length - 1) : undefined);
-
 export class Leases {
+  /** @param {import('./api.js').Api} api */
   constructor(api) {
     this.api = api;
-    this.dueAt = 0;
+    this.body = partOf('leases', HTMLTableElement).tBodies[0];
+    this.pace = new Pace(part('locks-view'), (outdated) => this.read(outdated));
+    /** The positions of the first leases of this page and of the next page. */
     this.first = 0;
-    byId('leases-next').addEventListener('click', () => { this.first = this.next; this.dueAt = 0; });
+    this.next = 0;
+    part('leases-next').addEventListener('click', () => {
+      this.first = this.next;
+      this.pace.restart();
+    });
   }
 
-  /** Shows a page of leases and their queues. */
-  async refresh() {
-    if (!isSeen(byId('locks').closest('[data-views]')) || Date.now() < this.dueAt) {
-      return;
-    }
-    this.dueAt = Infinity;
+  refresh() {
+    this.pace.refresh();
+  }
+
+  /** @param {AbortSignal} outdated */
+  async read(outdated) {
     try {
-      const { leases: all = [] } = await this.api.json('POST', '/v3/lease/leases', {});
-      this.first = this.first < all.length ? this.first : 0;
-      const leases = (await Promise.all(all.slice(this.first, this.first + LEASES).map(({ ID }) => this.withKeys(ID)))).flat();
-      const names = new Set(leases.flatMap(({ lease, keys }) => keys.flatMap((key) => queueOf(key, lease) ?? [])));
-      fill('locks', (await Promise.all([...names].sort().map((name) => this.queue(name)))).filter(Boolean));
-      fill('leases', leases.map(({ lease, keys, more, remaining, ttl }) =>
-        [lease, keys.join(', ') + (more ? ' and more' : '') || '–', time(remaining), time(ttl)]));
-      this.next = this.first + LEASES < all.length ? this.first + LEASES : 0;
-      byId('leases-next').hidden = all.length <= LEASES;
-      setText(byId('leases-next'), this.next ? 'Next page' : 'First page');
-      setText(byId('locks-note'), all.length > LEASES ? 'Only the locks and elections of the leases below are shown.' : '');
+      /** @type {{ leases?: { ID: string }[] }} */
+      const { leases = [] } = await this.api.json('POST', '/v3/lease/leases', {});
+      const first = this.first < leases.length ? this.first : 0;
+      const end = Math.min(first + LEASES, leases.length);
+      const rows = await Promise.all(leases.slice(first, end).map(({ ID }) => this.row(ID)));
+      outdated.throwIfAborted();
+      this.next = end < leases.length ? end : 0;
+      this.body.replaceChildren(...rows.flat());
+      setHidden(part('leases-next'), leases.length <= LEASES);
+      setText(part('leases-next'), this.next ? 'Next page' : 'First page');
+      setText(part('leases-note'), leases.length === 0 ? 'There are no leases.' : leases.length > LEASES ? `${number(first + 1)} to ${number(end)} of ${number(leases.length)}` : '');
     } catch (error) {
-      setText(byId('locks-note'), `Cannot read the leases: ${error.message}`);
+      if (!outdated.aborted) {
+        this.body.replaceChildren();
+        setHidden(part('leases-next'), true);
+        setText(part('leases-note'), `Cannot read the leases: ${messageOf(error)}`);
+      }
     }
-    this.dueAt = Date.now() + REFRESH_MILLIS;
   }
 
-  /** Reads a lease and its first keys, given its decimal ID; returns an empty list if the lease has just expired. */
-  async withKeys(ID) {
-    const { TTL = 0, grantedTTL, keys = [] } = await this.api.json('POST', '/v3/lease/timetolive', { ID, keys: true });
-    return TTL < 0 ? [] : {
-      lease: BigInt(ID).toString(16),
-      remaining: Number(TTL),
-      ttl: Number(grantedTTL),
-      more: keys.length > KEYS,
-      keys: keys.slice(0, KEYS).map((key) => shown(fromBase64(key), Infinity)),
-    };
-  }
-
-  async queue(name) {
-    const { entries, more } = await this.api.json('GET', `/v1/kv?consistency=stale&limit=${QUEUE}&prefix=${encodeURIComponent(`${name}/`)}`);
-    const [first, ...waiting] = entries.filter(({ key, lease }) => queueOf(key, lease) === name).sort((a, b) => a.createRevision - b.createRevision);
-    if (more) {
-      return [name, '–', 'Too many keys to read', '–', '–'];
-    }
-    return first && [name, first.value64 ? 'Election' : 'Lock', shown(fromBase64(first.value64)) || `lease ${first.lease}`, number(first.createRevision), number(waiting.length)];
+  /**
+   * Returns the row of a lease, or no row if the lease has just expired.
+   *
+   * @param {string} ID in decimal
+   * @returns {Promise<HTMLElement[]>}
+   */
+  async row(ID) {
+    /** @type {{ TTL?: string, grantedTTL?: string, keys?: string[] }} */
+    const { TTL = '0', grantedTTL, keys = [] } = await this.api.json('POST', '/v3/lease/timetolive', { ID, keys: true });
+    const named = keys.slice(0, KEYS).map((key) => escaped(atob(key))).join(', ') + (keys.length > KEYS ? ` and ${number(keys.length - KEYS)} more` : '');
+    const cells = [BigInt(ID).toString(16), named || '–', time(Number(TTL)), time(Number(grantedTTL))];
+    return Number(TTL) < 0 ? [] : [el('tr', {}, ...cells.map((text) => el('td', {}, text)))];
   }
 }

@@ -3,7 +3,6 @@
 const SLOTS_KEPT = 400;
 const NEWS_KEPT = 300;
 const SECONDS_KEPT = 150;
-const KEYS_KEPT = 500;
 const MOMENTS_KEPT = 8;
 
 /** A leader that has reported within this time is trusted, even if a follower misses it. The default election timeout is longer. */
@@ -43,7 +42,6 @@ export class Model {
     this.heartbeats = new Map();
     /** The page's own writes that have not been answered, described as in a slot. */
     this.unanswered = [];
-    this.keySlots = new Map();
     this.sampleInterval = 1;
     this.lastSeen = new Map();
   }
@@ -511,15 +509,6 @@ const HANDLERS = {
   },
   commands(model, event) {
     Object.assign(model.slot(event.slot), { commands: event, writes: event.writes });
-    for (const command of event.commands) {
-      if (command.key !== undefined) {
-        model.keySlots.delete(command.key);
-        model.keySlots.set(command.key, event.slot);
-      }
-    }
-    while (model.keySlots.size > KEYS_KEPT) {
-      model.keySlots.delete(model.keySlots.keys().next().value);
-    }
   },
   promised(model, event) {
     election(model, event.ballot).promised.set(event.node, event.atMicros);

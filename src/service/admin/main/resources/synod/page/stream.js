@@ -8,6 +8,7 @@ import { Refusal } from './api.js';
  */
 const QUIET_MILLIS = 1500;
 const FIRST_ANSWER_MILLIS = 3000;
+const PROBE_MILLIS = 1000;
 
 /** A page that is hidden for this long closes its stream, so that the nodes needn't collect events for it. */
 const HIDDEN_MILLIS = 10000;
@@ -22,8 +23,14 @@ const isolated = (listener) => (argument) => {
 };
 
 export class Stream {
-  /** Calls onEvent(event), and onState({ state, since, detail, refusal }) with state: connecting, live, quiet, lost, unauthorized. */
-  constructor(api, onEvent, onState) {
+  /**
+   * Calls onEvent(event), and onState({ state, since, detail, refusal }) with state: connecting, live, quiet, limited, lost, unauthorized.
+   *
+   * @param probe fails unless the node answers the caller. With it, the stream follows a node even if the caller may not read its events,
+   *     in the state limited
+   */
+  constructor(api, onEvent, onState, probe) {
+    this.probe = probe;
     this.api = api;
     this.onData = isolated((data) => onEvent(JSON.parse(data)));
     this.onState = isolated(onState);
@@ -46,7 +53,7 @@ export class Stream {
     this.at = Math.max(0, bases.indexOf(current));
   }
 
-  /** Reconnects at once, because a token was entered. */
+  /** Reconnects at once, because the user has signed in. */
   retry() {
     this.wake();
   }
@@ -78,11 +85,12 @@ export class Stream {
       this.api.moveTo(base);
       this.report('connecting', '');
       try {
-        await this.read(() => { failures = 0; });
+        const onLive = () => { failures = 0; };
+        await this.read(onLive).catch((error) => (error.status === 403 && this.probe ? this.follow(onLive) : Promise.reject(error)));
       } catch (error) {
         this.refusals.set(base, error instanceof Refusal ? `${this.nameOf(base)} reports: ${error.message}.` : '');
         if (error instanceof Refusal && (error.status === 401 || error.status === 403)) {
-          this.report('unauthorized', error.status === 401 && !this.api.token ? 'enter a token' : error.message);
+          this.report('unauthorized', error.status === 401 ? 'sign in' : error.message);
           await this.pause(600000);
           continue;
         }
@@ -109,7 +117,7 @@ export class Stream {
     }
     if (state === 'lost') {
       this.lostAt ??= Date.now();
-    } else if (state === 'live') {
+    } else if (state === 'live' || state === 'limited') {
       this.lostAt = null;
       this.refusals.clear();
     }
@@ -121,6 +129,16 @@ export class Stream {
       const timer = setTimeout(resolve, millis);
       this.wake = () => { clearTimeout(timer); resolve(); };
     });
+  }
+
+  /** Probes the node until it fails, or the page is hidden. */
+  async follow(onLive) {
+    while (!this.isAsleep) {
+      await this.probe();
+      this.report('limited', '');
+      onLive();
+      await this.pause(PROBE_MILLIS);
+    }
   }
 
   async read(onLive) {

@@ -1,8 +1,8 @@
 // The table of what fills the store, by prefix. The node scans every key with the prefix, so the table is read only when the user asks for it.
 
-import { encoded, fromBase64, retryTime } from './api.js';
+import { retryTime } from './api.js';
+import { endOf, escaped, percentEncoded } from './bytes.js';
 import { byId, bytes, el, number, setHidden, setText } from './dom.js';
-import { shown } from './keys.js';
 import { isSeen } from './seen.js';
 
 const ROWS = 50;
@@ -18,10 +18,11 @@ function row(name, size, total) {
 }
 
 export class Usage {
-  constructor(api) {
+  constructor(api, session) {
     this.api = api;
+    this.session = session;
     /** The prefixes that the user has opened, as bytes; the last one is shown. */
-    this.path = [new Uint8Array()];
+    this.path = [''];
     this.wasSeen = false;
     this.retryAt = Infinity;
     byId('usage-up').addEventListener('click', () => this.open(this.path.slice(0, -1)));
@@ -46,7 +47,8 @@ export class Usage {
     const startedAt = Date.now();
     setText(byId('usage-note'), 'Counting…');
     try {
-      const usage = await this.api.json('GET', `/v1/usage?consistency=stale&limit=${ROWS}&prefix=${encoded(prefix)}`, undefined, { signal, millis: SCAN_MILLIS });
+      const isOfCaller = prefix === '' && !this.session.readsAll();
+      const usage = await (isOfCaller ? this.readPermitted(signal) : this.read(prefix, signal));
       const { groups, otherGroups, others, total } = usage;
       this.path = path;
       byId('usage').tBodies[0].replaceChildren(
@@ -54,7 +56,7 @@ export class Usage {
         ...(otherGroups > 0 ? [row(`${number(otherGroups)} more`, others, total)] : []));
       byId('usage').tFoot.replaceChildren(row('Total', total, total));
       setHidden(byId('usage-up'), path.length === 1);
-      setText(byId('usage-note'), `${prefix.length > 0 ? shown(prefix) : 'All keys'} at revision ${number(usage.revision)}`);
+      setText(byId('usage-note'), `${isOfCaller ? 'The prefixes that you may read' : escaped(prefix) || 'All keys'}${isOfCaller ? '' : ` at revision ${number(usage.revision)}`}`);
     } catch (error) {
       if (!signal.aborted) {
         setText(byId('usage-note'), `Cannot read the usage: ${error.message}`);
@@ -64,9 +66,24 @@ export class Usage {
     }
   }
 
+  read(prefix, signal) {
+    return this.api.json('GET', `/v1/usage?consistency=stale&limit=${ROWS}&prefix=${percentEncoded(prefix)}`, undefined, { signal, millis: SCAN_MILLIS });
+  }
+
+  /** Makes a group of each prefix that the caller may read. */
+  async readPermitted(signal) {
+    const usage = { groups: [], otherGroups: 0, total: { keys: 0, bytes: 0, oldVersions: 0, historyBytes: 0 } };
+    for (const { from } of this.session.caller.readable.filter((range) => range.to === endOf(range.from))) {
+      const { total } = await this.read(from, signal);
+      usage.groups.push({ name64: btoa(from), folder: true, size: total });
+      Object.keys(usage.total).forEach((field) => { usage.total[field] += total[field]; });
+    }
+    return usage;
+  }
+
   /** The name of a single key, or a button that opens a folder. */
   name({ name64, folder }) {
-    const whole = Uint8Array.from([...this.path.at(-1), ...fromBase64(name64)]);
-    return folder ? el('button', { type: 'button', click: () => this.open([...this.path, whole]) }, shown(whole)) : shown(whole);
+    const whole = this.path.at(-1) + atob(name64);
+    return folder ? el('button', { type: 'button', click: () => this.open([...this.path, whole]) }, escaped(whole)) : escaped(whole);
   }
 }

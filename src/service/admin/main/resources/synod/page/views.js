@@ -4,7 +4,7 @@ import { byId, setHidden } from './dom.js';
 
 function show() {
   const links = [...byId('views').children];
-  const current = links.find((link) => link.hash === location.hash) ?? links[0];
+  const current = links.find((link) => link.hash === location.hash.split('?')[0]) ?? links[0];
   links.forEach((link) => { link.ariaCurrent = link === current ? 'page' : null; });
   document.querySelectorAll('[data-views]').forEach((part) => setHidden(part, !part.dataset.views.includes(current.textContent)));
 }
@@ -12,6 +12,12 @@ function show() {
 /** Switches to a view at once, so that the caller can scroll to its parts. */
 export function showView(hash) {
   location.hash = hash;
+  show();
+}
+
+/** Removes the views that need the nodes' events. */
+export function keepViewsOfKeys() {
+  [...byId('views').children].filter((link) => !['#/keys', '#/locks', '#/usage'].includes(link.hash)).forEach((link) => link.remove());
   show();
 }
 

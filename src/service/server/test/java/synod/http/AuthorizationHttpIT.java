@@ -89,6 +89,8 @@ class AuthorizationHttpIT {
         "GET    /v1/kv/a?timeout=0     | 401  | 400  | 400   | 400",
         "GET    /v1/kv?timeout=0       | 401  | 400  | 400   | 400",
         "GET    /v1/usage              | 401  | 200  | 200   | 200",
+        "GET    /v1/locks              | 401  | 200  | 200   | 200",
+        "GET    /v1/caller             | 401  | 200  | 200   | 200",
         "GET    /v1/digest?timeout=0   | 401  | 400  | 400   | 400",
         "PUT    /v1/kv/a?timeout=0     | 401  | 403  | 400   | 403",
         "DELETE /v1/kv/a?timeout=0     | 401  | 403  | 400   | 403",

@@ -289,7 +289,8 @@ public final class AccessControl {
   public List<KeyRange> permittedRanges(Principal principal, boolean writes) {
     return switch (authorizeUnrestricted(principal)) {
       case ALLOWED -> List.of(KeyRange.ALL);
-      case DENIED -> permitted.combined(Objects.requireNonNull(users.get(principal.user())), writes).ranges();
+      case DENIED ->
+          permitted.combined(Objects.requireNonNull(users.get(principal.user())), writes).ranges();
       case NO_USER, OUTDATED -> List.of();
     };
   }

@@ -65,7 +65,8 @@ public record QueueRule(String label, String value, KeyRange conflicts, int capa
   static Optional<QueueRule> statedBy(byte[] prefix, byte[] value) {
     Matcher stated = STATED_PERMITS.matcher(new String(value, UTF_8));
     return stated.matches()
-        ? Optional.of(counting(prefix, Math.clamp(Long.parseLong(stated.group(1)), 1, Integer.MAX_VALUE)))
+        ? Optional.of(
+            counting(prefix, Math.clamp(Long.parseLong(stated.group(1)), 1, Integer.MAX_VALUE)))
         : Optional.empty();
   }
 

@@ -1,6 +1,5 @@
 package synod.etcd.differential;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +23,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +33,7 @@ import java.util.concurrent.locks.LockSupport;
 import synod.cli.Main;
 import synod.node.config.Ports;
 import synod.testsupport.ChildProcesses;
+import synod.testsupport.EtcdPrograms;
 import synod.testsupport.Repository;
 
 /** A server process that takes etcd's flags, with a client for gRPC and one for JSON. */
@@ -68,25 +67,8 @@ final class ComparedServer implements AutoCloseable {
   /** The token that is sent with every request; empty for none. */
   String token = "";
 
-  /**
-   * Starts the etcd binary specified by $ETCD_BIN, or else the binary that scripts/dev/get-etcd
-   * provides.
-   */
   static ComparedServer etcd(Path directory) throws IOException {
-    String bin = System.getenv("ETCD_BIN");
-    if (bin == null) {
-      Process script =
-          new ProcessBuilder(Repository.path("scripts/dev/get-etcd").toString())
-              .redirectError(directory.resolve("get").toFile())
-              .start();
-      bin = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
-      assertThat(bin)
-          .withFailMessage(
-              "scripts/dev/get-etcd failed: %s", Files.readString(directory.resolve("get")))
-          .isNotEmpty();
-    }
-    Path etcd = Files.isDirectory(Path.of(bin)) ? Path.of(bin, "etcd") : Path.of(bin);
-    assertThat(etcd).as("etcd 3.5 in the directory that ETCD_BIN names").isExecutable();
+    Path etcd = EtcdPrograms.find("etcd", directory);
     return new ComparedServer(
         "etcd", List.of(etcd.toString(), "--bcrypt-cost=4", "--unsafe-no-fsync"), directory);
   }

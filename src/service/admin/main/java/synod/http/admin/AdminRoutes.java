@@ -94,7 +94,9 @@ public final class AdminRoutes {
         .on("GET", INSPECT, events::handle, Set.of("kind", "node", "slot", "key"));
     LocksHandler locks = new LocksHandler(shared.store(), options);
     routes.at("/v1/locks").onRead(READ_KEYS, locks::handle, LocksHandler.PARAMETERS);
-    routes.at("/v1/caller").onRead(DISCOVER, new CallerHandler(shared.store())::handle, NO_PARAMETERS);
+    routes
+        .at("/v1/caller")
+        .onRead(DISCOVER, new CallerHandler(shared.store())::handle, NO_PARAMETERS);
     PageHandler page = new PageHandler(shared.cors(), nodeApi.threads().blocking());
     routes.at("/").onRead(NONE, (request, target) -> page.file("index.html"), NO_PARAMETERS);
     routes

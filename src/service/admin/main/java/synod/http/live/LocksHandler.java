@@ -117,7 +117,11 @@ public final class LocksHandler {
       requests.add(RequestJson.of(request, isSmall(keys.get(requests.size()))));
     }
     return new QueueJson(
-        label(queue.kind()), queue.namespace(), queue.name(), requests, found.count() - keys.size());
+        label(queue.kind()),
+        queue.namespace(),
+        queue.name(),
+        requests,
+        found.count() - keys.size());
   }
 
   private static boolean isSmall(KeyVersion key) {
