@@ -1,6 +1,6 @@
 // The table of leases, with their first keys and the time that they have left.
 
-import { messageOf } from './api.js';
+import { Refusal, messageOf } from './api.js';
 import { escaped } from './bytes.js';
 import { duration, el, number, setHidden, setText } from './dom.js';
 import { Pace } from './pace.js';
@@ -25,6 +25,8 @@ export class Leases {
     /** The positions of the first leases of this page and of the next page. */
     this.first = 0;
     this.next = 0;
+    /** A refused request is not repeated, because each would add a line to the node's audit log. */
+    this.isForbidden = false;
     part('leases-next').addEventListener('click', () => {
       this.first = this.next;
       this.pace.restart();
@@ -32,7 +34,9 @@ export class Leases {
   }
 
   refresh() {
-    this.pace.refresh();
+    if (!this.isForbidden) {
+      this.pace.refresh();
+    }
   }
 
   /** @param {AbortSignal} outdated */
@@ -51,9 +55,10 @@ export class Leases {
       setText(part('leases-note'), leases.length === 0 ? 'There are no leases.' : leases.length > LEASES ? `${number(first + 1)} to ${number(end)} of ${number(leases.length)}` : '');
     } catch (error) {
       if (!outdated.aborted) {
+        this.isForbidden = error instanceof Refusal && error.status === 403;
         this.body.replaceChildren();
         setHidden(part('leases-next'), true);
-        setText(part('leases-note'), `Cannot read the leases: ${messageOf(error)}`);
+        setText(part('leases-note'), this.isForbidden ? 'Listing leases needs permission to read all of their keys.' : `Cannot read the leases: ${messageOf(error)}`);
       }
     }
   }

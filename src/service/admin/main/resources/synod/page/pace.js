@@ -3,7 +3,7 @@
 import { isSeen } from './seen.js';
 
 const PAUSE_MILLIS = 1500;
-const LONGEST_PAUSE_MILLIS = 10000;
+const LONGEST_PAUSE_MILLIS = 5000;
 
 /** The pause is at least this many times as long as the read. */
 const PAUSE_FACTOR = 5;

@@ -51,6 +51,9 @@ export class Session {
       api.token = '';
       this.startOver('');
     });
+    // The credential may end while the document waits in the browser's history.
+    addEventListener('pagehide', () => { document.body.hidden = true; });
+    addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
     this.offer('password-form', () => this.logIn(field('user').value, field('password').value));
     this.offer('token-form', async () => field('token').value.trim());
     setText(part('sign-in-note'), sessionStorage.getItem(NOTICE) ?? '');

@@ -76,6 +76,8 @@ export class Stream {
   }
 
   async run() {
+    // A document in the browser's history would keep its connection, and a browser has only six for each node.
+    addEventListener('pagehide', () => this.close());
     let failures = 0;
     while (!this.isClosed) {
       while (this.isAsleep) {
