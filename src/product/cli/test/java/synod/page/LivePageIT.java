@@ -607,7 +607,7 @@ class LivePageIT {
       browser.await("strip", "slow.motionvotedvoteddown[^a-z]* at [^ ]*$", TIMEOUT);
 
       send("POST", "n3", "/v1/chaos/restart", "{\"role\":\"acceptor\"}");
-      browser.await("strip", "slow.motionvotedvotedmissed", TIMEOUT);
+      browser.await("strip", "slow.motionvotedvotedmissed[^a-z]* at [^ ]*$", TIMEOUT);
       assertThat(browser.text("latest")).contains("n3 missed is safe");
     } finally {
       for (String node : List.of("n2", "n3")) {
