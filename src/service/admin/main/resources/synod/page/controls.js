@@ -145,7 +145,7 @@ export class Controls {
     const victims = up.toSorted((a, b) => (a === leader) - (b === leader)).slice(0, spare + 1);
     if (await this.stop(victims.slice(0, -1), 'acceptor') && await this.stop(victims.slice(-1), 'acceptor')) {
       write();
-      this.announce(`The ${spare > 0 ? 'acceptors' : 'acceptor'} of ${list(victims)} will return in 10 s.`);
+      this.announce(`The ${spare > 0 ? 'acceptors' : 'acceptor'} of ${list(victims)} will return in ten seconds.`);
     }
   }
 
