@@ -2,9 +2,13 @@
 
 import { Refusal } from './api.js';
 
-/** Time without data after which the stream counts as broken; keep-alives come at least every five seconds. */
-const SILENCE_MILLIS = 8000;
+/**
+ * Time without data after which the stream no longer counts as live. After twice this time, it counts as broken. A node sends its own
+ * progress twice a second.
+ */
+const QUIET_MILLIS = 1500;
 const FIRST_ANSWER_MILLIS = 3000;
+const PROBE_MILLIS = 1000;
 
 /** A page that is hidden for this long closes its stream, so that the nodes needn't collect events for it. */
 const HIDDEN_MILLIS = 10000;
@@ -19,8 +23,14 @@ const isolated = (listener) => (argument) => {
 };
 
 export class Stream {
-  /** Calls onEvent(event), and onState({ state, since, detail, refusal }) with state: connecting, live, lost, unauthorized. */
-  constructor(api, onEvent, onState) {
+  /**
+   * Calls onEvent(event), and onState({ state, since, detail, refusal }) with state: connecting, live, quiet, limited, lost, unauthorized.
+   *
+   * @param probe fails unless the node answers the caller. With it, the stream follows a node even if the caller may not read its events,
+   *     in the state limited
+   */
+  constructor(api, onEvent, onState, probe) {
+    this.probe = probe;
     this.api = api;
     this.onData = isolated((data) => onEvent(JSON.parse(data)));
     this.onState = isolated(onState);
@@ -43,7 +53,7 @@ export class Stream {
     this.at = Math.max(0, bases.indexOf(current));
   }
 
-  /** Reconnects at once, because a token was entered. */
+  /** Reconnects at once, because the user has signed in. */
   retry() {
     this.wake();
   }
@@ -66,20 +76,23 @@ export class Stream {
   }
 
   async run() {
+    // A document in the browser's history would keep its connection, and a browser has only six for each node.
+    addEventListener('pagehide', () => this.close());
     let failures = 0;
     while (!this.isClosed) {
       while (this.isAsleep) {
         await this.pause(600000);
       }
       const base = this.bases[this.at];
-      this.api.base = base;
+      this.api.moveTo(base);
       this.report('connecting', '');
       try {
-        await this.read(base, () => { failures = 0; });
+        const onLive = () => { failures = 0; };
+        await this.read(onLive).catch((error) => (error.status === 403 && this.probe ? this.follow(onLive) : Promise.reject(error)));
       } catch (error) {
         this.refusals.set(base, error instanceof Refusal ? `${this.nameOf(base)} reports: ${error.message}.` : '');
         if (error instanceof Refusal && (error.status === 401 || error.status === 403)) {
-          this.report('unauthorized', error.status === 401 && !this.api.token ? 'enter a token' : error.message);
+          this.report('unauthorized', error.status === 401 ? 'sign in' : error.message);
           await this.pause(600000);
           continue;
         }
@@ -106,7 +119,7 @@ export class Stream {
     }
     if (state === 'lost') {
       this.lostAt ??= Date.now();
-    } else if (state === 'live') {
+    } else if (state === 'live' || state === 'limited') {
       this.lostAt = null;
       this.refusals.clear();
     }
@@ -120,13 +133,23 @@ export class Stream {
     });
   }
 
-  async read(base, onLive) {
+  /** Probes the node until it fails, or the page is hidden. */
+  async follow(onLive) {
+    while (!this.isAsleep) {
+      await this.probe();
+      this.report('limited', '');
+      onLive();
+      await this.pause(PROBE_MILLIS);
+    }
+  }
+
+  async read(onLive) {
     const abort = new AbortController();
     this.stop = () => abort.abort();
     let timer = setTimeout(() => abort.abort(), FIRST_ANSWER_MILLIS);
     try {
       const headers = this.lastId ? { 'Last-Event-ID': this.lastId } : {};
-      const response = await this.api.request('GET', '/v1/events', { headers, signal: abort.signal, base });
+      const response = await this.api.request('GET', '/v1/events', { headers, signal: abort.signal, millis: Infinity });
       const reader = response.body.getReader();
       const decoder = new TextDecoder();
       let rest = '';
@@ -136,7 +159,11 @@ export class Stream {
           return;
         }
         clearTimeout(timer);
-        timer = setTimeout(() => abort.abort(), SILENCE_MILLIS);
+        // With two timers, a browser that was busy for long reads the waiting data before it gives up the node.
+        timer = setTimeout(() => {
+          this.report('quiet', '');
+          timer = setTimeout(() => abort.abort(), QUIET_MILLIS);
+        }, QUIET_MILLIS);
         if (this.state !== 'live') {
           this.report('live', '');
           onLive();
