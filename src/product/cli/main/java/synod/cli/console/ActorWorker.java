@@ -15,6 +15,7 @@ import synod.akka.ClientActor;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
+import synod.client.internal.ConnectionException;
 import synod.client.internal.Operations;
 import synod.concurrent.Causes;
 import synod.concurrent.Worker;
@@ -26,7 +27,7 @@ import synod.model.request.Outcome;
  * Forwards the console's operations to a {@link ClientActor}. The actor system is started in the
  * background, because its startup takes about a second.
  */
-public final class ActorWorker implements Worker {
+public final class ActorWorker implements Worker, ConnectionException.Source {
   private static final Config QUIET =
       ConfigFactory.parseString(
           """
@@ -51,6 +52,9 @@ public final class ActorWorker implements Worker {
   private final CompletionStage<?> stopped;
   private final AtomicBoolean isClosing = new AtomicBoolean();
 
+  /** The operations of the actor's client; null before the first operation. */
+  private volatile @Nullable Operations latest;
+
   public ActorWorker(ClientSettings settings) {
     started =
         CompletableFuture.supplyAsync(
@@ -65,12 +69,23 @@ public final class ActorWorker implements Worker {
 
   @Override
   public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
-    execute(client -> InternalClient.operations(client).outcome(operation, timeout))
+    execute(
+            client -> {
+              Operations operations = InternalClient.operations(client);
+              latest = operations;
+              return operations.outcome(operation, timeout);
+            })
         .exceptionally(
             failure ->
                 new Outcome.Unknown("the client failed: " + Causes.message(Causes.unwrap(failure))))
         .thenAccept(whenDone)
         .whenComplete(ActorWorker::logFailure);
+  }
+
+  @Override
+  public @Nullable ConnectionException connectionFailures() {
+    Operations operations = latest;
+    return operations == null ? null : operations.connectionFailures();
   }
 
   @Override

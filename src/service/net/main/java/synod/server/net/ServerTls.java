@@ -23,10 +23,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
+import synod.io.SslContexts;
 import synod.log.Log;
 import synod.node.security.CertificateCache;
 import synod.node.security.ClientTls;
-import synod.node.security.Tls;
 
 /**
  * Applies {@link ClientTls} to connections. The JDK does all cryptography of a handshake on the
@@ -96,7 +96,7 @@ final class ServerTls {
    * a client might time out before it completes. Blocks.
    */
   void warmUp(InetSocketAddress address) {
-    SSLContext client = Tls.context(null, List.of());
+    SSLContext client = SslContexts.create(null, SslContexts.trust(List.of()));
     try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket()) {
       socket.setSoTimeout(WARM_UP_TIMEOUT_MILLIS);
       socket.connect(address, WARM_UP_TIMEOUT_MILLIS);

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.concurrent.Causes;
+import synod.io.SslContexts;
 import synod.node.security.ClientTls;
 import synod.node.security.Tls;
 
@@ -88,7 +89,10 @@ final class ClientTlsReader {
       return wanted;
     }
     List<String> known =
-        List.of(Tls.context(null, List.of()).getSupportedSSLParameters().getCipherSuites());
+        List.of(
+            SslContexts.create(null, SslContexts.trust(List.of()))
+                .getSupportedSSLParameters()
+                .getCipherSuites());
     List<String> suites = new ArrayList<>();
     for (String suite : wanted) {
       // Go, and therefore etcd, names these cipher suites without the _SHA256 suffix.

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
+import synod.log.StoryEvent;
 import synod.membership.ChangeResult;
 import synod.membership.Member;
 import synod.membership.MemberState;
@@ -174,9 +175,9 @@ final class MembershipLogger {
     if (!line.equals(loggedHealth)) {
       loggedHealth = line;
       if (health.voting() < health.acceptors()) {
-        LOG.warn("{} sees that {}", node.name(), line);
+        LOG.warn(StoryEvent.SEES_HEALTH.format(), node.name(), line);
       } else {
-        LOG.info("{} sees that {}", node.name(), line);
+        LOG.info(StoryEvent.SEES_HEALTH.format(), node.name(), line);
       }
     }
   }

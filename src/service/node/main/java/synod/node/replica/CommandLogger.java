@@ -2,6 +2,7 @@ package synod.node.replica;
 
 import java.util.Optional;
 import synod.log.Log;
+import synod.log.StoryEvent;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.store.CommandListener;
@@ -20,7 +21,7 @@ record CommandLogger(String node) implements CommandListener {
             case ACKNOWLEDGED -> "it is a late copy of a finished request";
             case REFUSED -> "its session has ended or does not admit it";
           };
-      LOG.debug("{} skips {} in slot {}, because {}", node, Descriptions.of(command), slot, why);
+      LOG.debug(StoryEvent.SKIPPED.format(), node, Descriptions.of(command), slot, why);
     }
   }
 
@@ -32,7 +33,7 @@ record CommandLogger(String node) implements CommandListener {
     Optional<String> failure = Descriptions.failure(result);
     if (failure.isPresent()) {
       LOG.debug(
-          "{} evaluates {} from slot {}: {}", node, Descriptions.of(command), slot, failure.get());
+          StoryEvent.WITHOUT_EFFECT.format(), node, Descriptions.of(command), slot, failure.get());
     } else {
       LOG.debug("{} applies {} from slot {}", node, Descriptions.of(command), slot);
     }

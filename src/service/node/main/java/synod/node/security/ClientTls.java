@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import synod.io.OwnCertificate;
+import synod.io.SslContexts;
 
 /**
  * TLS on the client ports. The certificate, the CAs and the revocation list are reloaded
@@ -130,7 +131,7 @@ public final class ClientTls implements X509TrustManager {
     List<X509Certificate> now = cas.get();
     Validator latest = validator;
     if (latest == null || !latest.cas().equals(now)) {
-      latest = new Validator(now, Tls.trust(now));
+      latest = new Validator(now, SslContexts.trust(now));
       validator = latest;
     }
     return latest.trust();

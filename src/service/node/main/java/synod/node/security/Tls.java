@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
@@ -19,17 +18,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 import synod.io.OwnCertificate;
+import synod.io.SslContexts;
 import synod.node.peer.channel.PeerTls;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
@@ -172,7 +168,7 @@ public final class Tls implements PeerTls {
    * @throws IOException if the file cannot be used; the message names it and says why
    */
   public static SSLContext trusting(Path ca) throws IOException {
-    return context(null, CredentialFiles.cas(ca));
+    return SslContexts.forClient(ca);
   }
 
   /**
@@ -181,13 +177,9 @@ public final class Tls implements PeerTls {
    * @throws IOException if a file cannot be used; the message names it and says why
    */
   public static SSLContext trusting(Path ca, Optional<Identity> identity) throws IOException {
-    if (identity.isEmpty()) {
-      return trusting(ca);
-    }
-    // Like etcdctl, accept keys that others may read, such as the files of a Kubernetes Secret.
-    OwnCertificate own =
-        CredentialFiles.own(identity.get().certificate(), identity.get().key(), true);
-    return context(new KeyManager[] {new ReloadingKeys(() -> own)}, CredentialFiles.cas(ca));
+    return identity.isEmpty()
+        ? trusting(ca)
+        : SslContexts.forClient(ca, identity.get().certificate(), identity.get().key());
   }
 
   /**
@@ -307,22 +299,6 @@ public final class Tls implements PeerTls {
     return settings.own().certificate().toAbsolutePath().toString();
   }
 
-  static X509ExtendedTrustManager trust(List<X509Certificate> cas) {
-    try {
-      KeyStore trusted = KeyStore.getInstance("PKCS12");
-      trusted.load(null, null);
-      for (X509Certificate ca : cas) {
-        trusted.setCertificateEntry("ca" + trusted.size(), ca);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
-      return (X509ExtendedTrustManager) trust.getTrustManagers()[0];
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("this JVM does not support X.509 certificates", e);
-    }
-  }
-
   private synchronized Contexts currentContexts() {
     Contents now = contents.get();
     if (!contexts.source().equals(now)) {
@@ -335,24 +311,10 @@ public final class Tls implements PeerTls {
     TrustManager trust =
         settings.peers() == Peers.ANYONE
             ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]
-            : new PeerAddresses(trust(contents.cas()), settings.addresses());
+            : new PeerAddresses(SslContexts.trust(contents.cas()), settings.addresses());
     return new Contexts(
         contents,
-        context(new KeyManager[] {new ReloadingKeys(contents::own)}, trust),
-        context(new KeyManager[] {new ReloadingKeys(contents::client)}, trust));
-  }
-
-  public static SSLContext context(KeyManager @Nullable [] keys, List<X509Certificate> cas) {
-    return context(keys, trust(cas));
-  }
-
-  private static SSLContext context(KeyManager @Nullable [] keys, TrustManager trust) {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys, new TrustManager[] {trust}, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM does not support TLS", e);
-    }
+        SslContexts.create(contents::own, trust),
+        SslContexts.create(contents::client, trust));
   }
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.io.HostLookups;
+import synod.io.SslContexts;
 import synod.node.peer.akka.AkkaPort;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
@@ -152,7 +153,7 @@ class PeerCertificatesIT {
             Optional.of(node),
             new ClientTls.Sources(null, null, null, null, false),
             new ClientTls.Policy(true, Set.of(), List.of(), AllowedNames.ANY));
-    PeerAddresses peers = new PeerAddresses(Tls.trust(node.cas()), AddressCheck.OFF);
+    PeerAddresses peers = new PeerAddresses(SslContexts.trust(node.cas()), AddressCheck.OFF);
 
     assertThatThrownBy(() -> clients.checkClientTrusted(forged, "UNKNOWN"))
         .hasMessageContaining("does not know");

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 import synod.concurrent.Causes;
 import synod.log.Log;
+import synod.log.StoryEvent;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
@@ -134,7 +135,7 @@ public final class RoleInstance {
     long downtime = restartState.takeDowntime();
     if (generation > 1) {
       LOG.info(
-          "{} {} is restarted by its supervisor{}",
+          StoryEvent.ROLE_RESTARTED.format(),
           env.node().name(),
           role.label(),
           downtime > 0

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import synod.log.Log;
+import synod.log.StoryEvent;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
@@ -94,12 +95,12 @@ final class StepLogger {
                       "{} accepts {} in slot {} at {}", node, text, entry.slot(), entry.ballot()));
     } else if (event instanceof ProtocolEvent.SlotChosen choice && chosen.isPresent()) {
       LOG.debug(
-          "{} learns that {} is chosen in slot {} at {} by {}",
+          StoryEvent.CHOSEN.format(),
           node,
           chosen.get(),
           choice.slot(),
           choice.ballot(),
-          String.join(", ", new TreeSet<>(choice.acceptedBy())));
+          "by " + String.join(", ", new TreeSet<>(choice.acceptedBy())));
       chosen = Optional.empty();
     } else if (event instanceof ProtocolEvent.VotesCounted counted
         && !counted.entry().ballot().proposer().equals(node)) {
@@ -108,12 +109,7 @@ final class StepLogger {
       Descriptions.writes(entry.value())
           .ifPresent(
               text ->
-                  LOG.debug(
-                      "{} learns that {} is chosen in slot {} at {}, by counting the votes itself",
-                      node,
-                      text,
-                      entry.slot(),
-                      entry.ballot()));
+                  LOG.debug(StoryEvent.COUNTED.format(), node, text, entry.slot(), entry.ballot()));
     } else if (event instanceof ProtocolEvent.BallotRejected rejected) {
       LOG.debug(
           "{} rejects {}, because it has promised {}",
