@@ -83,7 +83,8 @@ public final class ListCommand extends StoreCommand {
   public int run() {
     Query.Range query = query();
     RangeAnswer last =
-        new Pages(client(), timeout()).read(query, read.with(timeout()), this::printPage);
+        new Pages(client(), timeout())
+            .read(query, read.with(timeout()), count ? page -> {} : this::printPage);
     if (count ? last.count() == 0 : listed == 0) {
       Wildcards.advice(prefix, "list").ifPresent(this::say);
     }
