@@ -16,16 +16,19 @@ import synod.cli.transfer.format.CsvRows;
 
 /**
  * Reads requests such as {@code PUT,key,value}, which are rows of CSV. Cells are taken as saved,
- * unless a blank follows the first delimiter, as in a row that was typed by hand.
+ * unless the row was typed by hand: a blank follows its first delimiter, or precedes a quoted
+ * value.
  */
 final class RequestRows {
   private static final Pattern START =
-      Pattern.compile("(?i)\\s*(\"?)(?:put|get|delete|del)\\1(?<delimiter>[,;])(?<blank>[ \\t])?");
+      Pattern.compile(
+          "(?i)\\s*(\"?)(?:put|get|delete|del)\\1(?<delimiter>[,;])"
+              + "(?<blank>[ \\t]|(?:\"[^\"]*+\"|[^\",;]*+)\\k<delimiter>[ \\t]++\")?");
 
   private RequestRows() {}
 
   static boolean isRow(String line) {
-    return START.matcher(line).lookingAt();
+    return START.matcher(line).lookingAt() && !Words.isTypedRow(line);
   }
 
   /**
@@ -57,7 +60,13 @@ final class RequestRows {
    * @throws UsageException if the row is malformed
    */
   static Statement parse(String row) {
-    List<String> cells = cells(row).orElseThrow(() -> badQuote(row.lines().count()));
+    return request(cells(row).orElseThrow(() -> badQuote(row.lines().count())));
+  }
+
+  /**
+   * @throws UsageException if the command needs more cells, or fewer
+   */
+  static Statement request(List<String> cells) {
     int needed = Words.fieldsOf(cells.getFirst());
     if (cells.size() <= needed || !cells.stream().skip(3).allMatch(String::isEmpty)) {
       throw Words.malformedRequest();

@@ -68,11 +68,14 @@ record Statement(List<String> words, Set<Integer> quoted) {
       } else if (word.equals("--")) {
         others.addAll(words.subList(at + 1, words.size()));
         break;
-      } else {
+      } else if (!takesValue(command, word) || at + 1 == words.size()) {
         options.add(word);
-        if (takesValue(command, word) && at + 1 < words.size()) {
-          options.add(words.get(++at));
-        }
+      } else if (command.getCommandSpec().optionsMap().containsKey(word)
+          || !words.get(at + 1).startsWith("-")) {
+        options.addAll(List.of(word, words.get(++at)));
+      } else {
+        // After an unknown option, picocli would read a separate "-h" as an option.
+        options.add(word + "=" + words.get(++at));
       }
     }
     options.addAll(others);

@@ -44,6 +44,25 @@ final class Words {
   /** Matches {@code PUT (key, value)}, which options may follow. */
   private static final Pattern CALL = Pattern.compile(REQUEST + "\\s*\\((.*)\\);?(\\s+--.*|\\s*)");
 
+  /** Matches a request up to its key, or up to its value. */
+  private static final String BEFORE_FIELD = "(?:(?:[ \\t]*+\"[^\"]*+\"[ \\t]*+|[^\",]*+),)?";
+
+  /**
+   * Matches a row with a word in single quotes that no spreadsheet has saved, because the row is
+   * padded, or the word contains a double quote.
+   */
+  private static final Pattern TYPED_ROW =
+      Pattern.compile(
+          REQUEST
+              + ",(?:(?=[ \\t])%1$s[ \\t]*+\\$?'|%1$s[ \\t]*+\\$?'[^',]*\")"
+                  .formatted(BEFORE_FIELD));
+
+  /** Matches a line with a quoted cell that is no row, because of a # or a blank after PUT. */
+  private static final Pattern NEARLY_ROW =
+      Pattern.compile(
+          "\\s*#[^\"]*[,;]\"(?!\\s)|(?:\\s*#\\s*\"?%1$s\"?|%1$s\\s)\\s*+(?=[,;]).*[,;]\\s*+\""
+              .formatted(REQUEST));
+
   private static final String BLANKS = " \t";
 
   private final String line;
@@ -59,12 +78,18 @@ final class Words {
    * @throws UsageException if the line cannot be taken as typed
    */
   static Statement of(String line) {
-    if (NOTHING.matcher(line).matches()) {
+    if (hasOddQuotes(line) && NEARLY_ROW.matcher(line).lookingAt()) {
+      throw new UsageException(
+          "a quoted cell is not closed on this line. Only a row such as PUT,key,value may have"
+              + " several lines, with no # before its command and no blank after it");
+    } else if (NOTHING.matcher(line).matches()) {
       return Statement.EMPTY;
     } else if (line.indexOf(REPLACEMENT) >= 0) {
       throw new UsageException("the line is not valid UTF-8; put --file stores any bytes");
     } else if (RequestRows.isRow(line)) {
       return RequestRows.parse(line);
+    } else if (isTypedRow(line)) {
+      return RequestRows.request(new Words(line).callArguments());
     } else if (!CALL_START.matcher(line).lookingAt()) {
       return new Words(line).split();
     }
@@ -77,6 +102,11 @@ final class Words {
       throw malformedRequest();
     }
     return Statement.request(call.group(1), arguments, new Words(call.group(3)).split());
+  }
+
+  /** Whether a row has the console's own quotes, instead of those of CSV. */
+  static boolean isTypedRow(String line) {
+    return TYPED_ROW.matcher(line).lookingAt();
   }
 
   /** Returns the number of fields that a request has after its command. */

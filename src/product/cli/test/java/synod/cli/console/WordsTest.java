@@ -68,6 +68,11 @@ class WordsTest {
         "PUT;a;b c;;",
         " \"PUT\",\"a\",\"b c\"",
         "PUT, a , b c ",
+        "PUT,a, \"b c\"",
+        "PUT,\"a\", \"b c\"",
+        "PUT, a, 'b c'",
+        "PUT, \"a\", $'b c'",
+        " PUT, 'a', b c",
         "PUT (a, b c)",
         "PUT(\"a\", 'b c');"
       })
@@ -83,9 +88,40 @@ class WordsTest {
   }
 
   @Test
+  void aRowMayHaveJsonInSingleQuotes() {
+    assertThat(words("PUT,k,'{\"a\": 1, \"b\": 2}'"))
+        .containsExactly("PUT", "k", "{\"a\": 1, \"b\": 2}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PUT ,a,", "#PUT,a,", " # put; a; ", "#\"PUT\",\"a\",", "# Note,"})
+  void aCellThatIsLeftOpenOutsideOfARowIsRefused(String start) {
+    String line = start + "\"To do:";
+
+    assertThatThrownBy(() -> Words.of(line)).hasMessageContaining("not closed on this line");
+    assertThat(Words.leavesQuoteOpen(line)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#PUT,a,\"b\"", "# He said, \"first", "# this,\" and left", "# 5\""})
+  void aCommentMayHaveQuotes(String line) {
+    assertThat(words(line)).isEmpty();
+  }
+
+  @Test
+  void aQuotedWordAfterAnUnknownOptionIsNoOption() {
+    CommandLine get = new CommandLine(new GetCommand());
+    String[] arguments = Words.of("get k --stael \"-h\"").arguments(get).toArray(String[]::new);
+
+    assertThatThrownBy(() -> get.parseArgs(arguments)).hasMessageContaining("--stael");
+  }
+
+  @Test
   void theCellsOfARowAreTakenAsCsv() {
     assertThat(words("PUT,'tis, padded ")).containsExactly("PUT", "'tis", " padded ");
     assertThat(words("PUT,\"a,b\",\"say \"\"hi\"\"\"")).containsExactly("PUT", "a,b", "say \"hi\"");
+    assertThat(words("PUT,'a','b'")).containsExactly("PUT", "'a'", "'b'");
+    assertThat(words("PUT,'a,\" \"\"b\"")).containsExactly("PUT", "'a", " \"b");
     assertThat(words("PUT,a,")).containsExactly("PUT", "a", "");
     assertThat(words("PUT, a, \"b, c\"")).containsExactly("PUT", "a", "b, c");
   }
