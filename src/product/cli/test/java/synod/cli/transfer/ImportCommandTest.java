@@ -44,6 +44,8 @@ class ImportCommandTest {
         arguments("csv", "key;note;value\na;x;1,5\nb;;é\n", "left out: \"note\""),
         arguments("csv", "key;value\na;1,5\nb;é\na;1,5\n", "repetitions are left out (1 row)"),
         arguments("csv --header", "Prices;\nitem;price\na;1,5\nb;é\n", "line 2 is the header"),
+        arguments("csv --header", ";Prices;\n;item;price\n;a;1,5\n;b;é\n", "line 2 is the header"),
+        arguments("csv --key item", ";Prices\nitem;price\na;1,5\nb;é\n", "line 2 is the header"),
         arguments("csv --no-header", "a;1,5\nb;é\n", ""),
         arguments("csv --no-header --delimiter |", "a|1,5\nb|é\n", ""),
         arguments("csv --no-header --key 3 --value 1", "1,5;x;a\né;y;b\n", "left out: \"2\""),
@@ -77,6 +79,10 @@ class ImportCommandTest {
         arguments("csv", "a,b;c\nd,e;f\n", 1, "--delimiter ',' or --delimiter ';'"),
         arguments("csv", "a|b\nc|d\n", 1, "only one column"),
         arguments("csv --header", "a,b,c\n1,2,3\n", 1, "which columns"),
+        arguments("csv --header", "user,key\nann,1\n", 1, "which columns"),
+        arguments("csv", ",capital\na,b\nc,d\n", 1, "a title or a header"),
+        arguments("csv --header", ",capital\na,b\nc,d\n", 1, "a title or a header"),
+        arguments("json", "{\"key\":\"a\",\"value\":\"b\"}\n", 1, "--format jsonl"),
         arguments("csv", "key,value,value\n1,2,3\n", 1, "which columns"),
         arguments("csv --key nmae", "name,b\n1,2\n", 1, "This row has \"name\", \"b\""),
         arguments("csv --no-header", "Title,\na,b\n", 1, "a title or a key without a value"),
@@ -137,6 +143,12 @@ class ImportCommandTest {
 
     assertThat(rows(check(file, "json")))
         .containsExactly("a\t1.10", "b\tnull", "c\t{\"d\":[1E+400,-0,true,\"e\"],\"f\":{}}");
+  }
+
+  @Test
+  void anObjectOfSeveralLinesMayHaveTheKeysKeyAndValue() {
+    assertThat(rows(check("{\n\"key\": 1,\n\"value\": 2\n}", "json")))
+        .containsExactly("key\t1", "value\t2");
   }
 
   @Test

@@ -43,6 +43,10 @@ final class Columns {
     }
     key = keyAt == UNKNOWN ? free.removeFirst() : keyAt;
     value = valueAt == UNKNOWN ? free.removeFirst() : valueAt;
+    if (missing == 1 && !settings.choosesAny() && value < key) {
+      // In user,key or value,count, one name is too little to reverse the columns.
+      throw unclear();
+    }
     keysHaveApostrophes = hasHeader && Apostrophes.marks(first.get(key), ReadSettings.KEY);
     valuesHaveApostrophes = hasHeader && Apostrophes.marks(first.get(value), ReadSettings.VALUE);
   }

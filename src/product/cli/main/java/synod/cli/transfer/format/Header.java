@@ -27,7 +27,9 @@ final class Header {
         requireOnlyTitlesAbove(named.get(), head);
       }
       return named;
-    } else if (!settings.names().isEmpty()) {
+    }
+    requireNoHeaderAbove(first, head);
+    if (!settings.names().isEmpty()) {
       throw new BadInputException(
           first.line(),
           "no header has the columns %s. This row has %s. Give --key and --value two of these names, or two numbers"
@@ -49,6 +51,17 @@ final class Header {
           first.line(),
           "it is unclear whether this row is a title or a key without a value: %s. Remove it, or give the columns' numbers, as in --key 1 --value 2"
               .formatted(first.shown()));
+    }
+  }
+
+  /** A header such as {@code ,capital} has only one cell with text, as a title has. */
+  private static void requireNoHeaderAbove(Cells first, List<Cells> head) {
+    int at = head.indexOf(first);
+    if (at > 0 && first.filled().stream().skip(1).anyMatch(head.get(at - 1).filled()::contains)) {
+      throw new BadInputException(
+          head.get(at - 1).line(),
+          "it is unclear whether this row is a title or a header: %s. If it is a header, write a name into its empty cell. If it is a title, remove it, or give --key and --value two names of line %d"
+              .formatted(head.get(at - 1).shown(), first.line()));
     }
   }
 

@@ -94,11 +94,24 @@ final class JsonReader {
       throw bad(
           "the fields of one object are the keys, so --key and --value do not apply. If each line is an object, give --format jsonl");
     }
+    long firstLine = parser.currentTokenLocation().getLineNr();
+    List<String> names = new ArrayList<>();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       beginRow();
+      if (names.size() <= 2) {
+        names.add(parser.currentName());
+      }
       byte[] key = Row.utf8(line, parser.currentName());
       parser.nextToken();
       rows.accept(new Row(line, key, value()));
+    }
+    // The default export of one key is such a line, whereas the format json has a line per key.
+    if (line == firstLine
+        && names.size() == 2
+        && new Field(ReadSettings.KEY).isNamed(names.getFirst())
+        && new Field(ReadSettings.VALUE).isNamed(names.getLast())) {
+      throw bad(
+          "it is unclear whether the object is one key with its value, or two keys. If it is one, give --format jsonl. If it is two, put each on a line of its own");
     }
   }
 
