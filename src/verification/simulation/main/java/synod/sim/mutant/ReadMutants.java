@@ -166,6 +166,19 @@ final class ReadMutants {
     }
   }
 
+  /** A gateway never turns to the leader, although the acceptors' answers do not suffice. */
+  static final class NeverFallsBack implements Mutant {
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      return effects.stream()
+          .filter(
+              effect ->
+                  !(effect instanceof Effect.Send send
+                      && send.message() instanceof Message.ReadIndexRequest))
+          .toList();
+    }
+  }
+
   /** An acceptor that is low on disk space withholds its votes, so a recovery cannot finish. */
   static final class WithholdsVotesOnFullDisks implements Mutant {
     @Override
