@@ -52,7 +52,7 @@ final class EventMetrics {
   private final Histogram batches =
       Instruments.histogram(
               "synod_batch_requests",
-              "Number of requests in each batch that the gateway sent to the leader",
+              "Number of requests in each batch of writes or round of reads",
               1,
               4,
               16,
