@@ -72,9 +72,13 @@ class UnreadInputIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"{\"ID\":2", "x", "[]", "}", ",{\"ID\":2}"})
-  void aStreamReportsAMalformedLaterRequest(String rest) {
-    assertThat(server.json("POST", "/v3/lease/keepalive", "{\"ID\":1}" + rest).text())
-        .contains("not valid JSON");
+  void aStreamAnswersItsEarlierRequestsAndThenReportsAMalformedOne(String rest) {
+    Answer answer = server.json("POST", "/v3/lease/keepalive", "{\"ID\":1}" + rest);
+
+    assertThat(answer.text().lines())
+        .satisfiesExactly(
+            first -> assertThat(first).contains("\"TTL\":\"600\""),
+            second -> assertThat(second).contains("not valid JSON"));
   }
 
   @ParameterizedTest
@@ -177,6 +181,21 @@ class UnreadInputIT {
   @Test
   void anEmptyObjectCountsAsNoBody() {
     assertThat(server.json("POST", "/v1/leader?node=n1", "{}\n").status()).isEqualTo(200);
+  }
+
+  /** Patroni begins with these two requests, and gives up if the first one fails. */
+  @Test
+  void theVersionIsServedDespiteAnEmptyObject() throws IOException {
+    String rest = " HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n";
+    try (Socket socket = connect()) {
+      BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+
+      write(socket, "GET /version" + rest + "\r\n");
+      assertThat(in.readLine()).startsWith("HTTP/1.1 200 ");
+      assertThat(nextResult(in)).contains("etcdcluster");
+      write(socket, "{}POST /v3/cluster/member/list" + rest + "Connection: close\r\n\r\n{}");
+      assertThat(nextResult(in)).contains("members");
+    }
   }
 
   private static Socket connect() throws IOException {

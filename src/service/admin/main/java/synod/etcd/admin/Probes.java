@@ -49,6 +49,12 @@ public final class Probes {
   /** The checks at each path. As in etcd, every check also has a path of its own. */
   private static final Map<String, List<Check>> CHECKS = checksByPath();
 
+  /**
+   * Patroni sends an empty JSON object to {@code /version}. A body of this length has no room for
+   * an option, so it is discarded without a wait.
+   */
+  private static final int EMPTY_OBJECT_BYTES = "{}".length();
+
   private final SharedResources resources;
   private final NodeMonitor monitor;
   private final AuthState access;
@@ -80,7 +86,7 @@ public final class Probes {
   }
 
   public void handle(Exchange exchange) {
-    if (exchange.announcesBody()) {
+    if (exchange.announcesBody() && exchange.contentLength() != EMPTY_OBJECT_BYTES) {
       text(exchange, 400, "this request takes no body\n");
       return;
     }

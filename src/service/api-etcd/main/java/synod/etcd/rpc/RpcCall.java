@@ -304,6 +304,11 @@ public final class RpcCall<Q extends Message, A extends Message>
     end(method.isStream() && error == EtcdError.TOO_MANY_REQUESTS ? EtcdError.OVERLOADED : error);
   }
 
+  /** Fails the call once the requests that it has already started have been answered. */
+  void failAfterAnswers(Throwable failure) {
+    handler.background().whenComplete((_, _) -> fail(failure));
+  }
+
   private void end(EtcdError error) {
     status = error.code().number();
     format.fail(response, error);

@@ -102,7 +102,7 @@ final class RpcRequests<Q extends Message> extends RequestPipeline<Q>
         body.setPaused(true);
       }
     } catch (RuntimeException e) {
-      call.fail(e);
+      refuse(e);
     } finally {
       isReading = false;
     }
@@ -216,6 +216,7 @@ final class RpcRequests<Q extends Message> extends RequestPipeline<Q>
 
   @Override
   protected void refuse(Throwable reason) {
-    call.fail(reason);
+    close();
+    call.failAfterAnswers(reason);
   }
 }
