@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 
@@ -21,12 +22,18 @@ import synod.model.KeyValue;
  * @param name the name that the application uses
  */
 public record StoredQueue(byte[] prefix, Kind kind, byte[] namespace, byte[] name) {
-  /** Matches a key without its lease, read with one character for each byte. */
+  /**
+   * Matches a key without its lease, read with one character for each byte. The last recipe
+   * directory counts, because a namespace can be any text.
+   */
   private static final Pattern RECIPE =
       Pattern.compile(
-          "(?s)(?<namespace>.*?)"
+          "(?s)(?<namespace>.*)"
               + RecipeKind.RESERVED
-              + "(?<directory>[a-z]+)/(?<name>[^/]+)/(?<label>.*)");
+              + Arrays.stream(RecipeKind.values())
+                  .map(kind -> kind.directory)
+                  .collect(Collectors.joining("|", "(?<directory>", ")"))
+              + "/(?<name>[^/]+)/(?<label>.*)");
 
   public enum Kind {
     /** A lock or a read-write lock. They have the same keys. */

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.model.KeyValue;
 
 /**
@@ -27,6 +28,7 @@ class StoredQueueTest {
         "_synod/locks/a%2Fb%252F/1f  | LOCK a/b%2F",
         "shop/_synod/semaphores/é/1f | SEMAPHORE shop/é",
         "shop_synod/elections/a/1f   | ELECTION shopa",
+        "_synod/locks/_synod/read/1f | LOCK _synod",
         "jobs/nightly/1f             | ETCD jobs/nightly",
         "jobs/read/1f                | ETCD jobs/read"
       })
@@ -45,9 +47,10 @@ class StoredQueueTest {
     assertThat(StoredQueue.prefixLength(key.getBytes(UTF_8), lease)).isEmpty();
   }
 
-  @Test
-  void readersHoldTogetherUntilAWriterWaits() {
-    assertThat(states("_synod/locks/a/", "read/", "read/", "", "read/"))
+  @ParameterizedTest
+  @ValueSource(strings = {"", "my_synod/prod/", "my_synod/groups/", "my_synod/locks/b/"})
+  void readersHoldTogetherUntilAWriterWaits(String namespace) {
+    assertThat(states(namespace + "_synod/locks/a/", "read/", "read/", "", "read/"))
         .isEqualTo("HOLDS shared, HOLDS shared, WAITS, WAITS shared");
   }
 
