@@ -129,6 +129,8 @@ export class Session {
     const view = `/${location.hash.split('?')[0]}`;
     history.replaceState(null, '', view);
     if (this.api.base) {
+      // Each node's address has its own storage, so signing out there could not remove this token.
+      this.api.token = '';
       location.replace(this.api.base + view);
     } else {
       location.reload();

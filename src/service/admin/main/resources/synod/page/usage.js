@@ -10,6 +10,15 @@ const SCAN_MILLIS = 60000;
 
 const sum = (size) => size.bytes + size.historyBytes;
 
+/** @param {{ from: string, to: string }} range */
+const isPrefix = ({ from, to }) => to === endOf(from);
+
+/** @param {{ from: string }[]} uncounted the readable ranges that the node cannot count, because they are no prefixes */
+function describePermitted(uncounted) {
+  const starts = uncounted.map(({ from }) => escaped(from)).join(', ');
+  return `The prefixes that you may read${starts && `. Your other keys are not counted: the ranges that begin at ${starts}`}`;
+}
+
 function row(name, size, total) {
   const share = sum(size) / Math.max(1, sum(total));
   const cells = [number(size.keys), bytes(size.bytes), number(size.oldVersions), bytes(size.historyBytes)];
@@ -54,9 +63,10 @@ export class Usage {
       byId('usage').tBodies[0].replaceChildren(
         ...groups.map((group) => row(this.name(group), group.size, total)),
         ...(otherGroups > 0 ? [row(`${number(otherGroups)} more`, others, total)] : []));
-      byId('usage').tFoot.replaceChildren(row('Total', total, total));
+      const uncounted = isOfCaller ? this.session.caller.readable.filter((range) => !isPrefix(range)) : [];
+      byId('usage').tFoot.replaceChildren(...(uncounted.length > 0 ? [] : [row('Total', total, total)]));
       setHidden(byId('usage-up'), path.length === 1);
-      setText(byId('usage-note'), `${isOfCaller ? 'The prefixes that you may read' : escaped(prefix) || 'All keys'}${isOfCaller ? '' : ` at revision ${number(usage.revision)}`}`);
+      setText(byId('usage-note'), isOfCaller ? describePermitted(uncounted) : `${escaped(prefix) || 'All keys'} at revision ${number(usage.revision)}`);
     } catch (error) {
       if (!signal.aborted) {
         setText(byId('usage-note'), `Cannot read the usage: ${error.message}`);
@@ -73,7 +83,7 @@ export class Usage {
   /** Makes a group of each prefix that the caller may read. */
   async readPermitted(signal) {
     const usage = { groups: [], otherGroups: 0, total: { keys: 0, bytes: 0, oldVersions: 0, historyBytes: 0 } };
-    for (const { from } of this.session.caller.readable.filter((range) => range.to === endOf(range.from))) {
+    for (const { from } of this.session.caller.readable.filter(isPrefix)) {
       const { total } = await this.read(from, signal);
       usage.groups.push({ name64: btoa(from), folder: true, size: total });
       Object.keys(usage.total).forEach((field) => { usage.total[field] += total[field]; });
