@@ -23,8 +23,10 @@ import synod.etcd.messages.HealthCheckResponse.ServingStatus;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
 import synod.model.Reason;
+import synod.model.internal.Command;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.model.request.Request;
 import synod.node.TestViews;
 import synod.node.request.RequestQueue;
 import synod.paxos.Ballot;
@@ -67,6 +69,9 @@ class LonelyMemberIT {
   @Test
   void aCallThatBeganBeforeTheQuorumWasLostEndsTooUnlessItNeedsNone() throws Exception {
     server.put("/v1/kv/a", "");
+    // A stale read waits only while the replica has no view. The next write publishes one.
+    server.facts.views.close();
+    Request write = new Request(0, new Operation.Write(new Command.Tick()), null, 1_000);
     CompletableFuture<Void> staleArrived = new CompletableFuture<>();
     CompletableFuture<Void> released = new CompletableFuture<>();
     server.gateway.answer =
@@ -74,6 +79,7 @@ class LonelyMemberIT {
           if (request.operation() instanceof Operation.StaleRead) {
             staleArrived.complete(null);
             released.join();
+            server.gateway.serve(write);
           }
           return server.gateway.serve(request);
         };

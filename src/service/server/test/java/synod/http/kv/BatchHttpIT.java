@@ -147,10 +147,13 @@ class BatchHttpIT {
     AccessControl onlyRoot =
         new AccessControl(
             1, true, new byte[] {1}, new TreeMap<>(Map.of("root", root)), new TreeMap<>());
-    // The stale page reaches the gateway after the confirmations, but is answered first.
+    // The stale page waits for the next revision. It reaches the gateway after the confirmations,
+    // but is answered first.
+    Command next = new Command.Put(new byte[] {'b'}, new byte[0], Command.Condition.NONE, false, 0);
     server.gateway.answer =
         request -> {
           if (request.operation() instanceof Operation.StaleRead) {
+            server.gateway.serve(write(next, null));
             server.gateway.serve(write(new Command.SetAccess(onlyRoot), null));
           }
           return server.gateway.serve(request);
@@ -159,7 +162,7 @@ class BatchHttpIT {
     List<Outcome> outcomes =
         outcomes(
             List.of(
-                new Request(1, new Operation.StaleRead(page, 0), null, 20_000),
+                new Request(1, new Operation.StaleRead(page, 3), null, 20_000),
                 new Request(2, new Operation.LinearizableRead(page), null, 20_000),
                 new Request(3, new Operation.LinearizableRead(key), null, 20_000)));
 

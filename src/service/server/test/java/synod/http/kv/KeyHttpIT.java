@@ -297,14 +297,11 @@ class KeyHttpIT {
     assertThat(server.get(stale + "&timeout=200ms&min-revision=" + (revision + 5)).status())
         .isEqualTo(503);
     assertThat(server.get("/v1/kv/stale?consistency=linearizable").text()).isEqualTo("x");
+    // A stale read that has nothing to wait for does not reach the gateway.
     assertThat(asked)
         .map(Object::getClass)
-        .containsExactly(
-            Operation.StaleRead.class,
-            Operation.StaleRead.class,
-            Operation.StaleRead.class,
-            Operation.LinearizableRead.class);
-    assertThat(((Operation.StaleRead) asked.get(1)).minRevision()).isEqualTo(revision);
+        .containsExactly(Operation.StaleRead.class, Operation.LinearizableRead.class);
+    assertThat(((Operation.StaleRead) asked.getFirst()).minRevision()).isEqualTo(revision + 5);
   }
 
   @Test
