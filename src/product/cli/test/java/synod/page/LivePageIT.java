@@ -687,9 +687,11 @@ class LivePageIT {
     browser.await("document.querySelector('.slot:last-child[data-state=applied]')", TIMEOUT);
 
     browser.id("play").click();
+    browser.await("step", "^This is the past", TIMEOUT);
     browser.driver().switchTo().activeElement().sendKeys(Keys.ARROW_LEFT);
 
-    browser.await("step", "slot \\d", TIMEOUT);
+    // The latest step is usually that of the slot, but an election may have followed it.
+    browser.await("step", "slot \\d|ballot \\d|\\bn\\d\\b", TIMEOUT);
   }
 
   @Test
