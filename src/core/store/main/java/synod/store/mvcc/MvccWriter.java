@@ -185,9 +185,8 @@ public final class MvccWriter {
     Change change = new Change(next, latest);
     history.add(change);
     KeyVersion replaced = change.obsoleteValue();
-    if (old != null && !next.isDeleted()) {
-      cache.overwrite(change, old);
-    } else if (replaced != null) {
+    boolean isRemembered = old != null && !next.isDeleted() && cache.remember(change, old);
+    if (replaced != null && !isRemembered) {
       cache.remove(replaced); // leaves the room to current values
     }
     indexBytes += old == null ? heapBytes(next.key(), encoded) : encoded.length - old.length;

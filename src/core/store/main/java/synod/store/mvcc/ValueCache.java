@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * never gets another value, so a cached value cannot be stale. The arrays are copied on the way in
  * and out, so no caller can modify them.
  *
- * <p>The cache also remembers what the latest puts have overwritten, because the later pages of a
- * list and the previous values of watches read the recent past. These versions take at most a
- * quarter of the cache, and give way to current values.
+ * <p>While clients read the past, as the later pages of a list do, the cache also remembers what
+ * the latest puts have overwritten. These versions take at most a quarter of the cache, and give
+ * way to current values.
  *
  * <p>A value is stored in blocks of equal size, followed by an array with its remainder. The blocks
  * are reused, because cached values reach the old generation, where an evicted value would occupy
@@ -39,6 +39,9 @@ public final class ValueCache {
 
   /** The heap size of an array's header and of the reference to the array. */
   private static final int ARRAY_BYTES = 20;
+
+  /** The number of overwritten versions that are remembered after each read of the past. */
+  private static final int REMEMBERED_PER_READ = 100_000;
 
   private static final int BLOCK_BYTES = 512;
   private static final int MAX_SPARE_BLOCKS = 512;
@@ -59,6 +62,9 @@ public final class ValueCache {
   private final SequencedMap<ChangeId, Overwritten> overwritten = new LinkedHashMap<>();
 
   private long freeOverwrittenBytes;
+
+  /** Remembering slows puts down, because the garbage collector must copy what would have died. */
+  private int leftToRemember;
 
   private final Map<ChangeId, byte[][]> values = new LinkedHashMap<>(16, 0.75f, true);
   private final Deque<byte[]> spareBlocks = new ArrayDeque<>();
@@ -126,8 +132,13 @@ public final class ValueCache {
    * Remembers the version that a put has replaced, and keeps its value for as long.
    *
    * @param encoded the replaced version's encoding, which must not be modified afterwards
+   * @return false if nothing is remembered, because no client has read the past lately
    */
-  synchronized void overwrite(Change put, byte[] encoded) {
+  synchronized boolean remember(Change put, byte[] encoded) {
+    if (leftToRemember == 0) {
+      return false;
+    }
+    leftToRemember--;
     KeyVersion obsolete = put.obsoleteValue();
     ChangeId value = obsolete == null ? null : ChangeId.ofValue(obsolete);
     byte[][] pieces = value == null ? null : values.get(value);
@@ -136,12 +147,14 @@ public final class ValueCache {
     freeBytes -= size(encoded);
     freeOverwrittenBytes -= bytes;
     evict();
+    return true;
   }
 
   /** Returns the version of a key that a change has replaced; null if it is not cached. */
   @Nullable KeyVersion overwrittenBy(ChangeId change, byte[] key) {
     Overwritten found;
     synchronized (this) {
+      leftToRemember = REMEMBERED_PER_READ;
       found = overwritten.get(change);
     }
     return found == null ? null : KeyVersion.decode(key, found.version());

@@ -55,7 +55,6 @@ class ValueCacheTest {
   void eachViewGetsItsOwnValueEvenIfAnOlderViewFillsTheCacheLast() {
     client.put("k", "old");
     try (ReadView before = replica.views.pin()) {
-      client.delete("k");
       client.put("k", "new");
       assertThatThrownBy(() -> get(before.inMemory(), "k"))
           .isInstanceOf(NotInMemoryException.class);
@@ -69,20 +68,30 @@ class ValueCacheTest {
   }
 
   @Test
-  void theRecentPastIsReadFromMemory() {
-    client.put("k", "first");
-    client.put("k", "second");
+  void theRecentPastIsKeptInMemoryOnceAClientHasReadThePast() {
+    readThePast();
     client.put("k", "third");
+    client.put("k", "fourth");
 
     try (ReadView view = replica.views.pin()) {
-      assertThat(at(view.inMemory(), 2)).isEqualTo(InMemoryReplica.keyValue("k", "first", 2, 2, 1));
-      assertThat(at(view.inMemory(), 3).text()).isEqualTo("second");
+      assertThat(at(view.inMemory(), 3))
+          .isEqualTo(InMemoryReplica.keyValue("k", "second", 2, 3, 2));
+      assertThat(at(view.inMemory(), 4).text()).isEqualTo("third");
+    }
+  }
+
+  private void readThePast() {
+    client.put("k", "first");
+    client.put("k", "second");
+    try (ReadView view = replica.views.pin()) {
+      assertThatThrownBy(() -> at(view.inMemory(), 2)).isInstanceOf(NotInMemoryException.class);
+      assertThat(at(view, 2).text()).isEqualTo("first");
     }
   }
 
   @Test
   void overwrittenValuesEvictNoCurrentValueAndAreThenReadFromTheStore() {
-    client.put("k", "first");
+    readThePast();
     client.put("cold", "1");
     for (int i = 0; i < 100; i++) {
       client.put("k", "v".repeat(1_000));
@@ -90,8 +99,8 @@ class ValueCacheTest {
 
     assertThat(fromMemory("cold").text()).isEqualTo("1");
     try (ReadView view = replica.views.pin()) {
-      assertThatThrownBy(() -> at(view.inMemory(), 2)).isInstanceOf(NotInMemoryException.class);
-      assertThat(at(view, 2).text()).isEqualTo("first");
+      assertThatThrownBy(() -> at(view.inMemory(), 3)).isInstanceOf(NotInMemoryException.class);
+      assertThat(at(view, 3).text()).isEqualTo("second");
     }
   }
 
