@@ -34,8 +34,8 @@ LOCAL_JVM_FLAGS=("${NODE_JVM_FLAGS[@]}" "@$SYNOD_ROOT/scripts/local.jvmopts")
 read -r -d '' -a USER_JVM_FLAGS <<<"${SYNOD_JAVA_OPTS:-}" || true
 # Java needs a UTF-8 locale for arguments and paths that are not ASCII. In one that is really installed, these two bytes are one character.
 [[ $'\303\251' == ? ]] || export LC_ALL=C.UTF-8
-# Limits glibc's malloc arenas. With the default, one for every few threads, memory freed by RocksDB stays fragmented over all of them: under
-# load a node used 300 MiB after two and a half minutes and kept growing, with two arenas 265 MiB.
+# Limits glibc's malloc arenas. With the default, one for every few threads, memory freed by RocksDB stays fragmented over all of them, and
+# a node under load keeps growing.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 
 say() { printf 'synod: %s\n' "$*" >&2; }

@@ -58,6 +58,5 @@ nav:
       - docs/internals/architecture.md
       - docs/internals/membership.md
       - docs/internals/verification.md
-      - docs/internals/bug-catalog.md
       - docs/internals/decisions/README.md
   - Contributing: CONTRIBUTING.md
