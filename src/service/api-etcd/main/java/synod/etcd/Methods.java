@@ -96,7 +96,7 @@ public final class Methods {
         READ_KEYS,
         leases::timeToLive);
     table.large("lease/leases", LeaseLeasesRequest.getDefaultInstance(), READ_KEYS, leases::list);
-    // Some clients still use these legacy paths.
+    // etcd's JSON API has a second path for these methods, and etcd3gw revokes leases through it.
     for (String path : List.of("lease/revoke", "lease/timetolive", "lease/leases")) {
       table.alias("kv/" + path, path);
     }

@@ -797,6 +797,17 @@ class EtcdServerIT {
   }
 
   @Test
+  void leasesAreAlsoServedAtEtcdsPathsUnderKv() {
+    String lease = ask("lease/grant", "{\"TTL\":600}").path("ID").asText();
+    String named = "{\"ID\":" + lease + "}";
+
+    assertThat(ask("kv/lease/timetolive", named).path("grantedTTL").asText()).isEqualTo("600");
+    assertThat(ask("kv/lease/leases", "{}").findValuesAsText("ID")).contains(lease);
+    ask("kv/lease/revoke", named);
+    assertThat(ask("lease/timetolive", named).path("TTL").asText()).isEqualTo("-1");
+  }
+
+  @Test
   void theNextWaiterGetsTheLockWhenItIsReleased() throws Exception {
     String lock = "{\"name\":\"bG9jaw==\"}";
     String first = ask("lock/lock", lock).path("key").asText();
