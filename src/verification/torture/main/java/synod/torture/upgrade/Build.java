@@ -14,7 +14,7 @@ import synod.cli.io.CommandFailedException;
 /**
  * A source tree that has been built.
  *
- * @param label "old" or "new"
+ * @param label names the build in messages, such as "old"
  */
 record Build(String label, Path root) {
   /** Prepares one of the tree's scripts, which neither builds nor creates a class data archive. */

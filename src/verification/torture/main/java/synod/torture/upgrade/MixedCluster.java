@@ -33,9 +33,15 @@ import synod.testsupport.ChildProcesses;
  * {@link #nodes} and {@link #kill} may be called by other threads.
  */
 final class MixedCluster {
-  /** Small snapshots make a restarted node fetch one, and the other flags save CPU time. */
+  static final int MEMBERS = 5;
+
+  /**
+   * Small snapshots make a restarted node fetch one, a user's token outlasts the run, and the other
+   * flags save CPU time.
+   */
   private static final String JVM_FLAGS =
-      "-Dsynod.snapshots.after-bytes=1MiB -Dsynod.compare-interval=2s -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+      "-Dsynod.snapshots.after-bytes=1MiB -Dsynod.compare-interval=2s -Dsynod.security.user-token-ttl=1h"
+          + " -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
   /** Nodes drop a message that they cannot decode, so only their logs may show the problem. */
   private static final Pattern FAULT =
@@ -96,7 +102,11 @@ final class MixedCluster {
   /** Lists another node in the configuration, but does not start it. */
   Node add() throws IOException {
     List<Integer> ports = FreePorts.find(2);
-    Node added = new Node("n" + (nodes.size() + 1), ports.get(0), ports.get(1));
+    return add(ports.get(0), ports.get(1));
+  }
+
+  Node add(int peerPort, int clientPort) throws IOException {
+    Node added = new Node("n" + (nodes.size() + 1), peerPort, clientPort);
     nodes.add(added);
     if (launcher == NodeStart.NODE) {
       String entry = "{ name = %s, host = 127.0.0.1, peer-port = %s, client-port = %s }";
@@ -177,6 +187,13 @@ final class MixedCluster {
         logs.stream()
             .flatMap(log -> lines(log).filter(FAULT.asPredicate()).map(line -> quote(log, line)));
     return Stream.concat(ended, logged).findFirst();
+  }
+
+  void requireNoFault() {
+    Optional<String> fault = fault();
+    if (fault.isPresent()) {
+      throw new CommandFailedException(fault.get());
+    }
   }
 
   /** Describes the build and the latest warnings of each node, in several lines. */

@@ -41,11 +41,15 @@ public final class UpgradeCheck implements Callable<Integer> {
   }
 
   public static void main(String[] arguments) {
-    ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
+    logOnlyWarnings();
     System.exit(
         new CommandLine(new UpgradeCheck())
             .setCaseInsensitiveEnumValuesAllowed(true)
             .execute(arguments));
+  }
+
+  static void logOnlyWarnings() {
+    ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeoutException;
 import synod.checker.history.Bytes;
 import synod.checker.history.HistoryWriter;
 import synod.checker.history.Invocation;
-import synod.cli.http.Http;
 import synod.cli.io.CommandFailedException;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
@@ -41,7 +41,8 @@ import synod.torture.upgrade.MixedCluster.Node;
 
 /**
  * The clients of an upgrade: the torture test's clients in the background, and this build's Java
- * client for large values and leases. Not thread-safe.
+ * client for large values, leases and the {@link LastingData}. All are the user {@link Users#APP}.
+ * Not thread-safe.
  */
 final class UpgradeLoad implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -54,6 +55,7 @@ final class UpgradeLoad implements AutoCloseable {
   private static final int LOCK_HOLDERS = 2;
 
   private final MixedCluster cluster;
+  private final Users users;
   private final WorkloadOptions options;
   private final Path historyFile;
   private final HistoryWriter history;
@@ -69,18 +71,23 @@ final class UpgradeLoad implements AutoCloseable {
   private final Map<String, Long> leases = new HashMap<>();
 
   private volatile boolean isWorking = true;
+  private Optional<SynodClient> lockOwner = Optional.empty();
   private int keys;
 
-  UpgradeLoad(MixedCluster cluster, WorkloadOptions options, Path directory) throws IOException {
+  UpgradeLoad(MixedCluster cluster, Users users, WorkloadOptions options, Path directory)
+      throws IOException {
     this.cluster = cluster;
+    this.users = users;
     this.options = options;
     historyFile = directory.resolve("history.jsonl");
     history = new HistoryWriter(historyFile, System::nanoTime);
     random = new Random(options.seed());
   }
 
-  /** Starts the clients that work in the background. */
-  void start() {
+  /** Writes the lasting data, and starts the clients that work in the background. */
+  void start() throws InterruptedException {
+    lockOwner = Optional.of(SynodClient.connect(settings(cluster.nodes())));
+    LastingData.write(lockOwner.get());
     for (int i = 1; i <= options.clients(); i++) {
       TortureClient client = client(i);
       clients.add(
@@ -99,14 +106,18 @@ final class UpgradeLoad implements AutoCloseable {
     Random own = new Random(options.seed() + number);
     StoreClient client =
         new StoreClient(
-            "c" + number, new Http(TIMEOUT), history, acknowledged, tally, TIMEOUTS, own);
+            "c" + number,
+            users.http(Users.APP, TIMEOUT),
+            history,
+            acknowledged,
+            tally,
+            TIMEOUTS,
+            own);
     return new TortureClient(client, cluster::nodes, new Availability(), registers, own);
   }
 
   private static ClientSettings settings(List<Node> nodes) {
-    ClientSettings.Builder settings = ClientSettings.builder().requestTimeout(TIMEOUT);
-    nodes.forEach(node -> settings.address(node.address()));
-    return settings.build();
+    return Users.settings(Users.APP, nodes, TIMEOUT);
   }
 
   /** The number of operations that the clients in the background have completed. */
@@ -146,6 +157,7 @@ final class UpgradeLoad implements AutoCloseable {
         throw new CommandFailedException("a client failed or did not end: " + e);
       }
     }
+    lockOwner.ifPresent(SynodClient::close);
     client(0).readEverywhere();
     try (SynodClient client = SynodClient.connect(settings(cluster.nodes()))) {
       leases.forEach(
@@ -172,6 +184,7 @@ final class UpgradeLoad implements AutoCloseable {
   public void close() throws IOException {
     isWorking = false;
     threads.shutdownNow();
+    lockOwner.ifPresent(SynodClient::close);
     history.close();
   }
 }

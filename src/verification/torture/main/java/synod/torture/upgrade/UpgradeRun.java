@@ -1,7 +1,10 @@
 package synod.torture.upgrade;
 
+import static synod.torture.upgrade.MixedCluster.MEMBERS;
+
 import java.io.IOException;
 import java.net.http.HttpRequest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CommandFailedException;
@@ -28,7 +32,6 @@ import synod.torture.upgrade.MixedCluster.Node;
 /** The life of one cluster, from its first member on the old build to the finalized upgrade. */
 final class UpgradeRun {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final int MEMBERS = 5;
   private static final Pattern SNAPSHOT_INSTALLED =
       Pattern.compile("(?m)^synod_snapshots_installed_total\\S* [1-9]");
 
@@ -47,8 +50,11 @@ final class UpgradeRun {
   private final Path directory;
   private final Consumer<String> progress;
   private final MixedCluster cluster;
-  private final Http http = new Http(Duration.ofSeconds(10));
+  private final Users users = new Users();
+  private final Http http = users.http(Users.ROOT, Duration.ofSeconds(10));
   private String step = "preparing";
+  private String newestUser = Users.APP;
+  private int restarts;
   private int snapshots;
 
   UpgradeRun(
@@ -65,16 +71,19 @@ final class UpgradeRun {
   void play(WorkloadOptions options, RunReport report) throws IOException, InterruptedException {
     Thread killer = new Thread(cluster::kill);
     Runtime.getRuntime().addShutdownHook(killer);
-    UpgradeLoad load = new UpgradeLoad(cluster, options, directory);
+    UpgradeLoad load = new UpgradeLoad(cluster, users, options, directory);
     try (load) {
       grow(load);
+      begin("enabling users");
+      users.enable(cluster.nodes().getFirst());
+      await(this::unhealthy);
       load.start();
       roll(current, load);
       useOldCommands();
       roll(old, load);
       roll(current, load);
       finish(load);
-    } catch (CommandFailedException | SynodException e) {
+    } catch (CommandFailedException | SynodException | IOException e) {
       String fault =
           cluster
               .fault()
@@ -139,7 +148,11 @@ final class UpgradeRun {
       cluster.start(node, build);
       await(this::unhealthy);
       await(() -> countSnapshot(node));
+      LastingData.check(node, users, newestUser);
       await(() -> post("/v1/leader?node=" + node.name(), Map.of()));
+      // The next node, which may run the other build, must let this user log in.
+      newestUser = "user" + ++restarts;
+      users.add(node, newestUser, Users.APP);
       load.write(node, 10, 1);
       long goal = load.succeeded() + OPERATIONS_PER_STEP;
       await(
@@ -153,17 +166,28 @@ final class UpgradeRun {
    */
   private void useOldCommands() throws IOException, InterruptedException {
     begin("using the old client, and verifying a new backup with the old build");
-    String nodes = "--http=" + cluster.nodes().get(0).address();
     String backup = directory.resolve("new.backup").toString();
-    old.synod("put", "old-client", "works", nodes);
-    old.synod("backup", backup, nodes);
+    asRoot(old, "put", "old-client", "works");
+    asRoot(old, "backup", backup);
     old.synod("verify", backup);
+  }
+
+  private String asRoot(Build build, String... command) throws IOException, InterruptedException {
+    // Only its owner can read a temporary file.
+    Path password = Files.createTempFile(directory, "password", "");
+    Files.writeString(password, Users.password(Users.ROOT));
+    Stream<String> options =
+        Stream.of(
+            "--http=" + cluster.nodes().getFirst().address(),
+            "--user=" + Users.ROOT,
+            "--password-file=" + password);
+    return build.synod(Stream.concat(Stream.of(command), options).toArray(String[]::new));
   }
 
   private void finish(UpgradeLoad load) throws IOException, InterruptedException {
     begin("finalizing");
     List<Node> nodes = cluster.nodes();
-    progress.accept(current.synod("finalize", "--http=" + nodes.get(0).address()));
+    progress.accept(asRoot(current, "finalize"));
     for (Node node : nodes) {
       await(
           () -> {
@@ -173,6 +197,7 @@ final class UpgradeRun {
                 : Optional.of(node.name() + " has " + version);
           });
       load.write(node, 10, 0);
+      LastingData.check(node, users, newestUser);
     }
     begin("stopping");
     load.finish();
@@ -181,7 +206,7 @@ final class UpgradeRun {
     for (Node node : nodes) {
       cluster.stop(node);
     }
-    requireNoFault();
+    cluster.requireNoFault();
   }
 
   /** Returns the first problem that any node sees, other than the mix of versions. */
@@ -242,7 +267,7 @@ final class UpgradeRun {
             TIMEOUT,
             Poll.INTERVAL,
             () -> {
-              requireNoFault();
+              cluster.requireNoFault();
               try {
                 return condition.obstacle();
               } catch (IOException e) {
@@ -252,13 +277,6 @@ final class UpgradeRun {
             Optional::isEmpty);
     if (obstacle.isPresent()) {
       throw new CommandFailedException("after " + TIMEOUT.toSeconds() + " s, " + obstacle.get());
-    }
-  }
-
-  private void requireNoFault() {
-    Optional<String> fault = cluster.fault();
-    if (fault.isPresent()) {
-      throw new CommandFailedException(fault.get());
     }
   }
 }
