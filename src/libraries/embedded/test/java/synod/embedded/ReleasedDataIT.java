@@ -104,7 +104,7 @@ class ReleasedDataIT {
   }
 
   /** Copies a data directory without the unpacked native library, which a node recreates. */
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.filter(file -> !file.startsWith(from.resolve("native"))).toList()) {
         Files.copy(file, to.resolve(from.relativize(file).toString()));
