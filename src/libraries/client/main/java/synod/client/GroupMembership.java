@@ -150,6 +150,10 @@ public final class GroupMembership implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable PrefixCache cache;
 
+  /** The latest request for a cache, which keeps trying until it is cancelled. */
+  @GuardedBy("this")
+  private @Nullable Pending<PrefixCache> loading;
+
   /** Why the store refuses to report the members; null while it does, and during an outage. */
   @GuardedBy("this")
   private @Nullable RefusedException refusal;
@@ -287,7 +291,8 @@ public final class GroupMembership implements AutoCloseable {
 
   private synchronized void follow() {
     if (!hasEnded()) {
-      PrefixCache.of(client, prefix, (updated, changes) -> update(updated))
+      loading = PrefixCache.of(client, prefix, (updated, changes) -> update(updated));
+      loading
           .thenCompose(PrefixCache::ended)
           .whenCompleteAsync((end, failure) -> followAgain(failure), scheduler.callbacks());
     }
@@ -379,6 +384,9 @@ public final class GroupMembership implements AutoCloseable {
     if (!isClosed) {
       isClosed = true;
       ready.cancel(false);
+      if (loading != null) {
+        loading.cancel(false);
+      }
       if (cache != null) {
         cache.close();
       }

@@ -105,7 +105,7 @@ public final class PrefixCache implements AutoCloseable {
     this.context = Internals.context(client);
     this.prefix = Objects.requireNonNull(prefix, "prefix");
     this.listener = Objects.requireNonNull(listener, "listener");
-    this.retries = new RetryLogger(context, "reload the cache of " + prefix);
+    this.retries = new RetryLogger(context, "load the cache of " + prefix);
     this.history = context.history();
   }
 
@@ -245,13 +245,13 @@ public final class PrefixCache implements AutoCloseable {
   }
 
   private void loadFailed(Throwable problem) {
-    if (!ready.isDone()) {
-      ready.completeExceptionally(problem);
-    } else if (client.isClosed()) {
+    if (hasEnded() || client.isClosed()) {
       close();
     } else if (problem instanceof CompactedException || Retries.isTransient(client, problem)) {
       retries.failed(problem);
       Retries.after(client, PAUSE, this::load);
+    } else if (!ready.isDone()) {
+      ready.completeExceptionally(problem);
     } else {
       end(problem);
     }

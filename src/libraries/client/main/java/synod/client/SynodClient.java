@@ -295,7 +295,10 @@ public interface SynodClient extends AutoCloseable {
     return EphemeralKey.register(this, key, value, ttl);
   }
 
-  /** Creates a cache of all keys with a prefix. Completes when the keys are loaded. */
+  /**
+   * Creates a cache of all keys with a prefix. Completes when the keys are loaded, and keeps trying
+   * during an outage. To limit the wait, use {@link Pending#orTimeout}.
+   */
   default Pending<PrefixCache> cache(String prefix) {
     return cache(prefix, (cache, changes) -> {});
   }

@@ -56,7 +56,7 @@ public final class TypedKeys<T> {
     return Pending.of(client.range(RangeQuery.prefix(prefix)).thenApply(this::decodeAll));
   }
 
-  /** Creates a cache of these keys. Completes when they are loaded. */
+  /** Creates a cache of these keys. Waits for them as {@link SynodClient#cache(String)} does. */
   public Pending<TypedCache<T>> cache(TypedCache.OnBadValue policy) {
     return cache(policy, (cache, keys) -> {});
   }

@@ -120,6 +120,52 @@ class RetryLoggerTest {
   }
 
   @Test
+  void aCacheWaitsForItsFirstLoadAsALockDoes() {
+    Pending<PrefixCache> cache = client.cache("config/");
+    store.runTasks();
+    refuse();
+    refuse();
+    assertThat(cache).isNotDone();
+    store.reply(new Outcome.Answered(new Query.RangeAnswer(List.of(), false, 0, null, 1, 1), 1));
+
+    assertThat(cache).isCompleted();
+    assertOutageAndRecovery("load the cache of config/");
+  }
+
+  @Test
+  void aCacheFailsAtOnceIfRetryingCannotHelp() {
+    Pending<PrefixCache> cache = client.cache("config/");
+    store.reply(new Outcome.Refused(Reason.PERMISSION_DENIED, "not for this user"));
+
+    assertThat(cache).isCompletedExceptionally();
+  }
+
+  @Test
+  void aCacheThatIsGivenUpAndAClosedGroupStopTrying() {
+    Pending<PrefixCache> cache = client.cache("config/");
+    GroupMembership group = client.group("workers").observe();
+    store.reply(DOWN);
+    store.reply(DOWN);
+    cache.cancel(false);
+    group.closeAsync();
+    List.copyOf(store.timers).forEach(Runnable::run);
+    store.runTasks();
+
+    assertThat(store.sent).isEmpty();
+  }
+
+  @Test
+  void aCacheStopsWaitingWhenItsClientIsClosed() {
+    Pending<PrefixCache> cache = client.cache("config/");
+    store.reply(DOWN);
+    store.close();
+    List.copyOf(store.timers).forEach(Runnable::run);
+    store.runTasks();
+
+    assertThat(cache).isCompletedExceptionally();
+  }
+
+  @Test
   void aFailedRenewalIsReported() {
     client.grantLease(TTL);
     store.reply(GRANTED);
