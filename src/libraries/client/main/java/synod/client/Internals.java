@@ -1,6 +1,7 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,8 @@ final class Internals {
   }
 
   private static final class Access
-      extends ClientAccess<SynodClient, WriteResult, TxnResult, ReadOptions> {
+      extends ClientAccess<
+          SynodClient, WriteResult, TxnResult, ReadOptions, LeaderElection, Ownership> {
     @Override
     public boolean isMock(SynodClient client) {
       return find(client) == null;
@@ -140,6 +142,11 @@ final class Internals {
     @Override
     public long lostLeases(SynodClient client) {
       return context(client).leases().losses();
+    }
+
+    @Override
+    public Optional<Ownership> place(LeaderElection candidate) {
+      return candidate.place();
     }
 
     @Override

@@ -48,6 +48,9 @@ final class LockRequest {
   /** This request's latest key in the queue; null until the request has joined the queue. */
   private volatile @Nullable Ownership queueEntry;
 
+  /** Whether work may rely on a key that has not reached the front of the queue. */
+  private volatile boolean isPlaceUsed;
+
   /** The thread that blocks for this request and then works under the lock, if there is one. */
   private final @Nullable Thread caller;
 
@@ -176,6 +179,17 @@ final class LockRequest {
     return granted;
   }
 
+  /**
+   * Returns this request's key, wherever it is in the queue. From then on, the key stays until it
+   * is lost or withdrawn, and its deletion is reported as a loss.
+   */
+  Optional<Ownership> place() {
+    isPlaceUsed = true;
+    Optional<Ownership> place = Optional.ofNullable(queueEntry).filter(Ownership::isHeld);
+    place.ifPresent(Ownership::watchKeyLater);
+    return place;
+  }
+
   /** Leaves the queue, and releases the ownership if it has already been granted. */
   CompletionStage<?> withdraw() {
     // A key that is created after this line is released by queued().
@@ -283,7 +297,7 @@ final class LockRequest {
             })
         .exceptionally(
             failure -> {
-              if (waits && Retries.isTransient(client, failure)) {
+              if (waits && (isPlaceUsed || Retries.isTransient(client, failure))) {
                 retries.failed(failure);
                 Retries.later(client, () -> findPredecessors(own, atFront));
               } else {

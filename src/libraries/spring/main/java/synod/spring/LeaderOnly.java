@@ -7,13 +7,17 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a {@code @Scheduled} method only on the leader of the election {@code synod.election.name}:
+ * Runs a {@code @Scheduled} method on one instance in the election {@code synod.election.name}:
  *
  * <pre>
  * &#64;LeaderOnly
  * &#64;Scheduled(fixedRate = 1000)
  * void bill(long fencingToken) { ... }
  * </pre>
+ *
+ * <p>That instance is the leader. If the leader does not have the job, because its scheduling is
+ * off, its cron is {@code -} or its version lacks the method, the job runs on the next candidate
+ * that has it. An instance hands over and joins again when a lazy or scoped bean changes its jobs.
  *
  * <p>Each run has the guarantees of {@link SynodLeadership#runIfLeader}, on platform and virtual
  * threads. Direct calls of the method are not restricted.

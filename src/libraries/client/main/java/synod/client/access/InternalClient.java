@@ -1,5 +1,8 @@
 package synod.client.access;
 
+import java.util.Optional;
+import synod.client.LeaderElection;
+import synod.client.Ownership;
 import synod.client.Pending;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
@@ -15,8 +18,12 @@ import synod.model.internal.Query;
 /** Gives Synod's other packages access to the internals of a {@link SynodClient}. Thread-safe. */
 public final class InternalClient {
   @SuppressWarnings("unchecked") // The only implementation has these type arguments.
-  private static final ClientAccess<SynodClient, WriteResult, TxnResult, ReadOptions> ACCESS =
-      (ClientAccess<SynodClient, WriteResult, TxnResult, ReadOptions>) ClientAccess.get();
+  private static final ClientAccess<
+          SynodClient, WriteResult, TxnResult, ReadOptions, LeaderElection, Ownership>
+      ACCESS =
+          (ClientAccess<
+                  SynodClient, WriteResult, TxnResult, ReadOptions, LeaderElection, Ownership>)
+              ClientAccess.get();
 
   private InternalClient() {}
 
@@ -62,6 +69,15 @@ public final class InternalClient {
   public static Pending<Query.RangeAnswer> readPage(
       SynodClient client, Query.Range query, ReadOptions options) {
     return Pending.of(ACCESS.readPage(client, query, options));
+  }
+
+  /**
+   * Returns a candidate's key in the queue of its election, even if it is not the leader; empty
+   * while it has none. The key has the guarantees of a leadership, except that it may have
+   * predecessors.
+   */
+  public static Optional<Ownership> place(LeaderElection candidate) {
+    return ACCESS.place(candidate);
   }
 
   /** Returns the number of leases that the client keeps alive. */

@@ -1,6 +1,7 @@
 package synod.client.internal;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.client.thread.Scheduler;
@@ -16,15 +17,17 @@ import synod.model.internal.Query;
  * @param <W> the result of a write
  * @param <T> the result of a transaction
  * @param <O> the options of a read
+ * @param <E> a candidate in an election
+ * @param <P> an ownership
  */
-public abstract class ClientAccess<C, W, T, O> {
-  private static volatile @Nullable ClientAccess<?, ?, ?, ?> registered;
+public abstract class ClientAccess<C, W, T, O, E, P> {
+  private static volatile @Nullable ClientAccess<?, ?, ?, ?, ?, ?> registered;
 
-  public static void register(ClientAccess<?, ?, ?, ?> access) {
+  public static void register(ClientAccess<?, ?, ?, ?, ?, ?> access) {
     registered = access;
   }
 
-  public static ClientAccess<?, ?, ?, ?> get() {
+  public static ClientAccess<?, ?, ?, ?, ?, ?> get() {
     try {
       Class.forName("synod.client.Internals");
     } catch (ClassNotFoundException e) {
@@ -49,4 +52,6 @@ public abstract class ClientAccess<C, W, T, O> {
   public abstract int openLeases(C client);
 
   public abstract long lostLeases(C client);
+
+  public abstract Optional<P> place(E candidate);
 }

@@ -3,6 +3,7 @@ package synod.spring.leader;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ import synod.spring.SynodLeadership;
 
 /**
  * Takes part in the election while the application context runs. Every voluntary handover first
- * drains the {@link Term}, during which the election keeps renewing its lease. Thread-safe.
+ * drains the {@link Term}, during which the election keeps renewing its lease. A term can begin
+ * before the leadership does, for the jobs that the {@link JobQueue} passes on. Thread-safe.
  */
 public final class Candidate implements SynodLeadership, SmartLifecycle {
   /** This bean starts before Spring's schedulers and executors, and stops after them. */
@@ -32,6 +34,18 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
   /** The election while the context runs, otherwise null. */
   @GuardedBy("this")
   private @Nullable LeaderElection election;
+
+  /** The queue of {@link #election}, and null at the same times. */
+  @GuardedBy("this")
+  private @Nullable JobQueue queue;
+
+  /** The names of the jobs that are scheduled now. The queue may still list others. */
+  @GuardedBy("this")
+  private Set<String> jobs = Set.of();
+
+  /** Whether the candidate is leaving the election, in order to join it with other jobs. */
+  @GuardedBy("this")
+  private boolean isRejoining;
 
   /** The latest term that was used, which may have ended. */
   @GuardedBy("this")
@@ -71,17 +85,62 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
     return Optional.ofNullable(election);
   }
 
-  /**
-   * Returns the current term. No new term begins once the shutdown has chosen the term to drain.
-   */
+  /** Returns the current term, if this instance is the leader. */
   private synchronized Optional<Term> term() {
-    Optional<Ownership> held = current();
-    if (held.isPresent()
-        && !isStopping
-        && (latest == null || !latest.ownership().equals(held.get()))) {
-      latest = new Term(held.get());
+    return current().flatMap(this::term);
+  }
+
+  /** Returns the term of a key. No new term begins once a handover has chosen the term to drain. */
+  private synchronized Optional<Term> term(Ownership held) {
+    if (!isStopping && !isRejoining && (latest == null || !latest.ownership().equals(held))) {
+      latest = new Term(held);
     }
-    return Optional.ofNullable(latest).filter(term -> term.ownership().isHeld());
+    return Optional.ofNullable(latest).filter(term -> term.ownership().equals(held));
+  }
+
+  /** Returns the current term, if this instance is the first candidate that has the job. */
+  private synchronized Optional<Term> term(JobId job) {
+    JobQueue known = queue;
+    if (election == null || known == null || !known.lists(job)) {
+      return Optional.empty();
+    }
+    Optional<Ownership> place = InternalClient.place(election);
+    return current().or(() -> place.filter(own -> known.passesOn(job, own))).flatMap(this::term);
+  }
+
+  /** Like {@link #runIfLeader}, on the first candidate that has the job. */
+  void runIfResponsible(JobId job, Consumer<? super Ownership> task) {
+    term(job).ifPresent(term -> term.run(task));
+  }
+
+  /**
+   * Sets the jobs that this instance runs. Other candidates rely on the list with which it has
+   * joined, so a change makes it hand over and join again. Does not block.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // Neither draining nor closing can fail.
+  void offer(Set<String> names) {
+    LeaderElection outdated;
+    synchronized (this) {
+      if (jobs.equals(names)) {
+        return;
+      }
+      jobs = Set.copyOf(names);
+      outdated = election;
+      if (outdated == null || isStopping || isRejoining) {
+        return;
+      }
+      isRejoining = true;
+    }
+    drain(latest()).thenCompose(drained -> outdated.closeAsync()).thenRun(() -> rejoin(outdated));
+  }
+
+  private void rejoin(LeaderElection closed) {
+    LeaderElection.Builder builder = builder();
+    synchronized (this) {
+      if (closed.equals(election) && !isStopping) {
+        join(builder);
+      }
+    }
   }
 
   @Override
@@ -117,14 +176,34 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
       // A test may have replaced the client with a mock, which cannot take part in an election.
       return;
     }
-    LeaderElection.Builder builder = client.election(prefix + name).ttl(ttl);
-    listeners.forEach(listener -> builder.listener(new DrainingOnFailure(listener)));
+    LeaderElection.Builder builder = builder();
     synchronized (this) {
       if (election == null) {
         isStopping = false;
-        election = builder.start();
+        join(builder);
       }
     }
+  }
+
+  private LeaderElection.Builder builder() {
+    LeaderElection.Builder builder = client.election(prefix + name).ttl(ttl);
+    listeners.forEach(listener -> builder.listener(new DrainingOnFailure(listener)));
+    return builder;
+  }
+
+  private synchronized void join(LeaderElection.Builder builder) {
+    forgetElection();
+    queue = new JobQueue(client, prefix + name, jobs);
+    election = builder.value(queue.value()).start();
+  }
+
+  private synchronized void forgetElection() {
+    if (queue != null) {
+      queue.close();
+    }
+    queue = null;
+    election = null;
+    isRejoining = false;
   }
 
   /**
@@ -135,18 +214,17 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
   public void stop() {
     endTerms().ifPresent(last -> Cleanup.await(last.shutDown()));
     election().ifPresent(LeaderElection::close);
-    synchronized (this) {
-      election = null;
-    }
+    forgetElection();
   }
 
   /** Leaves the election when the running tasks have returned. Does not block or interrupt them. */
   @SuppressWarnings("FutureReturnValueIgnored") // stop() waits for both steps.
   void leave() {
-    endTerms()
-        .map(Term::drain)
-        .orElse(CompletableFuture.completedFuture(null))
-        .thenRun(() -> election().ifPresent(LeaderElection::closeAsync));
+    drain(endTerms()).thenRun(() -> election().ifPresent(LeaderElection::closeAsync));
+  }
+
+  private static CompletableFuture<Void> drain(Optional<Term> term) {
+    return term.map(Term::drain).orElse(CompletableFuture.completedFuture(null));
   }
 
   /** Prevents further terms, and returns the last one. */

@@ -22,14 +22,15 @@ import synod.spring.leader.JobStore.Progress;
  * Thread-safe.
  *
  * <p>Invariant: a firing remains due in the store until a run has ended without an interruption.
- * Only the leader can record that, and a voluntary handover waits for its attempt.
+ * Only the instance that leads for the job can record that, and a voluntary handover waits for its
+ * attempt.
  */
 final class Job implements Runnable, Trigger {
   private static final Log LOG = Log.of(Job.class);
   private static final Duration MIN_PAUSE = Duration.ofMillis(1);
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
-  private final String name;
+  private final JobId id;
   private final JobSchedule schedule;
   private final Consumer<Ownership> method;
   private final Supplier<SynodLeadership> leadership;
@@ -53,13 +54,13 @@ final class Job implements Runnable, Trigger {
   private record Known(long token, Progress progress, Instant due, boolean isStored) {}
 
   Job(
-      String name,
+      JobId id,
       JobSchedule schedule,
       Consumer<Ownership> method,
       Supplier<SynodLeadership> leadership,
       Supplier<JobStore> store,
       InstantSource clock) {
-    this.name = name;
+    this.id = id;
     this.schedule = schedule;
     this.method = method;
     this.leadership = leadership;
@@ -95,7 +96,11 @@ final class Job implements Runnable, Trigger {
   public void run() {
     if (isRunning.compareAndSet(false, true)) {
       try {
-        leadership.get().runIfLeader(this::runIfDue);
+        if (leadership.get() instanceof Candidate candidate) {
+          candidate.runIfResponsible(id, this::runIfDue);
+        } else {
+          leadership.get().runIfLeader(this::runIfDue);
+        }
       } finally {
         isRunning.set(false);
       }
@@ -112,7 +117,7 @@ final class Job implements Runnable, Trigger {
       method.accept(term);
     } finally {
       if (isInterrupted(term)) {
-        LOG.warn("The job {} was interrupted, so the next leader will run it again", name);
+        LOG.warn("The job {} was interrupted, so the next leader will run it again", id.name());
       } else {
         Instant covered = schedule.covered(current.due, start, clock.instant());
         remember(term, new Progress(true, covered), false);
@@ -132,7 +137,7 @@ final class Job implements Runnable, Trigger {
    * @return null if that failed, in which case the next call tries again
    */
   private @Nullable Known synchronize(Ownership term) {
-    String key = store.get().key(leadership.get().name(), name);
+    String key = store.get().key(leadership.get().name(), id.name());
     try {
       Known current = known;
       if (current == null || current.token != term.token()) {
@@ -146,9 +151,10 @@ final class Job implements Runnable, Trigger {
       if (store.get().write(key, current.progress, term)) {
         return remember(term, current.progress, true);
       }
-      LOG.warn("Cannot record the progress of the job {}, because leadership has ended", name);
+      LOG.warn("Cannot record the progress of the job {}, because leadership has ended", id.name());
     } catch (SynodException e) {
-      LOG.warn("The job {} waits until it can access the key {}: {}", name, key, e.getMessage());
+      LOG.warn(
+          "The job {} waits until it can access the key {}: {}", id.name(), key, e.getMessage());
     }
     return null;
   }

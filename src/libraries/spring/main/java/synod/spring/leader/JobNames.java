@@ -1,5 +1,6 @@
 package synod.spring.leader;
 
+import static java.util.stream.Collectors.toSet;
 import static org.springframework.core.annotation.AnnotatedElementUtils.findMergedAnnotation;
 import static org.springframework.core.annotation.AnnotatedElementUtils.getMergedRepeatableAnnotations;
 import static synod.spring.leader.LeaderOnlySupport.require;
@@ -27,8 +28,16 @@ final class JobNames {
   /** A bean that is created again, as in a refreshed scope, remains the owner of its jobs. */
   private record Owner(String bean, String method, List<Class<?>> parameters) {}
 
+  /** Returns the identity of the job for one schedule of a method. */
+  static JobId id(Object bean, Method method, Scheduled schedule) {
+    return new JobId(
+        of(bean, method, schedule),
+        of(bean, method),
+        schedules(method).stream().map(each -> of(bean, method, each)).collect(toSet()));
+  }
+
   /** Returns the name for one schedule of a method. The order of the schedules does not matter. */
-  static String of(Object bean, Method method, Scheduled schedule) {
+  private static String of(Object bean, Method method, Scheduled schedule) {
     String name = of(bean, method);
     if (schedules(method).size() == 1) {
       return name;

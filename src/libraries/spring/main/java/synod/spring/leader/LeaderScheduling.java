@@ -2,6 +2,7 @@ package synod.spring.leader;
 
 import java.lang.reflect.Method;
 import java.time.Clock;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +40,12 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
   private final Supplier<SynodLeadership> leadership;
   private final Supplier<JobStore> store;
   private final Set<CompletableFuture<Void>> runs = ConcurrentHashMap.newKeySet();
+
+  /** The jobs that are scheduled, by name. A disabled schedule has no job. */
+  private final Map<String, Object> beansByJob = new ConcurrentHashMap<>();
+
   private volatile @Nullable ApplicationContext context;
+  private volatile boolean hasSingletons;
   private volatile boolean isRunning;
   private volatile boolean hasLeaderOnlyMethods;
 
@@ -81,9 +87,11 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
               "has a fixed rate of zero",
               "Use a positive rate.");
           Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+          JobId id = JobNames.id(bean, method, scheduled);
+          beansByJob.put(id.name(), bean);
           Job job =
               new Job(
-                  JobNames.of(bean, method, scheduled),
+                  id,
                   schedule,
                   new JobMethod(bean, invocable, registrar),
                   leadership,
@@ -91,6 +99,31 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
                   Clock.systemUTC());
           return new TriggerTask(tracked(bean, method, scheduled.scheduler(), job), job);
         });
+    offerJobs();
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    super.afterSingletonsInstantiated();
+    hasSingletons = true;
+    offerJobs();
+  }
+
+  /** Spring cancels the tasks of a bean that it destroys, as in a refreshed scope. */
+  @Override
+  @SuppressWarnings("ReferenceEquality") // Spring, too, finds the tasks by the bean's identity.
+  public void postProcessBeforeDestruction(Object bean, String name) {
+    super.postProcessBeforeDestruction(bean, name);
+    if (beansByJob.values().removeIf(owner -> owner == bean)) {
+      offerJobs();
+    }
+  }
+
+  /** An earlier lookup of the candidate could create a cycle of beans. */
+  private void offerJobs() {
+    if (hasSingletons && hasLeaderOnlyMethods && leadership.get() instanceof Candidate candidate) {
+      candidate.offer(beansByJob.keySet());
+    }
   }
 
   @Override

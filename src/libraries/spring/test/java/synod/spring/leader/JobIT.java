@@ -10,6 +10,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
@@ -242,7 +243,8 @@ class JobIT {
           runs.add(Duration.between(MIDNIGHT, now).toMinutes());
           work.run();
         };
-    return new Job("job", schedule, method, () -> leadership, () -> store, () -> now);
+    JobId id = new JobId("job", "job", Set.of("job"));
+    return new Job(id, schedule, method, () -> leadership, () -> store, () -> now);
   }
 
   private void callAt(Job job, int... minutes) {
