@@ -60,7 +60,7 @@ public final class SslContexts {
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(trusted);
-      return (X509ExtendedTrustManager) trust.getTrustManagers()[0];
+      return new AnyKeyUsage((X509ExtendedTrustManager) trust.getTrustManagers()[0]);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JVM does not support X.509 certificates", e);
     }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,11 +28,15 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+import synod.log.LogQueue;
 import synod.node.config.NodeConfig;
 import synod.node.health.Limit;
 import synod.node.security.Tls;
@@ -45,6 +52,21 @@ class HttpsIT {
   private static final String BORINGSSL = " ";
 
   @TempDir private Path directory;
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger("synod.server.net.ServerTls");
+  private final ListAppender<ILoggingEvent> written = new ListAppender<>();
+
+  @BeforeEach
+  void listen() {
+    LogQueue.SHARED.flush();
+    written.start();
+    logger.addAppender(written);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(written);
+  }
 
   private static long used(ServerFixture server, Limit limit) {
     return server.monitor.limits().gauges().get(limit).used().getAsLong();
@@ -289,6 +311,74 @@ class HttpsIT {
         issuer.ca(), Optional.of(new Identity(issuer.certificate(name), issuer.key(name))));
   }
 
+  private static final String ENCIPHERS_ONLY =
+      "keyUsage=critical,keyEncipherment,dataEncipherment\n";
+
+  @ParameterizedTest
+  @CsvSource({"TLS1.2, true", "TLS1.2, false", "TLS1.3, true", "TLS1.3, false"})
+  void aClientNeedsNoKeyUsageForSignatures(String version, boolean usesJdk) throws Exception {
+    Certificates lab = Certificates.make(directory.resolve("lab"), "n1=127.0.0.1");
+    Certificates other = Certificates.make(directory.resolve("other"), "--user", "bob");
+    lab.issue("ann", "RSA", ENCIPHERS_ONLY + "extendedKeyUsage=clientAuth");
+    lab.issue("server", "RSA", ENCIPHERS_ONLY + "extendedKeyUsage=serverAuth");
+    other.issue("ann", "RSA", ENCIPHERS_ONLY + "extendedKeyUsage=clientAuth");
+    String settings = "require-certificate = on, max-version = " + version;
+    try (ServerFixture server = serve(security(lab, (usesJdk ? JDK : BORINGSSL) + settings))) {
+      if (!usesJdk) {
+        assertRefused(user(lab, "ann"), server.port);
+        ServerFixture.await(() -> !refusals().isEmpty());
+        assertThat(refusals()).singleElement().asString().contains("lacks digitalSignature");
+      }
+      try (SSLSocket socket = connect(user(lab, "ann"), server.port)) {
+        assertThat(status(socket)).startsWith("HTTP/1.1 200 ");
+      }
+      assertRefused(user(lab, "server"), server.port);
+      Identity foreign = new Identity(other.certificate("ann"), other.key("ann"));
+      assertRefused(Tls.trusting(lab.ca(), Optional.of(foreign)), server.port);
+      assertRefused(Tls.trusting(lab.ca()), server.port);
+    }
+  }
+
+  @Test
+  void certificatesThatAllLackThatUsageWorkAtTheFirstAttempt() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    lab.issue("n1", "RSA", ENCIPHERS_ONLY + "subjectAltName=IP:127.0.0.1");
+    try (ServerFixture server = serve(security(lab, "require-certificate = on"));
+        SSLSocket socket = connect(user(lab, "n1"), server.port)) {
+      assertThat(status(socket)).startsWith("HTTP/1.1 200 ");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BORINGSSL, JDK})
+  void refusedHandshakesAreLoggedWithTheirReasonAtALimitedRate(String provider) throws Exception {
+    Certificates lab = Certificates.make(directory.resolve("lab"), "n1=127.0.0.1");
+    Certificates other = Certificates.make(directory.resolve("other"), "--user", "bob");
+    Identity foreign = new Identity(other.certificate("bob"), other.key("bob"));
+    try (ServerFixture server = serve(security(lab, provider + "require-certificate = on"))) {
+      server.connect().close(); // A probe of the port is no refusal.
+      assertRefused(Tls.trusting(lab.ca(), Optional.of(foreign)), server.port);
+      ServerFixture.await(() -> !refusals().isEmpty());
+      assertThat(refusals()).singleElement().asString().contains("127.0.0.1", "PKIX path");
+
+      for (int i = 0; i < 30; i++) {
+        try (Socket plain = server.connect()) {
+          plain.getOutputStream().write("GET /secret".getBytes(StandardCharsets.US_ASCII));
+          plain.getInputStream().readAllBytes();
+        }
+      }
+      assertThat(refusals()).hasSizeBetween(2, 9).last().asString().contains("does not use TLS");
+    }
+  }
+
+  private List<String> refusals() {
+    LogQueue.SHARED.flush();
+    return List.copyOf(written.list).stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(line -> line.startsWith("a connection from the client"))
+        .toList();
+  }
+
   private static void assertRefused(SSLContext client, int port) {
     assertThatIOException()
         .isThrownBy(
@@ -373,6 +463,8 @@ class HttpsIT {
         "min-version = TLS1.3 | TLS_AES_128_GCM_SHA256 | TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
         "max-version = TLS1.2 | TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 | TLS_AES_128_GCM_SHA256",
         "cipher-suites = [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384] | TLS_AES_128_GCM_SHA256 | TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        "cipher-suites = [TLS_RSA_WITH_AES_128_GCM_SHA256, TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384] | TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384 | TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        "cipher-suites = [TLS_AES_128_CCM_SHA256, TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384] | TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384 | TLS_AES_128_GCM_SHA256",
         "cipher-suites = [TLS_AES_256_GCM_SHA384] | TLS_AES_256_GCM_SHA384 | TLS_AES_128_GCM_SHA256"
       })
   void onlyAllowedVersionsAndCipherSuitesAreNegotiated(String setting, String allowed, String other)

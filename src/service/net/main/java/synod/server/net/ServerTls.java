@@ -8,12 +8,15 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
@@ -25,6 +28,7 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import synod.io.SslContexts;
 import synod.log.Log;
+import synod.node.peer.channel.TlsFailures;
 import synod.node.security.CertificateCache;
 import synod.node.security.ClientTls;
 
@@ -75,6 +79,12 @@ final class ServerTls {
   private final TlsContexts contexts;
   private final CertificateAccounting<Connection> chains = new CertificateAccounting<>();
 
+  /** An unauthenticated client can connect many times per second, so the limit is low. */
+  private final Log refusals = Log.limited(ServerTls.class, 3);
+
+  /** The addresses from which {@link #warmUp} has connected, until its handshakes have failed. */
+  private final Set<SocketAddress> warmingUp = ConcurrentHashMap.newKeySet();
+
   ServerTls(ClientTls settings, boolean offersHttp2, Handshakes handshakes) {
     this.settings = settings;
     this.handshakes = handshakes;
@@ -82,7 +92,7 @@ final class ServerTls {
   }
 
   Handler newHandler(Connection connection) {
-    SSLEngine engine = contexts.current().newEngine(connection.channel.alloc());
+    SSLEngine engine = contexts.current(connection.address).newEngine(connection.channel.alloc());
     return new Handler(engine, connection, handshakes.client(connection.address));
   }
 
@@ -100,9 +110,28 @@ final class ServerTls {
     try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket()) {
       socket.setSoTimeout(WARM_UP_TIMEOUT_MILLIS);
       socket.connect(address, WARM_UP_TIMEOUT_MILLIS);
+      warmingUp.add(socket.getLocalSocketAddress());
       socket.startHandshake();
     } catch (IOException expected) {
       // The context trusts no server, so the handshake ends after the server's part.
+    }
+  }
+
+  /** Logs a failed handshake, unless the connection has merely ended, as that of a probe does. */
+  private void report(Connection connection, @Nullable Throwable failure) {
+    if (!(failure instanceof SSLException)
+        || warmingUp.remove(connection.channel.remoteAddress())) {
+      return;
+    }
+    if (contexts.switchesToJdk(connection.address, failure)) {
+      refusals.warn(
+          "a connection from the client {} is closed, because the key usage of its certificate lacks digitalSignature. Its next connections will work, with the JDK's slower TLS. To avoid both, issue a certificate with that usage",
+          connection.address);
+    } else {
+      refusals.warn(
+          "a connection from the client {} is closed, because TLS failed: {}",
+          connection.address,
+          TlsFailures.reason(failure));
     }
   }
 
@@ -185,6 +214,7 @@ final class ServerTls {
       // Validating a chain leaves its certificates in the JDK's cache, whichever engine received
       // it.
       handshakeFuture().addListener(done -> CertificateCache.unused(unusualBytes()));
+      handshakeFuture().addListener(done -> report(connection, done.cause()));
       connection
           .channel
           .closeFuture()

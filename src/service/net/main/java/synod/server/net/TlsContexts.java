@@ -11,11 +11,15 @@ import java.io.UncheckedIOException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
+import synod.io.AnyKeyUsage;
 import synod.io.OwnCertificate;
 import synod.log.Log;
 import synod.node.security.ClientTls;
@@ -24,6 +28,10 @@ import synod.node.security.ClientTls;
  * Supplies Netty's TLS context for the current certificate, CAs and revocation lists of a client
  * port. It uses BoringSSL, whose handshakes take a fraction of the JDK's time and need no warm-up,
  * unless that library cannot be loaded or cannot follow the settings. Not thread-safe.
+ *
+ * <p>BoringSSL also refuses a client's certificate without the key usage {@code digitalSignature},
+ * before it asks any trust manager. The context is chosen before that certificate arrives, so only
+ * the client's next connections can use the JDK.
  */
 final class TlsContexts {
   private static final Log LOG = Log.of(TlsContexts.class);
@@ -41,11 +49,23 @@ final class TlsContexts {
   private static final List<String> TLS_13_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
+  /** BoringSSL's name for a missing key usage. Netty reports it only as part of a message. */
+  private static final String WRONG_KEY_USAGE = "KEY_USAGE_BIT_INCORRECT";
+
+  /** Maximum size of {@link #needJdk}. An address that is dropped loses one more handshake. */
+  private static final int MAX_ADDRESSES = 4096;
+
   private record Built(OwnCertificate own, Object trustVersion, SslContext context) {}
 
   private final ClientTls settings;
   private final boolean offersHttp2;
   private Built latest;
+
+  /** The JDK's equivalent of {@link #latest}; null until a client needs it. */
+  private @Nullable SslContext ofJdk;
+
+  /** The addresses of clients whose key usage BoringSSL has refused, the oldest first. */
+  private final SequencedSet<String> needJdk = new LinkedHashSet<>();
 
   TlsContexts(ClientTls settings, boolean offersHttp2) {
     this.settings = settings;
@@ -58,20 +78,50 @@ final class TlsContexts {
     if (!latest.own().equals(settings.own())
         || !latest.trustVersion().equals(settings.trustVersion())) {
       latest = build();
+      ofJdk = null;
     }
     return latest.context();
+  }
+
+  /** Returns the context for a new connection from an address. */
+  SslContext current(String address) {
+    SslContext usual = current();
+    if (!needJdk.contains(address)) {
+      return usual;
+    }
+    if (ofJdk == null) {
+      ofJdk = build(latest.own(), SslProvider.JDK);
+    }
+    return ofJdk;
+  }
+
+  /** Records a failed handshake, and returns whether the client's next one will use the JDK. */
+  boolean switchesToJdk(String address, Throwable failure) {
+    if (!Causes.message(failure).contains(WRONG_KEY_USAGE)) {
+      return false;
+    }
+    needJdk.addLast(address);
+    if (needJdk.size() > MAX_ADDRESSES) {
+      needJdk.removeFirst();
+    }
+    return true;
   }
 
   private Built build() {
     OwnCertificate own = settings.own();
     Object trustVersion = settings.trustVersion();
-    ClientTls.Policy policy = settings.policy();
     Optional<String> obstacle = whyNotBoringSsl(own);
     obstacle.ifPresent(
         why -> LOG.info("TLS for clients uses the JDK, which is slower than BoringSSL: {}", why));
+    return new Built(
+        own, trustVersion, build(own, obstacle.isEmpty() ? SslProvider.OPENSSL : SslProvider.JDK));
+  }
+
+  private SslContext build(OwnCertificate own, SslProvider provider) {
+    ClientTls.Policy policy = settings.policy();
     SslContextBuilder builder =
         SslContextBuilder.forServer(own.key(), own.chain())
-            .sslProvider(obstacle.isEmpty() ? SslProvider.OPENSSL : SslProvider.JDK)
+            .sslProvider(provider)
             // The key passes through a key store, and the default type would encrypt it slowly.
             .keyStoreType("JKS")
             .trustManager(settings)
@@ -95,7 +145,7 @@ final class TlsContexts {
               "http/1.0"));
     }
     try {
-      return new Built(own, trustVersion, builder.build());
+      return builder.build();
     } catch (SSLException e) {
       throw new UncheckedIOException(own + " cannot be used for TLS: " + Causes.message(e), e);
     }
@@ -111,6 +161,10 @@ final class TlsContexts {
     if (!suites.isEmpty()
         && (restrictsTls13 || !suites.stream().allMatch(OpenSsl::isCipherSuiteAvailable))) {
       return Optional.of("it does not support this list of cipher suites");
+    }
+    if (AnyKeyUsage.isNeededBy(own.chain().get(0))) {
+      // The certificates of the clients were probably made in the same way.
+      return Optional.of("the key usage of " + own + " lacks digitalSignature");
     }
     // The CAs are the only evidence of the kinds of keys that clients have.
     return Stream.concat(own.chain().stream(), Stream.of(settings.getAcceptedIssuers()))

@@ -124,6 +124,21 @@ class PeerCertificatesIT {
   }
 
   @Test
+  void aKeyUsageWithoutSignaturesIsIgnoredButNothingElse() throws IOException {
+    String extensions = "keyUsage=critical,keyEncipherment\nsubjectAltName=DNS:peer,IP:10.0.0.9";
+    lab.issue("guide", "RSA", extensions);
+    other.issue("guide", "RSA", extensions);
+    Tls guide = node("guide", AddressCheck.BOTH);
+    Tls foreign = node(other, "guide", Peers.ANYONE, AllowedNames.ANY);
+
+    assertThatCode(() -> connect(guide, guide)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> connect(guide, "10.0.0.9", guide, "elsewhere"))
+        .hasMessageContaining("but not for elsewhere");
+    assertThatThrownBy(() -> connect(guide, foreign)).hasMessageContaining("PKIX path");
+    assertThatThrownBy(() -> connect(foreign, guide)).hasMessageContaining("PKIX path");
+  }
+
+  @Test
   void certificatesWithoutASharedNameWorkIfTheCaAloneDecides() {
     assertThatCode(() -> connect(node("a", Peers.CA), node("b", Peers.CA)))
         .doesNotThrowAnyException();

@@ -3,7 +3,6 @@ package synod.node.peer.channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
@@ -14,7 +13,6 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
-import synod.concurrent.Causes;
 
 /**
  * Hides a TLS connection from later handlers until the handshake is complete and the other side has
@@ -104,11 +102,7 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
     Throwable cause = thrown instanceof DecoderException ? thrown.getCause() : thrown;
     if (!isVerified && cause instanceof SSLException) {
-      // Netty quotes all bytes that are not TLS, which may include a misdirected client's token.
-      report.accept(
-          cause instanceof NotSslRecordException
-              ? "the other side does not use TLS"
-              : Causes.printable(cause));
+      report.accept(TlsFailures.reason(cause));
     }
     context.fireExceptionCaught(thrown);
   }
