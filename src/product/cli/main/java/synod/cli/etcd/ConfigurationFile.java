@@ -114,7 +114,7 @@ final class ConfigurationFile {
             : scalar(node);
     if (!value.isEmpty()) {
       // In a configuration file, etcd expects durations as numbers of nanoseconds.
-      boolean isNanos = flag.value().equals("DURATION") && value.matches("\\d+");
+      boolean isNanos = flag.value().equals("DURATION") && value.matches("-?\\d+");
       flags.accept(flag, isNanos ? value + "ns" : value);
     }
   }

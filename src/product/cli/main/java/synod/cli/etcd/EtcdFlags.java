@@ -155,10 +155,10 @@ public final class EtcdFlags {
   /** Returns a flag's value, which must be one of the choices. The first choice is the default. */
   public String choice(String name, String... choices) {
     String value = text(name).orElse(choices[0]);
-    if (!List.of(choices).contains(value)) {
-      throw invalid(name, value, "must be one of " + String.join(", ", choices));
-    }
-    return value;
+    return Arrays.stream(choices)
+        .filter(value::equalsIgnoreCase)
+        .findFirst()
+        .orElseThrow(() -> invalid(name, value, "must be one of " + String.join(", ", choices)));
   }
 
   public Optional<Path> file(String name) {
@@ -170,36 +170,62 @@ public final class EtcdFlags {
   }
 
   /**
-   * Returns a flag's value as an integer. Scientific notation, such as 8e+09, is accepted because
-   * templates often render large integers that way.
+   * Returns a flag's value as an integer of at most {@link Long#MAX_VALUE}. As in Go, it may have
+   * underscores, and be hexadecimal or octal. Scientific notation, such as 8e+09, is accepted
+   * because templates often render large integers that way.
    */
   public Optional<Long> number(String name) {
     try {
-      return text(name).map(value -> new BigDecimal(value).longValueExact());
+      return text(name).map(value -> integer(value.replace("_", "")));
     } catch (NumberFormatException | ArithmeticException e) {
       throw invalid(name, text(name).orElseThrow(), "is not a number");
     }
   }
 
-  /** Returns a duration in Go's format, such as 1h30m. */
+  private static long integer(String text) {
+    return text.matches("[+-]?0([xX]\\p{XDigit}+|\\d+)")
+        ? Long.decode(text)
+        : new BigDecimal(text).min(BigDecimal.valueOf(Long.MAX_VALUE)).longValueExact();
+  }
+
+  /** Like {@link #number(String)}, for a value that must lie in a range. */
+  public Optional<Long> number(String name, long min, long max) {
+    Optional<Long> number = number(name);
+    if (number.filter(value -> value < min || value > max).isPresent()) {
+      String range = max == Long.MAX_VALUE ? "at least " + min : min + " to " + max;
+      throw invalid(name, text(name).orElseThrow(), "must be " + range);
+    }
+    return number;
+  }
+
+  /** Returns a limit that must not be negative. The value 0 counts as missing. */
+  public Optional<Long> limit(String name) {
+    return number(name, 0, Long.MAX_VALUE).filter(value -> value > 0);
+  }
+
+  /** Returns a duration in Go's format, such as 1h30m. As in etcd, a negative one counts as 0. */
   public Optional<Duration> duration(String name) {
-    return text(name).map(value -> duration(name, value));
+    return text(name)
+        .map(value -> duration(name, value))
+        .map(value -> value.isNegative() ? Duration.ZERO : value);
   }
 
   static Duration duration(String name, String text) {
-    return Durations.parse(text)
+    return Durations.parse(text.replaceFirst("^[+-](?=.)", ""))
+        .map(length -> text.startsWith("-") ? length.negated() : length)
         .orElseThrow(() -> invalid(name, text, "must be like 500ms, 10m or 1h30m"));
   }
 
-  /** Returns the elements of a comma-separated flag. */
+  /** Returns the distinct elements of a comma-separated flag. */
   public List<String> list(String name) {
     return Arrays.stream(text(name).orElse("").split(",", -1))
         .map(String::strip)
         .filter(element -> !element.isEmpty())
+        .distinct()
         .toList();
   }
 
-  private static CommandFailedException invalid(String name, String value, String problem) {
+  static CommandFailedException invalid(String name, String value, String problem) {
     return new CommandFailedException("--" + name + ": " + value + " " + problem);
   }
 }

@@ -59,7 +59,7 @@ public final class LogFlags {
       case "stdout" -> "System.out";
       // systemd connects the standard error of a service to the journal.
       case "stderr", "default", "systemd/journal" -> "System.err";
-      default -> writable(output);
+      default -> writable(output.replaceFirst("^file://(localhost)?(?=/)", ""));
     };
   }
 

@@ -28,9 +28,11 @@ public final class RetentionFlags {
     String text = flags.text(RETENTION).orElse("0");
     // A plain number means hours in periodic mode, and revisions otherwise. In revision mode, etcd
     // converts a duration to nanoseconds and uses that number as the revision count.
-    String withUnit = text.matches("\\d+") ? text + (isPeriodic ? "h" : "ns") : text;
+    String withUnit = text.matches("[+-]?\\d+") ? text + (isPeriodic ? "h" : "ns") : text;
     long amount = EtcdFlags.duration(RETENTION, withUnit).toNanos();
-    if (amount > 0 && isPeriodic) {
+    if (amount < 0) {
+      throw EtcdFlags.invalid(RETENTION, text, "must not be negative; 0 keeps all history");
+    } else if (amount > 0 && isPeriodic) {
       settings.put("synod.history.retention-time", amount + " ns");
     } else if (amount > 0) {
       settings.put("synod.history.retention-revisions", Long.toString(amount));

@@ -45,7 +45,7 @@ public final class TlsFlags {
     Map<String, String> values = new HashMap<>();
     copy(values, "tls-min-version", CLIENTS + "min-version");
     copy(values, "tls-max-version", CLIENTS + "max-version");
-    copy(values, "cipher-suites", CLIENTS + "cipher-suites");
+    copyList(values, "cipher-suites", CLIENTS + "cipher-suites");
     if (peersUseTls()) {
       addPeers(values, data);
     }
@@ -85,8 +85,8 @@ public final class TlsFlags {
       values.put(PEERS + "client-key", required("peer-client-key-file", reason));
     }
     copy(values, "peer-crl-file", PEERS + "crl");
-    copy(values, "peer-cert-allowed-cn", PEERS + "allowed-common-names");
-    copy(values, "peer-cert-allowed-hostname", PEERS + "allowed-hosts");
+    copyList(values, "peer-cert-allowed-cn", PEERS + "allowed-common-names");
+    copyList(values, "peer-cert-allowed-hostname", PEERS + "allowed-hosts");
   }
 
   private void addClients(Map<String, String> values, Path data) {
@@ -102,8 +102,8 @@ public final class TlsFlags {
       values.put(CLIENTS + "ca", required("trusted-ca-file", "checks of client certificates need"));
       values.put(CLIENTS + "require-certificate", "on");
       copy(values, "client-crl-file", CLIENTS + "crl");
-      copy(values, "client-cert-allowed-cn", CLIENTS + "allowed-common-names");
-      copy(values, "client-cert-allowed-hostname", CLIENTS + "allowed-hosts");
+      copyList(values, "client-cert-allowed-cn", CLIENTS + "allowed-common-names");
+      copyList(values, "client-cert-allowed-hostname", CLIENTS + "allowed-hosts");
     }
   }
 
@@ -132,6 +132,14 @@ public final class TlsFlags {
 
   private void copy(Map<String, String> values, String flag, String setting) {
     flags.text(flag).ifPresent(value -> values.put(setting, value));
+  }
+
+  private void copyList(Map<String, String> values, String flag, String setting) {
+    // A list of empty names must not become an empty list, which would allow every name.
+    if (anyOf(flag) && flags.list(flag).isEmpty()) {
+      throw EtcdFlags.invalid(flag, flags.text(flag).orElseThrow(), "lists no name");
+    }
+    flags.text(flag).ifPresent(given -> values.put(setting, String.join(",", flags.list(flag))));
   }
 
   private String required(String flag, String reason) {

@@ -13,6 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 import synod.cli.etcd.EtcdFlags;
+import synod.cli.etcd.FlagNames;
 import synod.cli.etcd.FlagTable;
 import synod.cli.etcd.LogFlags;
 import synod.cli.io.Failures;
@@ -22,6 +23,7 @@ import synod.endpoint.ClientEndpoint;
 import synod.etcd.admin.EtcdOptions;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
+import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 
 /**
@@ -95,13 +97,24 @@ public final class EtcdCommand implements Runnable {
     }
     EtcdFlags given = EtcdFlags.read(flags, System.getenv());
     LogFlags.apply(given);
+    FlagNames names = new FlagNames(given);
+    try {
+      serve(given, names);
+    } catch (ConfigurationException refusal) {
+      throw names.in(refusal);
+    }
+  }
+
+  private static void serve(EtcdFlags given, FlagNames names) {
     // Logging is configured on first use, so the logger must not be a static field.
     Logger log = LoggerFactory.getLogger(EtcdCommand.class);
     EtcdSettings settings = new EtcdSettings(given);
     settings.warnings().forEach(log::warn);
     settings.checkClientPorts();
     Config config = settings.prepareStart();
-    NodeConfig node = ConfigReader.read(config, settings.cluster().node(), log::warn);
+    NodeConfig node =
+        ConfigReader.read(
+            config, settings.cluster().node(), warning -> log.warn(names.in(warning)));
     node.admission()
         .requireHeap(); // The data directory is not assigned to a node that cannot start.
     EtcdOptions options = settings.options();

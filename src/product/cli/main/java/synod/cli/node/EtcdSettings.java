@@ -6,14 +6,18 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.cli.etcd.EtcdFlags;
@@ -41,9 +45,19 @@ final class EtcdSettings {
   private static final String ALLOW_INSECURE = "allow-insecure";
   private static final String ADVERTISED = "initial-advertise-peer-urls";
   private static final String REQUEST_TIMEOUT = "synod.timing.request-timeout";
+  private static final Pattern SCHEME = Pattern.compile("^[a-zA-Z]+:");
+  private static final int MAX_PORT = 65_535;
 
   /** The default of {@code --election-timeout} in etcd. */
   private static final long ETCD_ELECTION_MILLIS = 1_000;
+
+  /**
+   * Half of the longest timeout that the configuration accepts, because the maximum is twice it.
+   */
+  private static final long MAX_ELECTION_MILLIS = 1_800_000;
+
+  /** As in etcd, which raises a shorter interval to this one. */
+  private static final Duration MIN_PROGRESS_INTERVAL = Duration.ofMillis(100);
 
   /** The default of {@code synod.timing.request-timeout-max}, which no timeout may exceed. */
   private static final long MAX_REQUEST_MILLIS = 60_000;
@@ -145,10 +159,13 @@ final class EtcdSettings {
               .formatted(flag, text));
     }
     try {
-      URI url = URI.create(text);
+      URI url =
+          URI.create(
+              SCHEME.matcher(text).replaceFirst(scheme -> scheme.group().toLowerCase(Locale.ROOT)));
       if (List.of("http", "https").contains(url.getScheme())
           && url.getHost() != null
           && url.getPort() >= 0
+          && url.getPort() <= MAX_PORT
           && url.getPath().length() < 2) {
         return url.getPort() > 0 ? url : withFreePort(flag, url);
       }
@@ -357,23 +374,21 @@ final class EtcdSettings {
       settings.put("synod.storage.quota", Long.toString(Math.max(MIN_QUOTA_BYTES, quota)));
     }
     flags
-        .number("max-txn-ops")
-        .filter(count -> count > 0)
+        .limit("max-txn-ops")
         .map(count -> Math.min(count, Integer.MAX_VALUE))
         .ifPresent(count -> settings.put("synod.limits.max-txn-ops", count.toString()));
     flags
-        .number("max-request-bytes")
-        .filter(bytes -> bytes > 0)
+        .limit("max-request-bytes")
         .map(bytes -> Math.min(bytes, RequestLimits.HIGHEST.maxBytes()))
         .ifPresent(bytes -> settings.put("synod.limits.max-request-bytes", bytes.toString()));
-    long tokenTtl = flags.number("auth-token-ttl").orElse(0L);
+    long tokenTtl = flags.limit("auth-token-ttl").orElse(0L);
     if (tokenTtl > 0) {
       settings.put("synod.security.user-token-ttl", Math.min(tokenTtl, MAX_TOKEN_SECONDS) + " s");
     }
     flags
-        .number("heartbeat-interval")
+        .number("heartbeat-interval", 1, MAX_ELECTION_MILLIS)
         .ifPresent(millis -> settings.put("synod.timing.heartbeat-interval", millis + " ms"));
-    Optional<Long> election = flags.number("election-timeout");
+    Optional<Long> election = flags.number("election-timeout", 1, MAX_ELECTION_MILLIS);
     // As in etcd, 5 s plus two election timeouts. Patroni tries another member only if its own
     // timeout comes first, so an earlier error would keep it at a member that is cut off.
     long requestMillis =
@@ -404,12 +419,13 @@ final class EtcdSettings {
         advertisedClientUrls().stream().map(URI::toString).toList(),
         flags.isOn("client-cert-auth"),
         new Http2Options(
-            flags.number("max-concurrent-streams").orElse(Http2Options.DEFAULT.maxStreams()),
+            flags.limit("max-concurrent-streams").orElse(Http2Options.DEFAULT.maxStreams()),
             flags.duration("grpc-keepalive-interval").orElse(Http2Options.DEFAULT.pingInterval()),
             flags.duration("grpc-keepalive-timeout").orElse(Http2Options.DEFAULT.pingTimeout())),
         flags
             .duration("watch-progress-notify-interval")
             .filter(interval -> !interval.isZero())
+            .map(interval -> Collections.max(List.of(interval, MIN_PROGRESS_INTERVAL)))
             .orElse(EtcdOptions.PROGRESS_INTERVAL));
   }
 }

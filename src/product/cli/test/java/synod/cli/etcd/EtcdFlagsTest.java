@@ -48,6 +48,25 @@ class EtcdFlagsTest {
     assertThat(flags.isOn("debug")).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "0x10, 16",
+    "010, 8",
+    "0, 0",
+    "8_589_934_592, 8589934592",
+    "1e30, 9223372036854775807"
+  })
+  void numbersHaveGosSyntax(String text, long number) {
+    assertThat(flags("--max-txn-ops=" + text).number("max-txn-ops")).contains(number);
+  }
+
+  @Test
+  void theLogTakesLevelsInAnyCaseAndFilesAsUrls() {
+    Path log = directory.resolve("log");
+    assertThat(LogFlags.properties(flags("--log-level=WARN --log-outputs=file://" + log)))
+        .isEqualTo(Map.of("synod.log.level", "warn", "synod.log.target", log.toString()));
+  }
+
   @Test
   void whateverHasNoEffectIsReportedWithTheReason() {
     EtcdFlags flags =

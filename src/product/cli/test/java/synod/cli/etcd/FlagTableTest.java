@@ -74,7 +74,7 @@ class FlagTableTest {
   @Test
   void theHelpListsOnlySupportedFlags() {
     assertThat(FlagTable.help())
-        .contains("  --data-dir DIR\n      The data directory. The default is NAME.etcd.\n")
+        .contains("  --data-dir DIR\n      The data directory (default NAME.etcd).\n")
         .doesNotContain("--wal-dir");
   }
 

@@ -134,6 +134,18 @@ class EtcdProcessIT {
   }
 
   @Test
+  void aRefusalNamesTheFlagAndNotTheSetting() throws Exception {
+    Process refused =
+        start("a", Ports.free(1).getFirst(), "a=http://127.0.0.1:1,b=http://127.0.0.1:1");
+
+    assertThat(refused.waitFor()).isEqualTo(2);
+    assertThat(directory.resolve("a.log"))
+        .content()
+        .contains("--initial-cluster: ")
+        .doesNotContain("synod.cluster");
+  }
+
+  @Test
   void theMainProcessReportsReadinessAndExitsAfterItsRemoval() throws Exception {
     listen("@" + directory);
     List<Ports> ports = Ports.free(2);

@@ -2,6 +2,7 @@ package synod.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,7 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.etcd.EtcdFlags;
+import synod.cli.etcd.FlagNames;
 import synod.cli.io.CommandFailedException;
+import synod.etcd.admin.EtcdOptions;
 import synod.io.OwnCertificate;
 import synod.model.internal.RequestLimits;
 import synod.node.config.ConfigReader;
@@ -29,6 +33,7 @@ import synod.node.security.ClientTls;
 import synod.node.security.Expiry;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings;
+import synod.server.net.Http2Options;
 import synod.server.net.Listener;
 import synod.testsupport.Certificates;
 
@@ -156,16 +161,99 @@ class EtcdSettingsIT {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--tls-min-version TLS1.1 | TLS1.2 or TLS1.3",
-        "--tls-min-version TLS1.3 --tls-max-version TLS1.2 | TLS1.3 is above max-version",
-        "--cipher-suites TLS_RSA_WITH_RC4_128_SHA | doesn't have TLS_RSA_WITH_RC4_128_SHA",
+        "--tls-min-version TLS1.1 | --tls-min-version: \"TLS1.1\" must be TLS1.2 or TLS1.3",
+        "--tls-max-version 1.3 | --tls-max-version: ",
+        "--tls-min-version TLS1.3 --tls-max-version TLS1.2 | TLS1.3 is above --tls-max-version",
+        "--cipher-suites TLS_RSA_WITH_RC4_128_SHA | --cipher-suites: no suite can be used: this JVM doesn't have TLS_RSA_WITH_RC4_128_SHA",
         "--tls-min-version TLS1.3 --cipher-suites TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 | is turned off",
-        "--listen-metrics-urls https://a:1 --cert-file none.crt --key-file none.key | none.crt: no such file"
+        "--listen-metrics-urls https://a:1 --cert-file none.crt --key-file none.key | --cert-file: none.crt: no such file",
+        "--listen-peer-urls https://a:1 --peer-cert-file none.crt --peer-key-file none.key --peer-trusted-ca-file ca | --peer-cert-file: none.crt: no such file",
+        "--heartbeat-interval 700 | --heartbeat-interval: 700 ms must be below --election-timeout",
+        "--name a/b | --name: \"a/b\" must be",
+        "--name a --initial-cluster a=http://h:1,b/c=http://h:2 | --initial-cluster: \"b/c\" must be",
+        "--name a --initial-cluster a=http://h:1,b=http://h:1 | --initial-cluster: ",
+        "--listen-peer-urls http://localhost:2379 | --listen-",
+        "--listen-peer-urls http://0.0.0.0:2379 --initial-advertise-peer-urls http://a:1 | --listen-peer-urls: port 2379",
+        "--backup-dir default.etcd/backups | --backup-dir: must be outside",
+        "--backup-interval 0 | --backup-interval: ",
+        "--backup-keep 0 | --backup-keep: 0 must"
       })
-  void tlsFlagsThatCannotTakeEffectAreRefused(String arguments, String message) {
-    assertThatThrownBy(() -> node(flags(Map.of(), arguments.split(" "))))
-        .isInstanceOf(ConfigurationException.class)
-        .hasMessageContaining(message);
+  void aRefusedSettingIsNamedByItsFlag(String arguments, String message) {
+    assertThat(refusal(arguments.split(" ")))
+        .contains(message)
+        .doesNotContain("synod.", "command line");
+  }
+
+  private static String refusal(String... arguments) {
+    EtcdFlags flags = flags(Map.of(), arguments);
+    return new FlagNames(flags)
+        .in(catchThrowableOfType(ConfigurationException.class, () -> node(flags)))
+        .getMessage();
+  }
+
+  @Test
+  void aRefusedFileIsNamedByItsOwnFlag() {
+    Certificates lab = Certificates.make(directory, "a=127.0.0.1", "b=127.0.0.1");
+    assertThat(
+            refusal(
+                "--listen-client-urls=https://localhost:2379",
+                "--cert-file=" + lab.certificate("a"),
+                "--key-file=" + lab.key("b")))
+        .startsWith("--key-file: " + lab.key("b") + ": is not the key");
+  }
+
+  @Test
+  void aSettingThatNoFlagGivesKeepsItsName() {
+    String problem = "synod.limits.heap: too small (system properties)";
+    assertThat(new FlagNames(flags(Map.of())).in(problem)).isEqualTo(problem);
+  }
+
+  @Test
+  void cipherSuitesThatCannotBeUsedAreLeftOutWithAWarning() {
+    String kept = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
+    String dropped = "TLS_RSA_WITH_AES_256_GCM_SHA384";
+    EtcdSettings settings =
+        new EtcdSettings(
+            flags(
+                Map.of("ETCD_CIPHER_SUITES", String.join(",", kept, dropped, kept)),
+                "--data-dir=" + directory,
+                "--auto-tls",
+                "--listen-client-urls=https://localhost:2379"));
+    List<String> warnings = new ArrayList<>();
+    NodeConfig node = ConfigReader.read(settings.prepareStart(), "default", warnings::add);
+
+    assertThat(node.security().clientTls().orElseThrow().policy().cipherSuites())
+        .filteredOn(suite -> suite.contains("_WITH_"))
+        .containsExactly(kept);
+    assertThat(warnings).singleElement().asString().contains(dropped).doesNotContain(kept);
+  }
+
+  private static EtcdOptions options(String flag) {
+    return new EtcdSettings(flags(Map.of(), flag)).options();
+  }
+
+  @Test
+  void specialValuesMeanWhatTheyMeanInEtcd() {
+    assertThat(options("--max-concurrent-streams=0").http2()).isEqualTo(Http2Options.DEFAULT);
+    assertThat(options("--grpc-keepalive-interval=-1s").http2().pingInterval()).isZero();
+    assertThat(options("--grpc-keepalive-timeout=-1s").http2().pingTimeout()).isZero();
+    assertThat(options("--watch-progress-notify-interval=-1s").progressInterval()).hasMinutes(10);
+    assertThat(options("--watch-progress-notify-interval=1ns").progressInterval()).hasMillis(100);
+    assertThat(options("--listen-client-urls=HTTP://a:1").clientUrls())
+        .containsExactly("http://a:1");
+    NodeConfig node =
+        node(
+            flags(
+                Map.of(),
+                "--max-txn-ops=18446744073709551615",
+                "--auth-token-ttl=0",
+                "--quota-backend-bytes=-1",
+                "--auto-compaction-retention=+1"));
+    assertThat(node.admission().requests().maxOperations()).isEqualTo(Integer.MAX_VALUE);
+    assertThat(node.security().userTokenTtl()).hasMinutes(5);
+    assertThat(node.limits().quotaBytes()).isZero();
+    assertThat(node.housekeeping().retention())
+        .isEqualTo(new NodeConfig.Retention(Duration.ofHours(1), 0, false));
   }
 
   @Test
@@ -277,6 +365,13 @@ class EtcdSettingsIT {
         "--listen-client-urls https://a:1 | client URLs with https need --cert-file",
         "--listen-peer-urls https://a:1 | peer URLs with https need --peer-",
         "--heartbeat-interval fast | --heartbeat-interval: fast is not a number",
+        "--heartbeat-interval 0 | --heartbeat-interval: 0 must be 1 to",
+        "--election-timeout 2000000 | --election-timeout: 2000000 must be 1 to",
+        "--max-concurrent-streams -1 | --max-concurrent-streams: -1 must be at least 0",
+        "--max-txn-ops -1 | --max-txn-ops: -1 must be at least 0",
+        "--auto-compaction-retention -1 | --auto-compaction-retention: -1 must not be negative",
+        "--listen-client-urls http://a:65536 | --listen-client-urls: http://a:65536 must be like",
+        "--cipher-suites , | --cipher-suites: , lists no name",
       })
   void badInputIsExplained(String arguments, String message) {
     assertThatThrownBy(

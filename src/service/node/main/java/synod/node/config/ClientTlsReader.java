@@ -3,6 +3,7 @@ package synod.node.config;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -72,7 +73,7 @@ final class ClientTlsReader {
     String min = settings.text(MIN, VERSION, TLS_1_2 + " or " + TLS_1_3);
     String max = settings.text(MAX, VERSION, TLS_1_2 + " or " + TLS_1_3);
     if (settings.valid(MIN, MAX) && min.compareTo(max) > 0) {
-      settings.problem(MIN, min + " is above max-version, " + max);
+      settings.problem(MIN, min + " is above " + MAX + ", " + max);
     }
     Set<String> protocols =
         Stream.of(min, max).map(each -> each.replace("TLS", "TLSv")).collect(Collectors.toSet());
@@ -93,19 +94,27 @@ final class ClientTlsReader {
             SslContexts.create(null, SslContexts.trust(List.of()))
                 .getSupportedSSLParameters()
                 .getCipherSuites());
-    List<String> suites = new ArrayList<>();
+    Set<String> suites = new LinkedHashSet<>();
+    List<String> unusable = new ArrayList<>();
     for (String suite : wanted) {
       // Go, and therefore etcd, names these cipher suites without the _SHA256 suffix.
       String name = suite.endsWith("CHACHA20_POLY1305") ? suite + "_SHA256" : suite;
       if (!known.contains(name) || name.endsWith("_SCSV")) {
-        settings.problem(SUITES, "this JVM doesn't have " + suite);
+        unusable.add("this JVM doesn't have " + suite);
       } else if (isForTls13(name) ? max.equals(TLS_1_2) : min.equals(TLS_1_3)) {
-        settings.problem(SUITES, suite + " needs a TLS version that is turned off");
+        unusable.add(suite + " needs a TLS version that is turned off");
+      } else {
+        suites.add(name);
       }
-      suites.add(name);
+    }
+    // The list says what is allowed, so fewer suites are safe.
+    if (suites.isEmpty()) {
+      settings.problem(SUITES, "no suite can be used: " + String.join(", and ", unusable));
+    } else if (!unusable.isEmpty()) {
+      settings.warnIfGiven(SUITES, "some suites are not used: " + String.join(", and ", unusable));
     }
     // As with etcd, a list of TLS 1.2 suites does not turn TLS 1.3 off.
-    if (suites.stream().noneMatch(ClientTlsReader::isForTls13)) {
+    if (wanted.stream().noneMatch(ClientTlsReader::isForTls13)) {
       known.stream().filter(ClientTlsReader::isForTls13).forEach(suites::add);
     }
     return List.copyOf(suites);
