@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.client.GetResult;
+import synod.client.PrefixCache;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.thread.SystemScheduler;
@@ -172,7 +173,22 @@ public final class SynodLease extends Lease {
       return false;
     }
     lease.lost().thenAccept(reason -> lose(lease, reason));
+    client.cache(key, (cache, changes) -> checkKey(cache, lease));
     return true;
+  }
+
+  /**
+   * Notices that an operator has deleted or overwritten the key, which lets another owner acquire
+   * it. A release or an expiry deletes the key too, so the cache is always closed here.
+   */
+  private void checkKey(PrefixCache cache, synod.client.Lease lease) {
+    if (cache.get(key).filter(entry -> entry.lease() == lease.id()).isEmpty()) {
+      cache.close();
+      if (lease.isAlive()) {
+        lease.revoke();
+      }
+      lose(lease, "its key was deleted or overwritten");
+    }
   }
 
   private void lose(synod.client.Lease lease, String reason) {

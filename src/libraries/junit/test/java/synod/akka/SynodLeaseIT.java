@@ -119,6 +119,21 @@ class SynodLeaseIT {
   }
 
   @Test
+  void theOwnerLosesTheLeaseWhenItsKeyIsDeletedOrOverwritten() throws Exception {
+    Lease ann = lease("ann");
+    assertThat(done(ann.acquire(lost::add))).isTrue();
+    synod.client().delete("akka/lease/door").block();
+    assertThat(lost.poll(20, TimeUnit.SECONDS).orElseThrow()).hasMessageContaining("its key was");
+    assertThat(ann.checkLease()).isFalse();
+
+    assertThat(done(ann.acquire(lost::add))).isTrue();
+    synod.client().put("akka/lease/door", "bob").block();
+    assertThat(lost.poll(20, TimeUnit.SECONDS).orElseThrow()).hasMessageContaining("its key was");
+    assertThat(ann.checkLease()).isFalse();
+    assertThat(done(lease("bob").acquire())).isTrue();
+  }
+
+  @Test
   void anUnavailableStoreCausesAnException() throws Exception {
     system.terminate();
     system =
