@@ -290,7 +290,7 @@ public final class PaxosTestKit implements AutoCloseable {
     String request = what + " through " + node;
     trace.action(request);
     CompletableFuture<T> answer =
-        SimulatedFuture.of(target.requests.submitAsNode(operation, null, TIMEOUT.dividedBy(2)))
+        SimulatedFuture.of(target.api.execute(operation, TIMEOUT.dividedBy(2)))
             .thenApply(outcome -> answered(request, outcome, result));
     settle();
     return answer;

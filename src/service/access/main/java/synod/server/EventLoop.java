@@ -15,7 +15,7 @@ import synod.node.loop.NodeLoops;
  * state that is confined to it needs no lock. Code that runs on it must not block. The Paxos roles
  * have another thread.
  */
-public final class EventLoop implements Executor {
+public final class EventLoop implements Loop {
   /** The most that {@link #now} advances between two polls of the network. */
   private static final Duration TICK = Duration.ofMillis(200);
 
@@ -48,10 +48,8 @@ public final class EventLoop implements Executor {
     return thread;
   }
 
-  /**
-   * Whether the caller may use state that is confined to this loop. The entry points of confined
-   * code assert this. Once the node stops, tasks run on the threads that submit them.
-   */
+  /** Once the node stops, tasks run on the threads that submit them. */
+  @Override
   public boolean inEventLoop() {
     return thread.inEventLoop() || thread.isShuttingDown();
   }
@@ -62,6 +60,7 @@ public final class EventLoop implements Executor {
    * garbage collection or a paused machine. Each such pause counts as at most 200 ms. Must be
    * called on the event loop.
    */
+  @Override
   public long now() {
     assert inEventLoop();
     if (!isTicking) {
@@ -69,11 +68,6 @@ public final class EventLoop implements Executor {
       awaitTick();
     }
     return counted + Math.min(System.nanoTime() - tickedAt, TICK.toNanos());
-  }
-
-  /** Whether more than the given time has passed since {@link #now} returned {@code since}. */
-  public boolean hasPassed(Duration time, long since) {
-    return now() - since > time.toNanos();
   }
 
   private void awaitTick() {
@@ -84,12 +78,6 @@ public final class EventLoop implements Executor {
           counted += TICK.toNanos();
           awaitTick();
         });
-  }
-
-  /** A task that is scheduled to run later. */
-  public interface Timer {
-    /** Prevents the task from running, unless it has run already. */
-    void cancel();
   }
 
   /**
@@ -106,7 +94,7 @@ public final class EventLoop implements Executor {
     }
   }
 
-  /** Runs a task after the tasks that are already queued. */
+  @Override
   public void next(Runnable task) {
     inbox.execute(task);
   }
@@ -115,8 +103,8 @@ public final class EventLoop implements Executor {
    * Runs a task on the event loop after the given delay, and never before the loop has polled the
    * network again. The task does not run if the node stops first.
    */
+  @Override
   public Timer after(Duration delay, Runnable task) {
-
     try {
       Future<?> timer = thread.schedule(reporting(task), delay.toNanos(), TimeUnit.NANOSECONDS);
       return () -> timer.cancel(false);

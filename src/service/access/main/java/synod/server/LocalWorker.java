@@ -1,9 +1,10 @@
 package synod.server;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Worker;
@@ -11,17 +12,23 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeApi;
 import synod.node.Synod;
-import synod.node.request.RequestService;
+import synod.node.loop.BatchingExecutor;
+import synod.node.loop.NodeLoops;
 import synod.store.log.Descriptions;
 
 /**
- * Executes a client's operations through the gateway of a replica in the same JVM. It stops when it
- * is closed or the replica stops.
+ * Executes a client's operations at a replica in the same JVM. It stops when it is closed or the
+ * replica stops.
  */
 public final class LocalWorker implements Worker {
   private final Synod replica;
 
   private final CompletableFuture<Object> stopped = new CompletableFuture<>();
+
+  /** The way to the node that was used last; null before the first operation. */
+  private @Nullable Connection latest;
+
+  private record Connection(NodeLoops loops, Executor roles, LocalApi api) {}
 
   public LocalWorker(Synod replica) {
     this.replica = replica;
@@ -50,22 +57,40 @@ public final class LocalWorker implements Worker {
 
   private void execute(
       Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
-    NodeApi nodeApi = replica.api();
-    RequestService requests = nodeApi.requests();
-    Optional<Outcome> tooShort = requests.refusalOfTtl(operation);
-    if (tooShort.isPresent()) {
-      whenDone.accept(tooShort.get());
-      return;
+    NodeApi node = replica.api();
+    Duration limit = timeout == null ? node.config().timing().requestTimeout() : timeout;
+    Connection to = connectionTo(node);
+    // The application may hold locks, so its thread must not run the callbacks of other requests.
+    // The request would go to the roles' thread anyway.
+    to.roles().execute(() -> to.api().execute(operation, limit).thenAccept(whenDone));
+  }
+
+  /** A repair replaces the replica's node, and the requests that follow must use the new node. */
+  private synchronized Connection connectionTo(NodeApi node) {
+    NodeLoops loops = node.threads().loops();
+    if (latest == null || !latest.loops().equals(loops)) {
+      latest =
+          new Connection(loops, new BatchingExecutor(loops.clients(), loops.roles()), open(node));
     }
-    Duration limit = timeout == null ? nodeApi.config().timing().requestTimeout() : timeout;
-    requests
-        .submitAsNode(operation, null, limit)
-        .whenComplete(
-            (done, failure) ->
-                whenDone.accept(
-                    failure == null
-                        ? done
-                        : new Outcome.Unknown("the reply cannot be read: " + failure)));
+    return latest;
+  }
+
+  private static LocalApi open(NodeApi node) {
+    // The timers of an event loop end with their node, and a request would then never end.
+    Executor clients = new EventLoop(node.threads().loops())::next;
+    Loop loop =
+        new ThreadlessLoop(
+            System::nanoTime,
+            (delay, task) ->
+                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, clients)
+                    .execute(task));
+    return new LocalApi(
+        node.config(),
+        node.requests(),
+        node.views(),
+        node.monitor(),
+        node.threads().readers(),
+        loop);
   }
 
   @Override

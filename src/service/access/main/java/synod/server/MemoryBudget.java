@@ -65,7 +65,7 @@ public final class MemoryBudget {
     void count(long bytes);
   }
 
-  private final EventLoop loop;
+  private final Loop loop;
   private final @Nullable Spare spare;
   private final long size;
   private final Consumer<Refusal> refusals;
@@ -103,7 +103,7 @@ public final class MemoryBudget {
       String client, long bytes, long since, CompletableFuture<Reservation> reservation) {}
 
   /** Creates a budget whose reservations are neither evicted nor given a timeout. */
-  MemoryBudget(EventLoop loop, long size) {
+  MemoryBudget(Loop loop, long size) {
     this(loop, size, refusal -> {});
   }
 
@@ -112,11 +112,11 @@ public final class MemoryBudget {
    *
    * @param refusals receives evictions and timeouts
    */
-  public MemoryBudget(EventLoop loop, long size, Consumer<Refusal> refusals) {
+  public MemoryBudget(Loop loop, long size, Consumer<Refusal> refusals) {
     this(loop, size, refusals, null);
   }
 
-  MemoryBudget(EventLoop loop, long size, Consumer<Refusal> refusals, @Nullable Spare spare) {
+  MemoryBudget(Loop loop, long size, Consumer<Refusal> refusals, @Nullable Spare spare) {
     this.spare = spare;
     this.refusals = refusals;
     this.loop = loop;
@@ -299,7 +299,7 @@ public final class MemoryBudget {
       String client, long bytes, Duration timeout, Supplier<RuntimeException> late) {
     CompletableFuture<Reservation> reservation = reserve(client, bytes);
     if (!reservation.isDone()) {
-      EventLoop.Timer timer =
+      Loop.Timer timer =
           loop.after(
               timeout,
               () -> {

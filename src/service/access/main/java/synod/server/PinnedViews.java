@@ -24,7 +24,7 @@ import synod.store.ReadView;
 final class PinnedViews {
   private record Waiter(SliceSink<?> sink, CompletableFuture<Void> permit) {}
 
-  private final EventLoop loop;
+  private final Loop loop;
   private final Runnable onUse;
   private final int permits;
   private final long maxHeapBytes;
@@ -45,7 +45,7 @@ final class PinnedViews {
    * @param onUse called when a response is added or begins to wait. Its owner must then call {@link
    *     #admit} periodically, until this object {@link #isEmpty}
    */
-  PinnedViews(EventLoop loop, int permits, long maxHeapBytes, Runnable onUse) {
+  PinnedViews(Loop loop, int permits, long maxHeapBytes, Runnable onUse) {
     this.loop = loop;
     this.permits = permits;
     this.maxHeapBytes = maxHeapBytes;

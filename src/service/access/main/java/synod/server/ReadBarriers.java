@@ -24,12 +24,12 @@ final class ReadBarriers {
   /** Maximum number of reads that wait in the gateway for a revision. */
   private static final int MAX_EARLY_READS = 64;
 
-  private final EventLoop loop;
+  private final Loop loop;
   private final RequestService requests;
   private final NodeMonitor monitor;
   private int earlyReads;
 
-  ReadBarriers(EventLoop loop, RequestService requests, NodeMonitor monitor) {
+  ReadBarriers(Loop loop, RequestService requests, NodeMonitor monitor) {
     this.loop = loop;
     this.requests = requests;
     this.monitor = monitor;
@@ -42,6 +42,7 @@ final class ReadBarriers {
     Principal client = requester.principal();
     if (!(read instanceof Operation.StaleRead stale)
         || stale.minRevision() == 0
+        || !requester.mayDisconnect()
         || monitor.summary().revision() >= stale.minRevision()) {
       return requests.awaitView(client, read, timeout);
     }

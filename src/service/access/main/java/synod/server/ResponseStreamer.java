@@ -19,7 +19,6 @@ import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
-import synod.node.request.WriteViews;
 import synod.node.runtime.ReaderThreads;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
@@ -59,7 +58,7 @@ final class ResponseStreamer {
 
   private static final Duration TICK = Duration.ofMillis(200);
 
-  private final EventLoop loop;
+  private final Loop loop;
   private final ReadViews views;
   private final Supplier<AccessControl> users;
   private final ReaderThreads threads;
@@ -85,7 +84,7 @@ final class ResponseStreamer {
    * @param whyNotServing returns the reason why reads must end now; empty if they may continue
    */
   ResponseStreamer(
-      EventLoop loop,
+      Loop loop,
       ReadViews views,
       Supplier<AccessControl> users,
       Supplier<Optional<String>> whyNotServing,

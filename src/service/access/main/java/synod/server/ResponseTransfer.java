@@ -55,7 +55,7 @@ final class ResponseTransfer<T> {
    * @param readers calls {@link #step} on a reader thread, and then {@link #stepped} on the loop
    */
   record Shared(
-      EventLoop loop,
+      Loop loop,
       PinnedViews pinned,
       MemoryBudget responses,
       MemoryBudget sorts,
@@ -66,7 +66,7 @@ final class ResponseTransfer<T> {
   private final SliceSink<T> sink;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-  /** The {@link EventLoop#now} at which the transfer was created. */
+  /** The {@link Loop#now} at which the transfer was created. */
   private final long startedAt;
 
   /** Pins a new view; null if the response must be read from its original view. */

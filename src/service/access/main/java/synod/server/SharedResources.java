@@ -37,7 +37,15 @@ public record SharedResources(
       NodeApi nodeApi, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
     NodeConfig config = nodeApi.config();
     MemoryPools pools = MemoryPools.of(loop, config.admission().heap(), nodeApi.monitor().limits());
-    Store store = new Store(nodeApi, loop, pools.responses());
+    Store store =
+        new Store(
+            config,
+            nodeApi.requests().forClients(nodeApi.threads().loops(), loop),
+            nodeApi.views(),
+            nodeApi.monitor(),
+            nodeApi.threads().readers(),
+            loop,
+            pools.responses());
     return new SharedResources(
         nodeApi,
         loop,

@@ -20,12 +20,11 @@ import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.NodeApi;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeMonitor;
 import synod.node.request.RequestService;
-import synod.node.request.WriteViews;
+import synod.node.runtime.ReaderThreads;
 import synod.node.state.AuthState;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
@@ -38,7 +37,7 @@ import synod.store.mvcc.MvccView;
  * The door through which every API reads, writes and watches keys. It decides how recent a read
  * must be, who may see what, which view a response comes from, and how much memory it needs. It
  * knows no socket: an API turns bytes into a call of this class, and the result into bytes.
- * Confined to the event loop.
+ * Confined to its {@link Loop}.
  *
  * <p>Invariant: a client's permission to read is checked with the users of the view that is read,
  * and with the latest users while the response is streamed. Its permission to write is checked when
@@ -50,7 +49,7 @@ public final class Store {
 
   private static final Query REVISIONS = new Query.Revisions();
 
-  private final EventLoop loop;
+  private final Loop loop;
   private final NodeMonitor monitor;
   private final NodeConfig config;
   private final ReadViews views;
@@ -60,15 +59,23 @@ public final class Store {
   private final ResponseStreamer streamer;
 
   /**
+   * @param requests must complete its outcomes on the loop
    * @param budget the memory for large responses
    */
-  Store(NodeApi node, EventLoop loop, MemoryBudget budget) {
+  Store(
+      NodeConfig config,
+      RequestService requests,
+      ReadViews views,
+      NodeMonitor monitor,
+      ReaderThreads readers,
+      Loop loop,
+      MemoryBudget budget) {
+    this.config = config;
+    this.requests = requests;
+    this.views = views;
+    this.monitor = monitor;
     this.loop = loop;
     this.budget = budget;
-    monitor = node.monitor();
-    config = node.config();
-    views = node.views();
-    requests = node.requests().forClients(node.threads().loops(), loop);
     barriers = new ReadBarriers(loop, requests, monitor);
     streamer =
         new ResponseStreamer(
@@ -76,7 +83,7 @@ public final class Store {
             views,
             this::users,
             requests::whyNotServing,
-            node.threads().readers(),
+            readers,
             budget,
             config.budget(HeapBudget.KEY_INDEX_COPY));
   }

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
  * does not prevent the next run. Confined to the event loop.
  */
 public final class Ticker {
-  private final EventLoop loop;
+  private final Loop loop;
   private final Duration interval;
   private final BooleanSupplier hasWork;
   private final Runnable task;
@@ -17,7 +17,7 @@ public final class Ticker {
   /**
    * @param hasWork asked after each run whether another run is needed; must not throw
    */
-  public Ticker(EventLoop loop, Duration interval, BooleanSupplier hasWork, Runnable task) {
+  public Ticker(Loop loop, Duration interval, BooleanSupplier hasWork, Runnable task) {
     this.loop = loop;
     this.interval = interval;
     this.hasWork = hasWork;

@@ -36,7 +36,6 @@ import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
-import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
 import synod.paxos.InvariantViolation;
@@ -100,7 +99,6 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     requests =
         wiring.requests(
             node.nanoClock(),
-            ReaderThreads.of(context.getSystem()),
             new ClusterQueries(wiring.monitor(), membership, context.getSystem().scheduler()));
     spawnRolesAndHelpers(env);
     chaos = spawnResuming(ChaosActor.create(node, roles, wiring::summary), "chaos");

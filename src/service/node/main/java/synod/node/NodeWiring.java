@@ -41,7 +41,6 @@ import synod.node.role.ProposerActor;
 import synod.node.role.life.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.ReaderThreads;
 import synod.node.state.AcceptorStatus;
 import synod.node.state.AppliedLogStatus;
 import synod.node.state.AuthState;
@@ -301,8 +300,7 @@ public final class NodeWiring {
   }
 
   /** See the constructor of {@link RequestService} for the parameters. */
-  public RequestService requests(
-      LongSupplier nanoClock, ReaderThreads readers, RequestService.ClusterAnswers cluster) {
+  public RequestService requests(LongSupplier nanoClock, RequestService.ClusterAnswers cluster) {
     RequestInputs inputs =
         new RequestInputs(
             config,
@@ -315,6 +313,6 @@ public final class NodeWiring {
             membership.limits().fact(),
             learner.replica().fact(),
             learner.size().fact());
-    return new RequestService(inputs, confirmation, events, nanoClock, readers, cluster);
+    return new RequestService(inputs, confirmation, events, nanoClock, cluster);
   }
 }

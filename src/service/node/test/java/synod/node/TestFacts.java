@@ -29,7 +29,6 @@ import synod.node.replica.LearnerPublishers;
 import synod.node.request.RequestQueue;
 import synod.node.request.RequestService;
 import synod.node.role.life.RoleEnvironment;
-import synod.node.runtime.ReaderThreads;
 import synod.node.state.AcceptorStatus;
 import synod.node.state.AdmissionLimits;
 import synod.node.state.LearnerStatus;
@@ -140,7 +139,6 @@ public final class TestFacts {
   public RequestService requests() {
     return wiring.requests(
         System::nanoTime,
-        new ReaderThreads(Runnable::run, Runnable::run),
         (query, timeout) ->
             CompletableFuture.completedFuture(
                 new Outcome.Refused(Reason.UNAVAILABLE, "there is no cluster")));

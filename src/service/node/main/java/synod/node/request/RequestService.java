@@ -28,7 +28,6 @@ import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
 import synod.node.loop.NodeLoops;
-import synod.node.runtime.ReaderThreads;
 import synod.node.state.NodeSummary;
 import synod.node.state.Publisher;
 import synod.node.state.ReadConfirmation;
@@ -37,9 +36,9 @@ import synod.store.NotPermittedException;
 import synod.store.ReadViews;
 
 /**
- * The only way into a node's gateway role: for the client APIs, an embedding application and the
- * node's own actors. It checks a client's permissions, {@linkplain #whyNotServing whether the node
- * may serve}, the {@link ResultLimit} and the {@link Admission} rules. Thread-safe.
+ * The only way into a node's gateway role: for the store that all APIs call, and for the node's own
+ * actors. It checks a client's permissions, {@linkplain #whyNotServing whether the node may serve},
+ * the {@link ResultLimit} and the {@link Admission} rules. Thread-safe.
  *
  * <p>Invariant: every request gets exactly one outcome, no later than its timeout, even if the
  * gateway is down or fails meanwhile. Requests that are submitted before the gateway next runs are
@@ -64,7 +63,6 @@ public final class RequestService {
   private final Publisher<ReadConfirmation> confirmation;
   private final NodeEvents events;
   private final LongSupplier nanoClock;
-  private final ReaderThreads readers;
   private final ClusterAnswers cluster;
   private final Executor answers;
 
@@ -73,7 +71,6 @@ public final class RequestService {
 
   private final Admission admission;
   private final AnswerPermissions permissions;
-  private final WholeResults results;
 
   /**
    * Creates a request service whose outcomes complete on the thread that produces them, which is
@@ -81,21 +78,18 @@ public final class RequestService {
    *
    * @param confirmation set once a quorum has answered a request, which shows that the replica has
    *     caught up
-   * @param readers reads previous values and the ranges of transactions
    */
   public RequestService(
       RequestInputs inputs,
       Publisher<ReadConfirmation> confirmation,
       NodeEvents events,
       LongSupplier nanoClock,
-      ReaderThreads readers,
       ClusterAnswers cluster) {
     this(
         inputs,
         confirmation,
         events,
         nanoClock,
-        readers,
         cluster,
         Runnable::run,
         null,
@@ -107,7 +101,6 @@ public final class RequestService {
       Publisher<ReadConfirmation> confirmation,
       NodeEvents events,
       LongSupplier nanoClock,
-      ReaderThreads readers,
       ClusterAnswers cluster,
       Executor answers,
       @Nullable RequestHandoff handoff,
@@ -117,13 +110,11 @@ public final class RequestService {
     this.confirmation = confirmation;
     this.events = events;
     this.nanoClock = nanoClock;
-    this.readers = readers;
     this.cluster = cluster;
     this.answers = answers;
     this.handoff = handoff;
     this.admission = admission;
     permissions = new AnswerPermissions(inputs.access());
-    results = new WholeResults(inputs.views(), readers);
   }
 
   /**
@@ -135,7 +126,16 @@ public final class RequestService {
   public RequestService forClients(NodeLoops loops, Executor clients) {
     RequestHandoff across = new RequestHandoff(loops, clients);
     return new RequestService(
-        inputs, confirmation, events, nanoClock, readers, cluster, clients, across, admission);
+        inputs, confirmation, events, nanoClock, cluster, clients, across, admission);
+  }
+
+  /**
+   * Returns the same service for a caller in this JVM. Its outcomes complete on the given executor,
+   * unless they are known at once.
+   */
+  public RequestService answeringOn(Executor executor) {
+    return new RequestService(
+        inputs, confirmation, events, nanoClock, cluster, executor, null, admission);
   }
 
   /**
@@ -168,8 +168,8 @@ public final class RequestService {
   }
 
   /**
-   * Executes an operation for this node or the embedding application, without permission checks.
-   * The outcome of a write includes the data that it has read.
+   * Executes an operation for this node's own actors, without permission checks. The outcome of a
+   * write contains no keys.
    *
    * @param session null to use the gateway's own session
    */
@@ -181,7 +181,7 @@ public final class RequestService {
     Operation authorized =
         new Operation.Write(
             inputs.access().control().withPrincipal(Principal.NODE, false, write.command()));
-    return results.of(write.command(), () -> enter(authorized, session, timeout));
+    return enter(authorized, session, timeout);
   }
 
   /**
@@ -383,7 +383,7 @@ public final class RequestService {
     CompletableFuture<Outcome> outcome;
     if (handoff == null) {
       outcome = new CompletableFuture<>();
-      enqueue(request, growth, outcome::complete);
+      enqueue(request, growth, done -> answers.execute(() -> outcome.complete(done)));
     } else {
       outcome = handoff.send(request, caller -> enqueue(request, growth, caller));
     }

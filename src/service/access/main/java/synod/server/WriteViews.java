@@ -1,4 +1,4 @@
-package synod.node.request;
+package synod.server;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -13,7 +13,7 @@ import synod.store.ReadViews;
  * Provides the view from which the response to a write is read: its previous value, or the ranges
  * of its transaction. Until then, a reservation keeps compactions from discarding that data.
  */
-public final class WriteViews {
+final class WriteViews {
   private WriteViews() {}
 
   /**
@@ -22,7 +22,7 @@ public final class WriteViews {
    * @param read gets no view unless the write has a result and the replica is open. It must {@link
    *     ReadView#pin} a view that it uses after it has returned
    */
-  public static <T> CompletionStage<T> after(
+  static <T> CompletionStage<T> after(
       ReadViews views,
       Supplier<CompletionStage<Outcome>> submit,
       BiFunction<Outcome, @Nullable ReadView, CompletionStage<T>> read) {
@@ -45,7 +45,7 @@ public final class WriteViews {
   }
 
   /** Adds the previous value to the outcome of a put or delete. May block on the disk. */
-  public static Outcome withPrevious(ReadView view, Result.Applied applied, long slot) {
+  static Outcome withPrevious(ReadView view, Result.Applied applied, long slot) {
     return view.withPrevious(applied)
         .<Outcome>map(whole -> new Outcome.Written(whole, slot))
         .orElse(Outcome.Unknown.PREVIOUS_LOST);
