@@ -11,6 +11,24 @@ interface Door extends AutoCloseable {
     private static final long serialVersionUID = 1L;
   }
 
+  /** An interface with leases and compaction, which {@code /v1} leaves to etcd's JSON API. */
+  interface Full extends Door {
+    int TTL_SECONDS = 600;
+
+    /** Returns the ID of a new lease, which nobody renews. */
+    long grantLease();
+
+    void renewLease(long lease);
+
+    void revokeLease(long lease);
+
+    List<String> keysOfLease(long lease);
+
+    List<Long> leases();
+
+    void compact(long revision);
+  }
+
   void put(String key, String value);
 
   /** Returns the previous value. */
@@ -50,6 +68,9 @@ interface Door extends AutoCloseable {
   default Iterator<String> watch(String key) {
     throw new UnsupportedOperationException("this interface has no watches");
   }
+
+  /** Puts a key that ends with a lease. */
+  void attach(String key, long lease);
 
   /** Disappears, without finishing any response. */
   @Override

@@ -1,5 +1,7 @@
 package synod.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
@@ -17,8 +19,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import synod.etcd.messages.CompactionRequest;
+import synod.etcd.messages.CompactionResponse;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.DeleteRangeResponse;
+import synod.etcd.messages.LeaseGrantRequest;
+import synod.etcd.messages.LeaseGrantResponse;
+import synod.etcd.messages.LeaseKeepAliveRequest;
+import synod.etcd.messages.LeaseKeepAliveResponse;
+import synod.etcd.messages.LeaseLeasesRequest;
+import synod.etcd.messages.LeaseLeasesResponse;
+import synod.etcd.messages.LeaseRevokeRequest;
+import synod.etcd.messages.LeaseRevokeResponse;
+import synod.etcd.messages.LeaseStatus;
+import synod.etcd.messages.LeaseTimeToLiveRequest;
+import synod.etcd.messages.LeaseTimeToLiveResponse;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.PutResponse;
 import synod.etcd.messages.RangeRequest;
@@ -31,7 +46,7 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 
-final class GrpcDoor implements Door {
+final class GrpcDoor implements Door.Full {
   private final ManagedChannel channel;
 
   GrpcDoor(int port, String token) {
@@ -129,6 +144,57 @@ final class GrpcDoor implements Door {
         .flatMap(response -> response.getEventsList().stream())
         .map(event -> event.getKv().getValue().toStringUtf8())
         .iterator();
+  }
+
+  @Override
+  public void attach(String key, long lease) {
+    call("KV/Put", putOf(key, "").setLease(lease).build(), PutResponse.getDefaultInstance());
+  }
+
+  @Override
+  public long grantLease() {
+    Message request = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
+    return call("Lease/LeaseGrant", request, LeaseGrantResponse.getDefaultInstance()).getID();
+  }
+
+  @Override
+  public void renewLease(long lease) {
+    Message request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    LeaseKeepAliveResponse response =
+        call("Lease/LeaseKeepAlive", request, LeaseKeepAliveResponse.getDefaultInstance());
+    assertThat(response.getTTL()).isEqualTo(TTL_SECONDS);
+  }
+
+  @Override
+  public void revokeLease(long lease) {
+    Message request = LeaseRevokeRequest.newBuilder().setID(lease).build();
+    call("Lease/LeaseRevoke", request, LeaseRevokeResponse.getDefaultInstance());
+  }
+
+  @Override
+  public List<String> keysOfLease(long lease) {
+    Message request = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+    return call("Lease/LeaseTimeToLive", request, LeaseTimeToLiveResponse.getDefaultInstance())
+        .getKeysList()
+        .stream()
+        .map(ByteString::toStringUtf8)
+        .toList();
+  }
+
+  @Override
+  public List<Long> leases() {
+    Message request = LeaseLeasesRequest.getDefaultInstance();
+    return call("Lease/LeaseLeases", request, LeaseLeasesResponse.getDefaultInstance())
+        .getLeasesList()
+        .stream()
+        .map(LeaseStatus::getID)
+        .toList();
+  }
+
+  @Override
+  public void compact(long revision) {
+    Message request = CompactionRequest.newBuilder().setRevision(revision).build();
+    call("KV/Compact", request, CompactionResponse.getDefaultInstance());
   }
 
   @Override

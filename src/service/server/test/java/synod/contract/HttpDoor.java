@@ -54,6 +54,11 @@ record HttpDoor(WebClient web) implements Door {
   }
 
   @Override
+  public void attach(String key, long lease) {
+    json(web.send("PUT", "/v1/kv/" + key + "?lease=" + Long.toHexString(lease), ""));
+  }
+
+  @Override
   public void close() {
     web.close();
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -11,16 +12,20 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import synod.client.Lease;
+import synod.client.Pending;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.WatchQuery;
 import synod.client.WriteOptions;
+import synod.client.access.InternalClient;
 import synod.client.exception.RefusedException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
 import synod.model.internal.Command;
+import synod.model.internal.Query;
 import synod.model.internal.Selection;
 import synod.model.internal.Transaction;
 import synod.model.request.ClientCodec;
@@ -29,11 +34,11 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 
 /**
- * The Java client, which sends batches to a node or calls an embedded replica.
+ * The Java client, which sends batches to a node, or calls an embedded replica or the test kit.
  *
  * @param web sends a batch whose response is read slowly, which the client never does
  */
-record JavaDoor(SynodClient client, WebClient web) implements Door {
+record JavaDoor(SynodClient client, WebClient web) implements Door.Full {
   @Override
   public void put(String key, String value) {
     call(client.put(key, value)::block);
@@ -130,6 +135,53 @@ record JavaDoor(SynodClient client, WebClient web) implements Door {
         .takeWhile(Optional::isPresent)
         .map(Optional::get)
         .iterator();
+  }
+
+  @Override
+  public void attach(String key, long lease) {
+    call(client.put(key, "", WriteOptions.DEFAULT.withLease(lease))::block);
+  }
+
+  @Override
+  public long grantLease() {
+    Lease lease = call(client.grantLease(Duration.ofSeconds(TTL_SECONDS))::block);
+    lease.stopRenewing();
+    return lease.id();
+  }
+
+  @Override
+  public void renewLease(long lease) {
+    call(client.keepLease(lease)::block).stopRenewing();
+  }
+
+  /** The client revokes only a lease that it has renewed, which needs the same permission. */
+  @Override
+  public void revokeLease(long lease) {
+    Command revoke = new Command.RevokeLease(lease);
+    call(Pending.of(InternalClient.operations(client).write(revoke, null, done -> done))::block);
+  }
+
+  @Override
+  public List<String> keysOfLease(long lease) {
+    Query.LeaseAnswer answer = (Query.LeaseAnswer) ask(new Query.GetLease(lease, new byte[0], 100));
+    return answer.keys().stream().map(key -> new String(key, UTF_8)).toList();
+  }
+
+  @Override
+  public List<Long> leases() {
+    Query.LeasesAnswer answer = (Query.LeasesAnswer) ask(new Query.ListLeases(0, 100));
+    return answer.leases().stream().map(Query.OpenLease::id).toList();
+  }
+
+  private Query.Answer ask(Query query) {
+    Operation read = new Operation.LinearizableRead(query);
+    return call(
+        Pending.of(InternalClient.operations(client).read(read, null, done -> done))::block);
+  }
+
+  @Override
+  public void compact(long revision) {
+    call(client.compact(revision)::block);
   }
 
   @Override

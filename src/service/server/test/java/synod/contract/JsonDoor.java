@@ -1,6 +1,7 @@
 package synod.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static synod.contract.WebClient.base64;
 import static synod.contract.WebClient.json;
 
@@ -8,12 +9,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-record JsonDoor(WebClient web) implements Door {
+record JsonDoor(WebClient web) implements Door.Full {
   @Override
   public void put(String key, String value) {
     values("kv/put", "{'key':'%s','value':'%s'}".formatted(base64(key), base64(value)));
@@ -87,6 +89,51 @@ record JsonDoor(WebClient web) implements Door {
   }
 
   @Override
+  public void attach(String key, long lease) {
+    values("kv/put", "{'key':'%s','lease':%s}".formatted(base64(key), lease));
+  }
+
+  @Override
+  public long grantLease() {
+    return json(web.call("lease/grant", "{'TTL':%s}".formatted(TTL_SECONDS))).path("ID").asLong();
+  }
+
+  @Override
+  public void renewLease(long lease) {
+    String stream = WebClient.text(web.call("lease/keepalive", "{'ID':%s}".formatted(lease)));
+    if (stream.contains("permission denied")) {
+      throw new Denied();
+    }
+    assertThat(json(stream).at("/result/TTL").asInt()).isEqualTo(TTL_SECONDS);
+  }
+
+  @Override
+  public void revokeLease(long lease) {
+    values("lease/revoke", "{'ID':%s}".formatted(lease));
+  }
+
+  @Override
+  public List<String> keysOfLease(long lease) {
+    JsonNode response =
+        json(web.call("lease/timetolive", "{'ID':%s,'keys':true}".formatted(lease)));
+    List<String> keys = new ArrayList<>();
+    response.path("keys").forEach(key -> keys.add(WebClient.decoded(key)));
+    return keys;
+  }
+
+  @Override
+  public List<Long> leases() {
+    return json(web.call("lease/leases", "{}")).findValues("ID").stream()
+        .map(JsonNode::asLong)
+        .toList();
+  }
+
+  @Override
+  public void compact(long revision) {
+    values("kv/compaction", "{'revision':%s}".formatted(revision));
+  }
+
+  @Override
   public void close() {
     web.close();
   }
@@ -105,6 +152,7 @@ record JsonDoor(WebClient web) implements Door {
   }
 
   private static List<String> valuesIn(JsonNode response) {
-    return response.findValues("value").stream().map(WebClient::decoded).toList();
+    // An empty value is left out.
+    return response.findParents("key").stream().map(entry -> WebClient.decoded(entry.path("value"))).toList();
   }
 }

@@ -13,8 +13,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -27,8 +29,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.crypto.bcrypt.BCrypt;
+import synod.actorkit.KitWorker;
+import synod.actorkit.PaxosTestKit;
 import synod.client.SynodClient;
+import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
@@ -52,12 +58,15 @@ class StoreContractIT {
     HTTP,
     JAVA,
     /** The application of an embedded replica has no user, and may do everything. */
-    EMBEDDED
+    EMBEDDED,
+    /** The actor test kit has no users either, and has a cluster of its own. */
+    KIT
   }
 
   private static OneNode node;
   private static WebClient operator;
-  private static Door root;
+  private static PaxosTestKit kit;
+  private static Door.Full root;
   private static int users;
 
   private final List<Door> doors = new ArrayList<>();
@@ -70,7 +79,8 @@ class StoreContractIT {
         Files.writeString(Files.createTempFile(directory, "tokens", null), "root " + OPERATOR);
     node = new OneNode(directory, "synod.security.operator-tokens-file = \"" + tokens + "\"");
     operator = new WebClient(node.port(), OPERATOR);
-    root = new HttpDoor(operator);
+    root = new JsonDoor(operator);
+    kit = PaxosTestKit.start(3);
     addUser("root");
     operate("auth/enable", "{}");
     for (int i = 0; i < 400; i++) {
@@ -81,6 +91,7 @@ class StoreContractIT {
   @AfterAll
   static void stop() {
     root.close();
+    kit.close();
     node.close();
   }
 
@@ -100,7 +111,7 @@ class StoreContractIT {
   @EnumSource
   void everyInterfaceReadsAnAcknowledgedWrite(Interface api) {
     Door writer = open(api);
-    for (Interface other : Interface.values()) {
+    for (Interface other : sharingTheClusterOf(api)) {
       Door reader = open(other);
       writer.put(own + "k", "for " + other);
       assertThat(reader.get(own + "k", false)).hasValue("for " + other);
@@ -126,6 +137,7 @@ class StoreContractIT {
   @EnumSource
   void aListIsWholeAndOrderedBeyondOnePage(Interface api) {
     List<String> values = IntStream.range(10, 22).mapToObj(i -> (i + " ").repeat(100_000)).toList();
+    Door root = rootFor(api);
     values.reversed().forEach(value -> root.put(own + value.substring(0, 2), value));
 
     assertThat(open(api).list(own).equals(values))
@@ -137,6 +149,7 @@ class StoreContractIT {
   @EnumSource
   void aRangeIsCountedAndDeletedAsAWhole(Interface api) {
     Door door = open(api);
+    Door root = rootFor(api);
     List.of("a", "b").forEach(key -> root.put(own + "in/" + key, "v"));
     root.put(own + "out", "kept");
 
@@ -148,6 +161,7 @@ class StoreContractIT {
   @ParameterizedTest
   @EnumSource(names = "HTTP", mode = EXCLUDE)
   void aTransactionWritesAndReads(Interface api) {
+    Door root = rootFor(api);
     root.put(own + "a", "old");
 
     assertThat(open(api).putAndList(own + "b", own)).first().isEqualTo("old");
@@ -187,7 +201,9 @@ class StoreContractIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "EMBEDDED", mode = EXCLUDE)
+  @EnumSource(
+      names = {"EMBEDDED", "KIT"},
+      mode = EXCLUDE)
   void everyOperationNeedsItsPermission(Interface api) {
     String readable = user + "-read/";
     String writable = user + "-write/";
@@ -217,7 +233,9 @@ class StoreContractIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "EMBEDDED", mode = EXCLUDE)
+  @EnumSource(
+      names = {"EMBEDDED", "KIT"},
+      mode = EXCLUDE)
   void aRevocationAppliesToTheNextRequest(Interface api) {
     Door door = open(api);
     door.put(own + "k", "v");
@@ -232,6 +250,88 @@ class StoreContractIT {
         () -> door.deleteAll(own),
         () -> door.put(own + "k", "new"),
         () -> door.delete(own + "k"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "HTTP", mode = EXCLUDE)
+  void aKeyEndsWithItsLease(Interface api) {
+    Door.Full door = openFull(api);
+    long lease = door.grantLease();
+    door.attach(own + "k", lease);
+    door.renewLease(lease);
+    assertThat(door.keysOfLease(lease)).containsExactly(own + "k");
+    assertThat(rootFor(api).leases()).contains(lease);
+
+    door.revokeLease(lease);
+
+    assertThat(door.get(own + "k", false)).isEmpty();
+    assertThat(rootFor(api).leases()).doesNotContain(lease);
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {"EMBEDDED", "KIT"},
+      mode = EXCLUDE)
+  void attachingAKeyNeedsThePermissionToWriteAllKeysOfTheLease(Interface api) {
+    long readable = leaseWith("READ", user + "-read/");
+    long writable = leaseWith("WRITE", user + "-write/");
+    Door door = open(api);
+
+    assertDenied(
+        () -> door.attach(own + "k", readable), () -> door.attach(user + "-read/new", writable));
+    door.attach(own + "k", writable);
+
+    assertThat(root.keysOfLease(readable)).containsExactly(user + "-read/k");
+    assertThat(root.keysOfLease(writable)).containsExactly(user + "-write/k", own + "k");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GRPC", "JSON", "JAVA"})
+  void everyOperationOnALeaseNeedsThePermissionForItsKeys(Interface api) {
+    long readable = leaseWith("READ", user + "-read/");
+    long writable = leaseWith("WRITE", user + "-write/");
+    Door.Full door = openFull(api);
+
+    assertThat(door.keysOfLease(readable)).containsExactly(user + "-read/k");
+    assertDenied(
+        () -> door.renewLease(readable),
+        () -> door.revokeLease(readable),
+        () -> door.keysOfLease(writable),
+        door::leases);
+    door.renewLease(writable);
+    door.revokeLease(writable);
+
+    assertThat(root.leases()).contains(readable).doesNotContain(writable);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GRPC", "JSON", "JAVA"})
+  void aRevocationAppliesToTheLeasesThatTheUserHasGranted(Interface api) {
+    Door.Full door = openFull(api);
+    long lease = door.grantLease();
+    door.attach(own + "k", lease);
+
+    revoke();
+
+    assertDenied(
+        () -> door.renewLease(lease), () -> door.revokeLease(lease), () -> door.keysOfLease(lease));
+    assertThat(root.get(own + "k", false)).isPresent();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GRPC", "JSON", "JAVA"})
+  void onlyRootCompacts(Interface api) {
+    Door.Full door = openFull(api);
+
+    assertDenied(() -> door.compact(2));
+  }
+
+  /** Grants a permission for a prefix, and returns a lease that has the key k with that prefix. */
+  private long leaseWith(String permission, String prefix) {
+    grant(permission, prefix);
+    long lease = root.grantLease();
+    root.attach(prefix + "k", lease);
+    return lease;
   }
 
   @ParameterizedTest
@@ -272,17 +372,38 @@ class StoreContractIT {
   @ParameterizedTest
   @EnumSource(names = {"GRPC", "JSON"})
   void theMemoryOfAnAnswerReturnsWhenItsClientDisappears(Interface api) {
-    assertMemoryReturns(open(api), door -> door.beginList(LARGE));
+    assertMemoryReturns(Limit.RESPONSES, open(api), door -> door.beginList(LARGE));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"JSON", "JAVA"})
   void theMemoryOfAWritesAnswerReturnsWhenItsClientDisappears(Interface api) {
-    assertMemoryReturns(open(api), door -> door.beginPutAndList(own + "k", LARGE));
+    assertMemoryReturns(Limit.RESPONSES, open(api), door -> door.beginPutAndList(own + "k", LARGE));
   }
 
-  private static void assertMemoryReturns(Door door, Consumer<Door> begin) {
-    LongSupplier used = node.resources().pools().limits().gauges().get(Limit.RESPONSES).used();
+  /** The answers of {@code /v1} are short enough for a socket's buffers, unless there are many. */
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/kv?prefix=" + LARGE, "/v1/kv/" + LARGE + 1})
+  void theMemoryOfAnswersReturnsWhenTheirHttpClientDisappears(String target) {
+    assertMemoryReturns(
+        Limit.RESPONSES,
+        (HttpDoor) open(Interface.HTTP),
+        door -> door.web().abandon("GET " + target, 0, 200));
+  }
+
+  @Test
+  void theMemoryOfAnUploadReturnsWhenItsHttpClientDisappears() {
+    assertMemoryReturns(
+        Limit.REQUESTS,
+        (HttpDoor) open(Interface.HTTP),
+        door -> door.web().abandon("PUT /v1/kv/" + own + "k", 1_000_000, 1));
+
+    assertThat(root.count(own)).isZero();
+  }
+
+  private static <D extends Door> void assertMemoryReturns(Limit limit, D door, Consumer<D> begin) {
+    LongSupplier used = node.resources().pools().limits().gauges().get(limit).used();
+    ServerFixture.await(() -> used.getAsLong() == 0);
     begin.accept(door);
     ServerFixture.await(() -> used.getAsLong() > 0);
 
@@ -311,6 +432,20 @@ class StoreContractIT {
         .asText();
   }
 
+  private static Set<Interface> sharingTheClusterOf(Interface api) {
+    EnumSet<Interface> simulated = EnumSet.of(Interface.KIT);
+    return simulated.contains(api) ? simulated : EnumSet.complementOf(simulated);
+  }
+
+  /** Returns a door with all permissions to the cluster of an interface. */
+  private Door.Full rootFor(Interface api) {
+    return api == Interface.KIT ? openFull(api) : root;
+  }
+
+  private Door.Full openFull(Interface api) {
+    return (Door.Full) open(api);
+  }
+
   private Door open(Interface api) {
     String token = login();
     Door door =
@@ -327,6 +462,10 @@ class StoreContractIT {
                           .build()),
                   new WebClient(node.port(), token));
           case EMBEDDED -> new JavaDoor(node.localClient(), new WebClient(node.port(), token));
+          case KIT ->
+              new JavaDoor(
+                  InternalClient.create(new KitWorker(kit, "n2")),
+                  new WebClient(node.port(), token));
         };
     doors.add(door);
     return door;

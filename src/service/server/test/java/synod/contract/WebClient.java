@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,6 +21,7 @@ final class WebClient {
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final Socket silent = new Socket();
   private final int port;
   private final String token;
 
@@ -60,8 +63,33 @@ final class WebClient {
     return send("POST", "/v3/" + method, request.replace('\'', '"'));
   }
 
+  /**
+   * Sends copies of a request on one connection, and reads no response.
+   *
+   * @param line the method and the target
+   * @param length the length of the body of which only a half is sent
+   */
+  void abandon(String line, int length, int copies) {
+    String head =
+        "%s HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer %s\r\nContent-Length: %s\r\n\r\n"
+            .formatted(line, token, length);
+    try {
+      silent.setReceiveBufferSize(4096);
+      silent.connect(new InetSocketAddress("127.0.0.1", port));
+      silent.getOutputStream().write(head.repeat(copies).getBytes(UTF_8));
+      silent.getOutputStream().write(new byte[length / 2]);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   void close() {
     client.shutdownNow();
+    try {
+      silent.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   static String text(InputStream body) {
