@@ -86,7 +86,8 @@ final class Router {
               if (isLogged) {
                 String slot = answer.headers().get("Synod-Slot");
                 String status =
-                    "status " + answer.status() + (slot == null ? "" : " for slot " + slot);
+                    HttpResponse.describe(answer.status())
+                        + (slot == null ? "" : " for slot " + slot);
                 RequestLog.answered(
                     node.name(), describe(request), status, System.nanoTime() - start);
               }

@@ -1,5 +1,6 @@
 package synod.cli.logs;
 
+import java.net.HttpURLConnection;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,7 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import synod.http.io.HttpResponse;
 import synod.model.Reason;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.paxos.Role;
 import synod.store.log.Descriptions;
@@ -25,8 +29,11 @@ final class StoryFilter implements Predicate<LogFile.Line> {
       Stream.concat(
               Arrays.stream(Reason.values())
                   .map(reason -> Descriptions.of(new Outcome.Refused(reason, ""))),
-              Stream.of("status 503"))
+              Stream.of(HttpResponse.describe(HttpURLConnection.HTTP_UNAVAILABLE)))
           .toList();
+
+  /** What precedes the key in the description of a read. */
+  private static final String READ = beforeKey(new byte[] {'?'});
 
   private static final int REMEMBERED_EVENTS = 10_000;
 
@@ -42,6 +49,11 @@ final class StoryFilter implements Predicate<LogFile.Line> {
 
   /** The members whose loss has been shown, and whose return has not. */
   private final Set<String> lost = new HashSet<>();
+
+  private static String beforeKey(byte[] key) {
+    String read = Descriptions.of(new Operation.LinearizableRead(new Query.Get(key)));
+    return read.substring(0, read.lastIndexOf(Descriptions.key(key)));
+  }
 
   @Override
   public boolean test(LogFile.Line line) {
@@ -65,7 +77,7 @@ final class StoryFilter implements Predicate<LogFile.Line> {
       // These only repeat what the start has printed, or what the stopped acceptors have logged.
       case SERVES, SEES_HEALTH -> false;
       case ANSWERED ->
-          arguments.get(1).startsWith("GET ")
+          arguments.get(1).startsWith(READ)
               && REFUSALS.stream().noneMatch(arguments.get(2)::startsWith);
       case STOPPED, ROLE_STOPPED, JOINED, JOINED_AKKA, REPAIRED -> true;
       case PREPARES, LEADS, STEPS_DOWN, CHOSEN, MISSED, SNAPSHOT_INSTALLED -> true;

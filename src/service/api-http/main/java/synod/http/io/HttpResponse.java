@@ -31,6 +31,11 @@ public final class HttpResponse {
 
   private HttpResponse() {}
 
+  /** Names a status in the access log. */
+  public static String describe(int status) {
+    return "status " + status;
+  }
+
   /** A response with status 200 and no body. */
   public static HttpResponse create() {
     return new HttpResponse();
