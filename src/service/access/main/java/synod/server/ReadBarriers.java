@@ -10,8 +10,6 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeMonitor;
 import synod.node.request.RequestService;
-import synod.node.state.NodeSummary;
-import synod.paxos.Role;
 
 /**
  * Waits until the latest view is recent enough for a read. A read that needs a future revision
@@ -55,7 +53,7 @@ final class ReadBarriers {
         .whenComplete((outcome, failure) -> earlyReads--)
         .thenCompose(
             outcome ->
-                outcome instanceof Outcome.Refused && isServing()
+                outcome instanceof Outcome.Refused && monitor.summary().takesRequests()
                     ? awaitRevision(requester, client, stale, timeout)
                     : CompletableFuture.completedFuture(outcome));
   }
@@ -78,10 +76,5 @@ final class ReadBarriers {
                           "this replica has not reached revision " + read.minRevision() + " yet"));
             },
             loop);
-  }
-
-  private boolean isServing() {
-    NodeSummary view = monitor.summary();
-    return view.isUp(Role.GATEWAY) && view.isUp(Role.LEARNER);
   }
 }

@@ -10,8 +10,6 @@ import synod.node.health.NodeMonitor;
 import synod.node.health.NotReadyReasons;
 import synod.node.state.LogTime;
 import synod.node.state.NodeSummary;
-import synod.node.state.RoleState;
-import synod.node.state.RoleStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 import synod.store.ReadView;
@@ -107,8 +105,7 @@ public final class ServingNode {
 
   /** Whether the replica has stopped permanently. */
   public boolean hasFailed() {
-    RoleStatus learner = monitor.summary().roles().get(Role.LEARNER);
-    return learner != null && learner.state() == RoleState.FAILED;
+    return monitor.summary().hasFailed(Role.LEARNER);
   }
 
   /** Empty if the node is ready by its local state. */

@@ -81,7 +81,7 @@ final class ClusterQueries implements RequestService.ClusterAnswers {
     ClusterHealth health = monitor.health(monitor.members(), seen.reports());
     HealthReport report =
         new HealthReport(
-            HealthReport.Verdict.valueOf(health.verdict().name()),
+            health.verdict(),
             health.summary(),
             Optional.ofNullable(health.leader()),
             health.failuresTolerated(),

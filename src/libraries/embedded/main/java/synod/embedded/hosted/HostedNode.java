@@ -59,7 +59,7 @@ final class HostedNode implements NodeHandle {
     if (node.hasEnded()) {
       return Optional.of("the replica has stopped");
     } else if (!node.isReady()) {
-      return Optional.of(NotReadyReasons.reason(view).orElse("the replica has not caught up"));
+      return Optional.of(NotReadyReasons.reason(view).orElse(NotReadyReasons.NOT_CAUGHT_UP));
     }
     return node.api().monitor().whyStuck();
   }

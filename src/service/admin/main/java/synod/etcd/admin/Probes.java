@@ -16,10 +16,9 @@ import synod.membership.MemberState;
 import synod.node.advice.MemberAdvice;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeMonitor;
+import synod.node.health.NotReadyReasons;
 import synod.node.state.AuthState;
 import synod.node.state.NodeSummary;
-import synod.node.state.RoleState;
-import synod.node.state.RoleStatus;
 import synod.paxos.Role;
 import synod.server.QueryString;
 import synod.server.Readiness;
@@ -195,21 +194,18 @@ public final class Probes {
       return failure;
     }
     if (view.stopping()) {
-      return Optional.of("the node is stopping");
+      return Optional.of(NotReadyReasons.STOPPING);
     }
     // A node without a gateway serves no reads, so it need not know the users.
     boolean isCurrent = access.hasBeenCurrent() || !view.roles().containsKey(Role.GATEWAY);
     return isCurrent && view.hasCaughtUp()
         ? Optional.empty()
-        : Optional.of("the replica has not caught up");
+        : Optional.of(NotReadyReasons.NOT_CAUGHT_UP);
   }
 
   /** Whether this node's learner has stopped because its replica differs from the others. */
   private boolean isCorrupt() {
-    RoleStatus learner = monitor.summary().roles().get(Role.LEARNER);
-    return learner != null
-        && learner.state() == RoleState.FAILED
-        && !monitor.replica().differing().isEmpty();
+    return monitor.summary().hasFailed(Role.LEARNER) && !monitor.replica().differing().isEmpty();
   }
 
   private void health(Exchange exchange, List<String> excluded, boolean isSerializable) {

@@ -16,9 +16,11 @@ import synod.membership.Members;
 import synod.node.NodeApi;
 import synod.node.config.NodeConfig;
 import synod.node.health.AkkaStatus;
+import synod.node.health.NodeHealthCollector;
 import synod.node.health.NodeMonitor;
 import synod.node.health.NotReadyReasons;
 import synod.node.maintenance.CredentialRenewal;
+import synod.node.state.NodeHealth;
 import synod.node.state.NodeSummary;
 import synod.node.state.ReplicaStats;
 import synod.node.state.RoleState;
@@ -111,7 +113,12 @@ public record StatusJson(
    *     not answer
    */
   public record Version(
-      @Nullable String release, int program, int cluster, SortedMap<String, Integer> announced) {}
+      @Nullable String release, int program, int cluster, SortedMap<String, Integer> announced) {
+    static Version of(NodeHealth.Software own, Map<String, Integer> announced) {
+      String release = own.release().isEmpty() ? null : own.release();
+      return new Version(release, own.format(), own.clusterFormat(), new TreeMap<>(announced));
+    }
+  }
 
   /**
    * Disk usage of the data directory; all zeros before the first measurement.
@@ -262,11 +269,7 @@ public record StatusJson(
         Slots.of(view),
         view.revision(),
         new History(replica.compacted(), replica.historyBytes()),
-        new Version(
-            StatusJson.class.getPackage().getImplementationVersion(),
-            replica.programVersion(),
-            replica.clusterVersion(),
-            new TreeMap<>(monitor.announcedVersions())),
+        Version.of(NodeHealthCollector.software(replica), monitor.announcedVersions()),
         new TreeSet<>(replica.differing()),
         view.leadership().elections(),
         view.lowSpace(),

@@ -47,7 +47,7 @@ public final class NodeHealthCollector {
             config.admission().heap(),
             monitor.replicaSize().indexBytes(),
             config.admission().requests().maxBytes()),
-        new NodeHealth.Software(RELEASE, replica.programVersion(), replica.clusterVersion()),
+        software(replica),
         replica.differing().stream().sorted().toList(),
         knowsUsers ? new NodeHealth.Users(access.revision(), access.isEnabled()) : null,
         config
@@ -67,6 +67,11 @@ public final class NodeHealthCollector {
                     new NodeHealth.Failing(
                         each.getKey().work(), each.getValue(), each.getKey().remedy()))
             .toList());
+  }
+
+  /** The part of the report that the node's status also shows. */
+  public static NodeHealth.Software software(ReplicaStats replica) {
+    return new NodeHealth.Software(RELEASE, replica.programVersion(), replica.clusterVersion());
   }
 
   static NotReadyReason hung(Role role) {

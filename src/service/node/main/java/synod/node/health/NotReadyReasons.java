@@ -15,6 +15,11 @@ import synod.paxos.Role;
 
 /** Explains to clients and operators why a node does not serve requests. */
 public final class NotReadyReasons {
+  public static final String STOPPING = "the node is stopping";
+
+  /** The reason that remains if the {@link NodeSummary} shows none. */
+  public static final String NOT_CAUGHT_UP = "the replica has not caught up";
+
   private NotReadyReasons() {}
 
   /** Returns why the node is not {@linkplain NodeSummary#live live}; empty if it is. */
@@ -24,15 +29,14 @@ public final class NotReadyReasons {
       return MemberAdvice.problem(view.membership());
     }
     return view.roles().entrySet().stream()
-        .filter(role -> role.getValue().state() == RoleState.FAILED)
+        .filter(role -> view.hasFailed(role.getKey()))
         .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
         .findFirst();
   }
 
   /** Returns the error for clients while {@link synod.node.state.AuthState#isKnown} is false. */
   public static String refusal(NodeSummary view) {
-    return "this node cannot serve requests: "
-        + reason(view).orElse("the replica has not caught up");
+    return "this node cannot serve requests: " + reason(view).orElse(NOT_CAUGHT_UP);
   }
 
   /** Returns the reason why the node cannot serve linearizable requests; empty if it can. */
@@ -86,14 +90,13 @@ public final class NotReadyReasons {
       }
     }
     for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
-      RoleStatus state = view.roles().get(role);
-      if (state != null && state.state() == RoleState.FAILED) {
-        return Optional.of(describe(role, state));
+      if (view.hasFailed(role)) {
+        return Optional.of(describe(role, view.role(role)));
       }
     }
 
     if (view.stopping()) {
-      return Optional.of(NotReadyReason.of("the node is stopping"));
+      return Optional.of(NotReadyReason.of(STOPPING));
     }
     if (view.leader().equals(Ballot.NONE)) {
       return Optional.of(NotReadyReason.outage("no leader is known"));

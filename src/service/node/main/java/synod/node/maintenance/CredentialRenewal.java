@@ -23,9 +23,6 @@ import synod.storage.task.TaskFailures;
  * expires soon.
  */
 public final class CredentialRenewal {
-  /** A certificate that expires within this time is due for renewal. */
-  public static final Duration SOON = NodeHealth.CERTIFICATE_WARNING;
-
   private static final Log LOG = Log.of(CredentialRenewal.class);
   private static final Duration EVERY = Duration.ofSeconds(10);
   private static final Duration REMIND_EVERY = Duration.ofDays(1);
@@ -68,7 +65,7 @@ public final class CredentialRenewal {
 
   /** Whether a certificate is due for renewal. */
   public static boolean isDue(Instant expiry, Instant now) {
-    return now.plus(SOON).isAfter(expiry);
+    return NodeHealth.isDueForRenewal(Duration.between(now, expiry));
   }
 
   /** Reports all files as one task, so that a valid file cannot hide an invalid one. */

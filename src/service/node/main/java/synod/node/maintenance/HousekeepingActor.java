@@ -261,8 +261,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private long untilTick(long now) {
     // Without a running learner, this node's copy of the log time no longer follows the log.
-    NodeSummary view = monitor.summary();
-    return view.isUp(Role.GATEWAY) && view.isUp(Role.LEARNER)
+    return monitor.summary().takesRequests()
         ? monitor.logTime().untilTick(now, isCoordinator())
         : Long.MAX_VALUE;
   }

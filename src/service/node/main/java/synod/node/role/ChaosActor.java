@@ -104,7 +104,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     String target = "the " + role.label() + " of " + node.name();
     if (roles.get(role).actor() == null) {
       kill.replyTo().tell(new ChaosResult(false, node.name() + " runs no " + role.label()));
-    } else if (summary.get().role(role).state() == RoleState.FAILED) {
+    } else if (summary.get().hasFailed(role)) {
       kill.replyTo().tell(new ChaosResult(false, target + " has failed permanently"));
     } else {
       Duration downtime = requestedDowntime(kill.downtime());

@@ -39,7 +39,12 @@ public record NodeHealth(
     List<Failing> failing) {
 
   /** How long before its expiry a certificate should be renewed. */
-  public static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
+  private static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
+
+  /** Whether a certificate that is valid for this much longer should be renewed. */
+  public static boolean isDueForRenewal(Duration valid) {
+    return valid.compareTo(CERTIFICATE_WARNING) < 0;
+  }
 
   /**
    * The node's disk space.

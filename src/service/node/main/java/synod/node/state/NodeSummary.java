@@ -138,13 +138,23 @@ public record NodeSummary(
    * failed permanently.
    */
   public boolean live() {
-    return !membership.kind().isIsolated()
-        && roles.values().stream().noneMatch(role -> role.state() == RoleState.FAILED);
+    return !membership.kind().isIsolated() && roles.keySet().stream().noneMatch(this::hasFailed);
   }
 
   public boolean isUp(Role role) {
     RoleStatus view = roles.get(role);
     return view != null && view.state() == RoleState.UP;
+  }
+
+  /** Whether the node has this role, and the role has stopped permanently. */
+  public boolean hasFailed(Role role) {
+    RoleStatus view = roles.get(role);
+    return view != null && view.state() == RoleState.FAILED;
+  }
+
+  /** Whether the two roles that every request needs at this node are up. */
+  public boolean takesRequests() {
+    return isUp(Role.GATEWAY) && isUp(Role.LEARNER);
   }
 
   /**
