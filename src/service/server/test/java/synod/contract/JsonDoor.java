@@ -153,6 +153,8 @@ record JsonDoor(WebClient web) implements Door.Full {
 
   private static List<String> valuesIn(JsonNode response) {
     // An empty value is left out.
-    return response.findParents("key").stream().map(entry -> WebClient.decoded(entry.path("value"))).toList();
+    return response.findParents("key").stream()
+        .map(entry -> WebClient.decoded(entry.path("value")))
+        .toList();
   }
 }
