@@ -10,8 +10,6 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeMonitor;
 import synod.node.request.RequestService;
-import synod.node.state.NodeSummary;
-import synod.paxos.Role;
 
 /**
  * Waits until the latest view is recent enough for a read. A read that needs a future revision
@@ -24,12 +22,12 @@ final class ReadBarriers {
   /** Maximum number of reads that wait in the gateway for a revision. */
   private static final int MAX_EARLY_READS = 64;
 
-  private final EventLoop loop;
+  private final Loop loop;
   private final RequestService requests;
   private final NodeMonitor monitor;
   private int earlyReads;
 
-  ReadBarriers(EventLoop loop, RequestService requests, NodeMonitor monitor) {
+  ReadBarriers(Loop loop, RequestService requests, NodeMonitor monitor) {
     this.loop = loop;
     this.requests = requests;
     this.monitor = monitor;
@@ -42,6 +40,7 @@ final class ReadBarriers {
     Principal client = requester.principal();
     if (!(read instanceof Operation.StaleRead stale)
         || stale.minRevision() == 0
+        || !requester.mayDisconnect()
         || monitor.summary().revision() >= stale.minRevision()) {
       return requests.awaitView(client, read, timeout);
     }
@@ -54,7 +53,7 @@ final class ReadBarriers {
         .whenComplete((outcome, failure) -> earlyReads--)
         .thenCompose(
             outcome ->
-                outcome instanceof Outcome.Refused && isServing()
+                outcome instanceof Outcome.Refused && monitor.summary().takesRequests()
                     ? awaitRevision(requester, client, stale, timeout)
                     : CompletableFuture.completedFuture(outcome));
   }
@@ -77,10 +76,5 @@ final class ReadBarriers {
                           "this replica has not reached revision " + read.minRevision() + " yet"));
             },
             loop);
-  }
-
-  private boolean isServing() {
-    NodeSummary view = monitor.summary();
-    return view.isUp(Role.GATEWAY) && view.isUp(Role.LEARNER);
   }
 }
