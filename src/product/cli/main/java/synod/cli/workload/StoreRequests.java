@@ -1,13 +1,12 @@
 package synod.cli.workload;
 
-import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
 import synod.cli.http.HttpNode;
+import synod.http.io.PercentEncoding;
 
 /** Translates the operations of a history into requests to Synod's HTTP API. */
 record StoreRequests(FailoverSender.Timeouts timeouts) {
@@ -36,8 +35,7 @@ record StoreRequests(FailoverSender.Timeouts timeouts) {
   }
 
   private static String path(Invocation operation) {
-    String key = new String(operation.key().toArray(), StandardCharsets.UTF_8);
-    return "/v1/kv/" + URLEncoder.encode(key, StandardCharsets.UTF_8);
+    return "/v1/kv/" + PercentEncoding.encode(operation.key().toArray());
   }
 
   /** Builds the request to open a session that expires after the given idle time. */
