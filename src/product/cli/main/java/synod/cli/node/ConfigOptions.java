@@ -15,7 +15,7 @@ class ConfigOptions {
       names = "--cluster",
       paramLabel = "FILE",
       description =
-          "The members of the cluster, instead of the cluster.conf of the source tree or package.")
+          "The members of the cluster, instead of the cluster.conf of the source tree or package (or set SYNOD_CLUSTER).")
   private @Nullable Path clusterFile;
 
   @Option(
@@ -58,6 +58,9 @@ class ConfigOptions {
   }
 
   ConfigFiles files() {
-    return new ConfigFiles(configFile, clusterFile, settings, Installation.home());
+    // The variable is not the option's default value, because it must not count as given.
+    String variable = System.getenv("SYNOD_CLUSTER");
+    Path cluster = clusterFile == null && variable != null ? Path.of(variable) : clusterFile;
+    return new ConfigFiles(configFile, cluster, settings, Installation.home());
   }
 }

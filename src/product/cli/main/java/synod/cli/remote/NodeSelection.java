@@ -42,8 +42,9 @@ final class NodeSelection {
       names = "--cluster",
       order = 51,
       paramLabel = "FILE",
+      defaultValue = "${env:SYNOD_CLUSTER}",
       description =
-          "The cluster file. Defaults to the file that cluster start created in this directory (unless only nodes that were started by hand run here), then"
+          "The cluster file (or set SYNOD_CLUSTER). Defaults to the file that cluster start created in this directory (unless only nodes that were started by hand run here), then"
               + " the cluster.conf of the source tree or package.")
   private @Nullable Path clusterFile;
 
