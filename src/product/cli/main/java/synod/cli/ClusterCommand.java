@@ -54,9 +54,14 @@ import synod.store.Renumbering.Revisions;
     mixinStandardHelpOptions = true,
     scope = ScopeType.INHERIT,
     synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      ClusterMemberCommand.Add.class,
+      ClusterMemberCommand.Remove.class,
+      ClusterMemberCommand.Move.class
+    },
     description = "Run a cluster of real processes on this machine.")
 final class ClusterCommand {
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+  static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   @Spec private CommandSpec spec;
 
@@ -81,7 +86,7 @@ final class ClusterCommand {
       description = {
         "Start all nodes that aren't running, and return once the cluster serves writes. Fails if a put would be refused; the nodes then keep running.",
         "The first start in a directory creates the cluster; later starts keep its data and its ports. A new cluster takes free ports if the usual ones are taken.",
-        "To add nodes, list them in the cluster.conf in --dir, and start again. To remove nodes, run \"synod member remove\", and delete them from that file."
+        "If a node cannot start, the command fails, and the other nodes keep running."
       })
   void start(
       @Mixin NewClusterOptions options,
@@ -196,7 +201,11 @@ final class ClusterCommand {
 
   private void sayHowToReach(LocalNode gateway) {
     Path file = new LocalFiles(directory).cluster();
-    if (!LocalCluster.clusterFileHere().equals(Optional.of(file))) {
+    Optional<Path> byDefault =
+        Optional.ofNullable(System.getenv("SYNOD_CLUSTER"))
+            .map(name -> Path.of(name).toAbsolutePath().normalize())
+            .or(LocalCluster::clusterFileHere);
+    if (!byDefault.equals(Optional.of(file))) {
       say("other commands reach this cluster with --cluster %s", directory.resolve("cluster.conf"));
     }
     say("the live page is at %s/", gateway.url());
@@ -413,7 +422,7 @@ final class ClusterCommand {
         });
   }
 
-  private LocalCluster open() {
+  LocalCluster open() {
     return LocalCluster.open(directory, launcher);
   }
 
@@ -425,7 +434,7 @@ final class ClusterCommand {
     say(String.format(Locale.ROOT, format, arguments));
   }
 
-  private void say(String line) {
+  void say(String line) {
     PrintWriter err = spec.commandLine().getErr();
     err.println("synod: " + line);
     err.flush();

@@ -200,6 +200,13 @@ public final class LocalCluster {
    */
   public void restore(BackupFile backup, Revisions revisions, Consumer<String> say) {
     Config config = files.load();
+    try {
+      // A recovery moves the whole directory aside.
+      DurableFiles.createDirectories(files.data());
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "cannot create " + files.data() + ": " + Causes.message(e), e);
+    }
     for (LocalNode node : nodes) {
       Restore.into(ConfigReader.read(config, node.name()).storage(), backup, revisions);
       say.accept("restored " + node.name());
@@ -261,25 +268,11 @@ public final class LocalCluster {
    * writes.
    *
    * @param progress receives progress messages, one line each
-   * @throws CommandFailedException if the timeout elapses or a process exits; the nodes started by
-   *     this call are then stopped again. Also if a port is taken; nothing is started then
+   * @throws CommandFailedException if the timeout elapses or a node cannot start; the other nodes
+   *     keep running
    */
   public void start(Duration timeout, Consumer<String> progress) {
-    nodes.forEach(this::requireFreePorts);
-    List<LocalNode> started = nodes.stream().filter(LocalNode::start).toList();
-    if (!started.isEmpty()) {
-      progress.accept("starting " + names(started) + " in " + directory());
-    }
-    try {
-      await(nodes, timeout, progress, LocalNode::whyNotServingItself);
-    } catch (RuntimeException e) {
-      if (!started.isEmpty()) {
-        progress.accept("stopping " + names(started) + " because the start failed");
-      }
-      started.forEach(LocalNode::terminate);
-      started.forEach(node -> node.stop(Duration.ofSeconds(5)));
-      throw e;
-    }
+    new ClusterStart(this, progress).run(timeout);
   }
 
   /**
@@ -294,21 +287,30 @@ public final class LocalCluster {
   }
 
   private void requireFreePorts(LocalNode node) {
+    Optional<String> why = whyBlocked(node);
+    if (why.isPresent()) {
+      throw new CommandFailedException(why.get());
+    }
+  }
+
+  /** Says which port of a stopped node is taken; empty if none is. */
+  Optional<String> whyBlocked(LocalNode node) {
     Member at = node.config();
     // Any other address may belong to a network namespace.
     if (node.isAlive() || !at.host().equals(LOOPBACK)) {
-      return;
+      return Optional.empty();
     }
     for (int port : List.of(at.clientPort(), at.peerPort())) {
       Optional<String> why = Addresses.whyTaken(LOOPBACK, port);
       if (why.isPresent()) {
-        throw new CommandFailedException(
+        return Optional.of(
             ("%s cannot listen on %s:%d: %s. A cluster keeps its ports, so stop the program that has"
                     + " taken this one. For a new, empty cluster on free ports, move %s aside or"
                     + " use another --dir, and pass --free-ports")
                 .formatted(node.name(), LOOPBACK, port, why.get(), directory()));
       }
     }
+    return Optional.empty();
   }
 
   /**
@@ -351,7 +353,7 @@ public final class LocalCluster {
         .map(Map.Entry::getKey);
   }
 
-  private static void await(
+  static void await(
       List<LocalNode> awaited,
       Duration timeout,
       Consumer<String> progress,
@@ -427,7 +429,7 @@ public final class LocalCluster {
 
   private static void requireAlive(LocalNode node) {
     if (!node.isAlive()) {
-      throw new CommandFailedException(node.name() + " exited unexpectedly" + logTail(node));
+      throw new NodeExitedException(node, node.name() + " exited unexpectedly" + logTail(node));
     }
   }
 
@@ -435,7 +437,7 @@ public final class LocalCluster {
     return "; the last lines of "
         + node.log()
         + ":"
-        + node.logTail(TAIL_LINES).stream()
+        + node.logTailSinceStart(TAIL_LINES).stream()
             .map(line -> System.lineSeparator() + "  " + line)
             .collect(Collectors.joining());
   }

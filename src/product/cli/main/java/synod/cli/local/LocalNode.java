@@ -89,6 +89,9 @@ public final class LocalNode implements HttpNode {
    */
   private volatile @Nullable Http http;
 
+  /** The size of the log when this object last started the node. */
+  private volatile long earlierLogBytes;
+
   LocalNode(Member config, LocalAccess access, LocalFiles files, NodeLauncher launcher) {
     this.config = config;
     this.access = access;
@@ -188,6 +191,7 @@ public final class LocalNode implements HttpNode {
               files.pid(name()).toString());
       forget();
       files.claim(name());
+      earlierLogBytes = log().toFile().length();
       Process process = launcher.start(name(), files.nodeArguments(), log(), environment);
       try {
         StartedProcess.of(process.toHandle()).write(files.pid(name()));
@@ -247,8 +251,18 @@ public final class LocalNode implements HttpNode {
 
   /** Returns up to {@code lines} lines from the end of the process's output. */
   public List<String> logTail(int lines) {
+    return logTail(0, lines);
+  }
+
+  /** Leaves out the output of earlier processes, which would bury the reason for a failed start. */
+  List<String> logTailSinceStart(int lines) {
+    return logTail(earlierLogBytes, lines);
+  }
+
+  private List<String> logTail(long skipped, int lines) {
     try (RandomAccessFile log = new RandomAccessFile(log().toFile(), "r")) {
-      log.seek(Math.max(0, log.length() - TAIL_BYTES));
+      // A log that has become shorter has been rotated.
+      log.seek(Math.max(skipped <= log.length() ? skipped : 0, log.length() - TAIL_BYTES));
       byte[] tail = new byte[(int) (log.length() - log.getFilePointer())];
       log.readFully(tail);
       List<String> all = new String(tail, StandardCharsets.UTF_8).lines().toList();

@@ -158,7 +158,7 @@ public final class NewClusterOptions implements AutoCloseable {
     String advice = "; use another --dir for a new one";
     if (nodes != null && count() != cluster.nodes().size()) {
       throw new CommandFailedException(
-          "%s%d nodes, not %d%s, or list more nodes in its cluster.conf"
+          "%s%d nodes, not %d%s, or run \"synod cluster add\""
               .formatted(has, cluster.nodes().size(), nodes, advice));
     }
     if (differs(peerPort, first.peerPort(), usual.peer())

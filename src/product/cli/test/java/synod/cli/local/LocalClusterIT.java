@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -155,14 +157,30 @@ class LocalClusterIT {
   }
 
   @Test
-  void aNodeThatDiesIsReportedWithItsLogTailAndTheRestAreStopped() throws IOException {
+  void aNodeThatDiesIsReportedWithItsLogTailAndTheRestKeepRunning() throws IOException {
     misbehave("n2.dies");
+    Files.createDirectories(cluster.node("n2").log().getParent());
+    Files.writeString(cluster.node("n2").log(), "an earlier run\n");
 
     assertThatThrownBy(() -> cluster.start(TIMEOUT, said::add))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("n2 exited unexpectedly")
-        .hasMessageContaining("cannot go on");
-    assertThat(cluster.nodes()).noneMatch(LocalNode::isAlive);
+        .hasMessageContaining("cannot go on")
+        .hasMessageNotContaining("an earlier run");
+    assertThat(cluster.nodes()).extracting(LocalNode::isAlive).containsExactly(true, false);
+  }
+
+  @Test
+  void aTakenPortKeepsOnlyItsOwnNodeFromStarting() throws IOException {
+    cluster = LocalCluster.create(directory.resolve("three"), Ports.free(3), "", FAKE);
+    int port = cluster.node("n2").config().clientPort();
+
+    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      assertThatThrownBy(() -> cluster.start(TIMEOUT, said::add))
+          .hasMessageContaining("n2 cannot listen on 127.0.0.1:" + port);
+    }
+
+    assertThat(cluster.nodes()).extracting(LocalNode::isAlive).containsExactly(true, false, true);
   }
 
   @Test
@@ -172,7 +190,7 @@ class LocalClusterIT {
     assertThatThrownBy(() -> cluster.start(Duration.ofSeconds(5), said::add))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("gave up after 5 s waiting for n1 (no leader is known)");
-    assertThat(cluster.nodes()).noneMatch(LocalNode::isAlive);
+    assertThat(cluster.nodes()).allMatch(LocalNode::isAlive);
   }
 
   @Test
