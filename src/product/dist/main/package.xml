@@ -67,6 +67,10 @@
       <directory>${project.basedir}/../../../scripts</directory>
       <outputDirectory>scripts</outputDirectory>
       <includes>
+        <include>deploy-hosts.sh</include>
+        <include>deploy-members.sh</include>
+        <include>deploy-stage.sh</include>
+        <include>deploy-state.sh</include>
         <include>lib.sh</include>
         <include>local.jvmopts</include>
         <include>node.jvmopts</include>

@@ -223,13 +223,14 @@ class DeployScriptIT {
   void aClusterIsInstalledRunAndRemoved() throws IOException {
     String[] install = secured();
     Path withAbsent = hosts("hosts4.txt", "n4 " + network.address("n1") + "23 roles=learner\n");
-    Certificates.make(directory.resolve("certs"), "n4=127.0.0.1");
 
     Ended partly = deploy(withAbsent, install);
     assertThat(partly.exitCode()).isEqualTo(1);
     assertThat(line(partly, "n4")).contains("cannot be reached: ssh: ");
     NODES.forEach(node -> assertThat(line(partly, node)).contains("installed in "));
-    assertThat(partly.said()).contains("A new machine needs all the options");
+    assertThat(partly.said())
+        .contains("done, except for n4", "replace OLD NEW ADDRESS")
+        .doesNotContain("fix what");
     assertThat(deploy(hosts, "install", "--verbose").exitCode()).isZero();
     assertThat(deploy(hosts, install).exitCode()).isZero();
     assertThat(
@@ -446,17 +447,32 @@ class DeployScriptIT {
   }
 
   @Test
-  void aNodeThatMayNotStartSaysWhy() throws IOException {
-    assertThat(deploy(hosts, Arrays.copyOf(secured(), 3)).said())
-        .contains("without TLS and tokens");
-    Files.writeString(directory.resolve("off.conf"), "synod.security.allow-insecure = off");
-    assertThat(deploy(hosts, "install", "--config", path("off.conf")).exitCode()).isZero();
+  void aNodeWithoutTokensIsInstalledOnlyIfItsSettingsAllowIt() throws IOException {
+    Path one = Files.writeString(directory.resolve("one.txt"), Files.readAllLines(hosts).get(1));
+    assertThat(deploy(one, Arrays.copyOf(secured(), 3)).said()).contains("without TLS and tokens");
+    Path settings = directory.resolve("insecure.conf");
 
-    Ended started = deploy(hosts, "start");
+    Files.writeString(settings, "synod.security.allow-insecure = off");
+    Ended refused = deploy(one, "install", "--config", settings.toString());
+    assertThat(refused.exitCode()).isOne();
+    assertThat(refused.said()).contains("without TLS and tokens");
 
-    assertThat(started.exitCode()).isEqualTo(1);
-    assertThat(line(started, "n1"))
-        .contains("exited at once: synod.security: other machines can reach n1");
+    Files.writeString(settings, "synod.security { allow-insecure: yes }");
+    assertThat(deploy(one, "install").exitCode()).isZero();
+  }
+
+  @Test
+  void aCertificateForAnotherAddressIsRefusedBeforeAnyMachineIsTouched() throws IOException {
+    String[] install = secured();
+    Files.writeString(
+        hosts, Files.readString(hosts).replace(network.address("n3"), network.address(SPARE)));
+
+    Ended refused = deploy(hosts, install);
+
+    assertThat(refused.exitCode()).isOne();
+    assertThat(refused.said())
+        .contains("n3.crt is not for ", "--renew n3=" + network.address(SPARE));
+    assertThat(directory.resolve("m-n1/app")).doesNotExist();
   }
 
   @Test
@@ -483,6 +499,11 @@ class DeployScriptIT {
     assertThat(deploy(directory.resolve("nowhere"), "status").said()).contains("no such file");
     assertThat(deploy(hosts, "explode").said()).contains("no such command: explode");
     assertThat(deploy(hosts, "uninstall", "n9").said()).contains("names no n9");
+    assertThat(deploy(hosts, "remove", "n9").said()).contains("names no n9");
+    assertThat(deploy(hosts, "add", "n4").said()).contains("add needs a name and an address");
+    assertThat(deploy(hosts, "add", "n4", "a b").said()).contains("\"a b\" is no address");
+    assertThat(deploy(hosts, "add", "n1", "10.0.0.4").said()).contains("use move");
+    assertThat(deploy(hosts, "replace", "n1", "n1", "10.0.0.4").said()).contains("another name");
     assertThat(deploy(hosts, "start", "--purge").said()).contains("start doesn't take --purge");
     assertThat(deploy(hosts, "install", "--certs", path("wrong.txt")).said())
         .contains("lacks ca.crt");

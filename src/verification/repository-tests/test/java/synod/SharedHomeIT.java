@@ -50,8 +50,8 @@ class SharedHomeIT {
       unit=$HOME/.config/systemd/user/${!#}
       case $2 in
         start)
-          cd "$(sed -n 's/^WorkingDirectory=//p' "$unit")"
-          log=$(sed -n 's/^StandardOutput=append://p' "$unit")
+          cd "$(sed -n 's/%%/%/g; s/^WorkingDirectory=//p' "$unit")"
+          log=$(sed -n 's/%%/%/g; s/^StandardOutput=append://p' "$unit")
           setsid $(sed -n 's/^ExecStart=//p' "$unit") >>"$log" 2>&1 &
           echo $! >"$HOME/main.pid" ;;
         show) cat "$HOME/main.pid" ;;
@@ -70,8 +70,8 @@ class SharedHomeIT {
     assumeTrue(Shell.find("rsync").isPresent(), "rsync is not installed");
     assumeTrue(Shell.find("tcsh").isPresent(), "tcsh, the login shell here, is not installed");
     assumeTrue(run(List.of("unshare", "--pid", "--fork", "true")).exitCode() == 0, "needs root");
-    home = Files.createDirectory(directory.resolve("home"));
-    for (String name : List.of("deploy", "service", "lib.sh")) {
+    home = Files.createDirectory(directory.resolve("100% home"));
+    for (String name : PackageContentsTest.scripts()) {
       script("package/scripts/" + name, Files.readString(Repository.path("scripts", name)));
     }
     script("package/scripts/synod", NODE);
@@ -83,7 +83,8 @@ class SharedHomeIT {
         """
         #!/bin/bash
         while [[ $1 == -* ]]; do shift 2; done
-        exec nsenter -t "$(<"%s/$1.init")" -m -p -u tcsh -c "cd; ${*:2}"
+        init=$(cat "%s/$1.init") || exit 255
+        exec nsenter -t "$init" -m -p -u tcsh -c "cd; ${*:2}"
         """
             .formatted(directory));
     for (String name : List.of("lab1", "lab2", "lab3")) {
@@ -182,6 +183,87 @@ class SharedHomeIT {
   }
 
   @Test
+  void aUnitKeepsTextThatSystemdWouldInterpret() throws IOException {
+    Files.createFile(home.resolve("has-systemd"));
+    hosts("n1 lab1");
+    install();
+    Files.writeString(
+        home.resolve("synod-n1/etc/jvmopts"), "-Xlog:gc:file=gc-%t.log\n'-Da=\"b\\c\"'\n");
+
+    succeed("start");
+
+    String escaped = home.toRealPath().toString().replace("%", "%%") + "/synod-n1";
+    Path unit = home.resolve(".config/systemd/user/synod-n1.service");
+    assertThat(Files.readAllLines(unit))
+        .contains(
+            "WorkingDirectory=" + escaped,
+            "Environment=\"SYNOD_LOG_FILE=" + escaped + "/n1.log\"",
+            "Environment=\"SYNOD_JAVA_OPTS=-Xlog:gc:file=gc-%%t.log -Da=\\\"b\\\\c\\\"\"");
+    succeed("uninstall", "--all");
+    assertThat(unit).doesNotExist();
+  }
+
+  @Test
+  void aNewMachineGetsTheRememberedOptionsAndTheClusterFileListsIt() throws IOException {
+    hosts("n1 lab1");
+    succeed("cluster-file", "lab.conf");
+    succeed("install", "--config", "insecure.conf", "--verbose");
+
+    hosts("n1 lab1", "n2 lab2");
+    succeed("install");
+
+    assertThat(home.resolve("synod-n2/etc/node.conf")).hasContent(INSECURE);
+    assertThat(home.resolve("synod-n2/etc/verbose")).exists();
+    assertThat(directory.resolve("lab.conf")).content().contains("name = n2");
+    assertThat(deploy("cluster-file", "hosts.txt").said()).contains("has not made it");
+  }
+
+  @Test
+  void machinesThatAreNoLongerListedAreStoppedAndPurged() throws IOException {
+    install();
+    succeed("start");
+    hosts("n1 lab1", "n2 lab3 dir=moved");
+    assertThat(succeed("install")).contains("n2 was installed at lab2 before");
+
+    succeed("stop");
+    assertThat(running()).isEmpty();
+
+    succeed("uninstall", "--all", "--purge");
+    assertThat(home).isEmptyDirectory();
+  }
+
+  @Test
+  void aFormerMachineIsLeftAloneOnceAnotherClusterHasItsDirectory() throws IOException {
+    install();
+    hosts("n1 lab1");
+    Files.writeString(directory.resolve("other.txt"), "n2 lab2");
+    for (String command : List.of("install", "start")) {
+      assertThat(run(List.of("package/scripts/deploy", "other.txt", command)).exitCode()).isZero();
+    }
+
+    assertThat(succeed("uninstall", "--all", "--purge")).contains("left alone");
+
+    assertThat(running()).containsExactly("lab2");
+    assertThat(home.toFile().list()).containsExactly("synod-n2");
+  }
+
+  @Test
+  void aLostMachineFailsTheTeardownUntilItIsForgotten() throws IOException {
+    install();
+    Files.delete(directory.resolve("lab3.init"));
+    assertThat(deploy("forget", "n3").said()).contains("no other machine than the one in");
+    hosts("n1 lab1", "n2 lab2");
+
+    Ended incomplete = deploy("uninstall", "--all", "--purge");
+
+    assertThat(incomplete.exitCode()).isOne();
+    assertThat(incomplete.said()).contains("except for n3 at lab3", "forget NAME");
+    succeed("forget", "n3");
+    succeed("uninstall", "--all", "--purge");
+    assertThat(directory.resolve("hosts.txt.state")).doesNotExist();
+  }
+
+  @Test
   void chaosIsAllowedFromTheOptionUntilItsOpposite() throws IOException {
     Path settings = home.resolve("synod-n1/etc/node.conf");
     hosts("n1 lab1");
@@ -229,7 +311,7 @@ class SharedHomeIT {
   @ParameterizedTest
   @ValueSource(strings = {"app/main.c", "cache/results", "n1.log"})
   void aDirectoryWithOtherFilesIsNotTakenOver(String file) throws IOException {
-    script("home/project/" + file, "");
+    script(home.getFileName() + "/project/" + file, "");
     hosts("n1 lab1 dir=project");
 
     assertThat(deploy("install").said()).contains("of something else");
@@ -301,7 +383,7 @@ class SharedHomeIT {
   private Ended run(List<String> command) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
-    builder.environment().put("HOME", directory.resolve("home").toString());
+    builder.environment().put("HOME", directory.resolve("100% home").toString());
     builder.environment().put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().remove("XDG_CONFIG_HOME");
