@@ -5,6 +5,9 @@
 
 # shellcheck shell=bash disable=SC2034,SC2154 # The parts of scripts/deploy share its variables.
 
+# For a change in which no node has to catch up. Its command outlives an interrupted ssh, and must not take effect much later.
+SHORT_WAIT=20s
+
 # add_command NAME ADDRESS SETTINGS...
 add_command() {
   draft_new_node "$@"
@@ -46,7 +49,7 @@ remove_command() {
   [[ $# -gt 0 ]] || usage "remove needs the names of nodes"
   require_known "$@"
   find_contact "$@"
-  member remove "$@"
+  member remove "$@" --wait "$SHORT_WAIT"
   retire "$@"
 }
 
@@ -68,9 +71,11 @@ move_command() {
   before="${stamp[$name]}"
   draft_line "$name" "${words[*]}"
   find_contact "$name"
+  # The cluster would refuse the update too, but only after the node's certificate has been replaced.
+  one "$contact" service_on can-stop "$name" || die "nothing was changed"
   [[ "${stamp[$name]}" == "$before" ]] || require_room "$name" "$before"
   stage_for "$name"
-  member update "$name" --host "${host[$name]}" --peer-port "${peer[$name]}" --client-port "${client[$name]}"
+  member update "$name" --host "${host[$name]}" --peer-port "${peer[$name]}" --client-port "${client[$name]}" --wait "$SHORT_WAIT"
   on_formers "$(formers_of "$name")" service_on release || true
   install_node "$name"
   step "$name" service_on rolling-restart

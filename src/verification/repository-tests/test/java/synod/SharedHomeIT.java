@@ -248,6 +248,21 @@ class SharedHomeIT {
   }
 
   @Test
+  void aNodeThatTheQuorumNeedsIsNotMoved() throws IOException {
+    String refusal = "[[ $1 != health ]] || { echo $3 cannot be stopped now; exit 1; }";
+    script("package/scripts/synod", NODE.replace("/bin/bash", "/bin/bash\n" + refusal));
+    install();
+    succeed("start");
+
+    Ended refused = deploy("move", "n2", "lab2", "dir=moved");
+
+    assertThat(refused.exitCode()).isOne();
+    assertThat(refused.said()).contains("n2 cannot be stopped now", "nothing was changed");
+    assertThat(directory.resolve("hosts.txt")).content().doesNotContain("moved");
+    assertThat(running()).containsExactly("lab1", "lab2", "lab3");
+  }
+
+  @Test
   void aLostMachineFailsTheTeardownUntilItIsForgotten() throws IOException {
     install();
     Files.delete(directory.resolve("lab3.init"));
