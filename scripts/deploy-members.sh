@@ -233,7 +233,8 @@ send_list_to() {
 retire() {
   local name
   for name in "$@"; do
-    if [[ -n "${host[$name]-}" ]]; then claim "$name"; fi
+    # A remembered node has its stamp, so another stamp in its place may be that of another cluster.
+    if [[ -n "${host[$name]-}" ]] && ! is_remembered "$name"; then claim "$name"; fi
   done
   draft_without "$@"
   commit_hosts

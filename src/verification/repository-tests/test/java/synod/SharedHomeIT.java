@@ -248,6 +248,19 @@ class SharedHomeIT {
   }
 
   @Test
+  void aRemovalPurgesOnlyTheNodesOfItsOwnCluster() throws IOException {
+    install();
+    succeed("start");
+    Files.writeString(directory.resolve("other.txt"), "n2 lab2");
+    assertThat(run(List.of("package/scripts/deploy", "other.txt", "install")).exitCode()).isZero();
+
+    assertThat(succeed("remove", "n2", "n3")).contains("left alone");
+
+    assertThat(disks()).containsExactly("n1", "n2");
+    assertThat(running()).containsExactly("lab1", "lab2");
+  }
+
+  @Test
   void aNodeThatTheQuorumNeedsIsNotMoved() throws IOException {
     String refusal = "[[ $1 != health ]] || { echo $3 cannot be stopped now; exit 1; }";
     script("package/scripts/synod", NODE.replace("/bin/bash", "/bin/bash\n" + refusal));
