@@ -36,6 +36,10 @@ replace_command() {
   [[ "${roles[$old]}" == "${roles[$2]}" ]] || usage "$2 takes over the roles of $old; for other roles, use add and remove"
   # The old node is needed as the contact if it is the only voter.
   if [[ "$(count_acceptors)" -le 2 ]]; then find_contact "$2"; else find_contact "$old" "$2"; fi
+  member list --json
+  if is_voter "$old" && is_voter "$2"; then
+    die "nothing was changed, because $2 is already a voter. To go on without $old: $(own_command remove "$old")"
+  fi
   if has_role "$old" acceptor; then kind=replica; else kind="$(kind_of "$2")"; fi
   join "$2" "$kind" "$old"
   [[ "$contact" != "$old" ]] || find_contact "$old"
@@ -126,6 +130,8 @@ draft_new_node() {
 
 # Remembers a listed node that is about to leave its place. An earlier release, or another file of hosts, may have installed it.
 claim() {
+  # A remembered node has its stamp, so another stamp in its place may be that of another cluster.
+  ! is_remembered "$1" || return 0
   remember "$1"
   service_on "$1" stamp "${stamp[$1]}" >/dev/null 2>&1 || true
 }
@@ -153,6 +159,9 @@ member() {
   service_on "$contact" client members member "$@" --node "$contact" --timeout 20s >"$work/answer" ||
     die "$command is not complete: fix what is named above, and repeat it"
 }
+
+# is_voter NAME: according to the latest "member list --json".
+is_voter() { grep -q "\"name\":\"${1//./\\.}\",\"host\"[^{}]*\"kind\":\"voter\"" "$work/answer"; }
 
 step() { one "$@" || die "$command is not complete: fix what is named above, and repeat it"; }
 
@@ -233,8 +242,7 @@ send_list_to() {
 retire() {
   local name
   for name in "$@"; do
-    # A remembered node has its stamp, so another stamp in its place may be that of another cluster.
-    if [[ -n "${host[$name]-}" ]] && ! is_remembered "$name"; then claim "$name"; fi
+    if [[ -n "${host[$name]-}" ]]; then claim "$name"; fi
   done
   draft_without "$@"
   commit_hosts

@@ -261,6 +261,40 @@ class SharedHomeIT {
   }
 
   @Test
+  void aTeardownPurgesOnlyTheNodesOfItsOwnCluster() throws IOException {
+    install();
+    succeed("start");
+    Files.writeString(directory.resolve("other.txt"), "n2 lab2");
+    assertThat(run(List.of("package/scripts/deploy", "other.txt", "install")).exitCode()).isZero();
+
+    Ended refused = deploy("uninstall", "--all", "--purge");
+
+    assertThat(refused.exitCode()).isOne();
+    assertThat(refused.said()).contains("another file of hosts has installed synod-n2");
+    assertThat(disks()).containsExactly("n2");
+    assertThat(running()).containsExactly("lab2");
+  }
+
+  @Test
+  void aVoterIsNotReplacedByAnotherVoter() throws IOException {
+    String members =
+        """
+        [[ $1 != member ]] || echo '{"members":[\
+        {"name":"n2","host":"lab2","roles":["acceptor"],"kind":"voter"},\
+        {"name":"n3","host":"lab3","roles":["acceptor"],"kind":"voter"}]}'
+        """;
+    script("package/scripts/synod", NODE.replace("/bin/bash", "/bin/bash\n" + members));
+    install();
+    succeed("start");
+
+    Ended refused = deploy("replace", "n3", "n2", "lab2");
+
+    assertThat(refused.exitCode()).isOne();
+    assertThat(refused.said()).contains("n2 is already a voter");
+    assertThat(running()).containsExactly("lab1", "lab2", "lab3");
+  }
+
+  @Test
   void aNodeThatTheQuorumNeedsIsNotMoved() throws IOException {
     String refusal = "[[ $1 != health ]] || { echo $3 cannot be stopped now; exit 1; }";
     script("package/scripts/synod", NODE.replace("/bin/bash", "/bin/bash\n" + refusal));

@@ -206,7 +206,9 @@ final class ClusterCommand {
             .map(name -> Path.of(name).toAbsolutePath().normalize())
             .or(LocalCluster::clusterFileHere);
     if (!byDefault.equals(Optional.of(file))) {
-      say("other commands reach this cluster with --cluster %s", directory.resolve("cluster.conf"));
+      say(
+          "other commands reach this cluster with --cluster %s",
+          Text.shellWord(directory.resolve("cluster.conf")));
     }
     say("the live page is at %s/", gateway.url());
     // The client port serves etcd's API too, and a running node is sure to own that port.
