@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
-import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -35,14 +34,11 @@ import synod.store.mvcc.TransactionReads;
  * application of an embedded replica, and for the actor test kit. The caller has all permissions.
  * It takes each outcome as a whole, and the memory of that outcome is its own, so no budget limits
  * it. Thread-safe.
+ *
+ * <p>Invariant: an operation waits only in the gateway for its turn. Nothing else counts the
+ * operations of such a caller, or lets them finish before the node stops.
  */
 public final class LocalApi {
-  /** Leaves room for the sums in {@link MemoryBudget}. */
-  private static final long UNLIMITED_BYTES = Long.MAX_VALUE / 8;
-
-  /** The pause before a read that has lost its view starts over. */
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
-
   private final Loop loop;
   private final Store store;
   private final Duration maxTimeout;
@@ -56,7 +52,7 @@ public final class LocalApi {
       Loop loop) {
     this.loop = loop;
     maxTimeout = config.timing().requestTimeoutMax();
-    MemoryBudget memory = new MemoryBudget(loop, UNLIMITED_BYTES);
+    MemoryBudget memory = MemoryBudget.unlimited(loop);
     store = new Store(config, requests.answeringOn(loop), views, monitor, readers, loop, memory);
   }
 
@@ -97,34 +93,8 @@ public final class LocalApi {
       }
       return switch (operation) {
         case Operation.Write write -> write(write.command());
-        case Operation.Read read ->
-            read.query() instanceof Query.OfCluster || read.query() instanceof Query.Revisions
-                ? store.ask(principal(), read, timeout)
-                : read(read, timeout);
+        case Operation.Read read -> store.ask(principal(), read, timeout);
       };
-    }
-
-    private CompletionStage<Outcome> read(Operation.Read read, Duration left) {
-      return store
-          .read(this, read, left)
-          .whole()
-          .exceptionallyCompose(
-              failure ->
-                  Causes.unwrap(failure) instanceof ViewLostException lost
-                      ? readAgain(read, lost)
-                      : CompletableFuture.failedFuture(failure));
-    }
-
-    /** The caller has no other node to ask while this node's state is being replaced. */
-    private CompletionStage<Outcome> readAgain(Operation.Read read, ViewLostException lost) {
-      Duration left = timeout.minus(RETRY_PAUSE).minusNanos(loop.now() - startedAt);
-      if (left.toMillis() <= 0) {
-        String why = isClosed() ? "the read has timed out" : lost.getMessage();
-        return CompletableFuture.completedFuture(new Outcome.Refused(Reason.UNAVAILABLE, why));
-      }
-      CompletableFuture<Duration> paused = new CompletableFuture<>();
-      loop.after(RETRY_PAUSE, () -> paused.complete(left));
-      return paused.thenCompose(rest -> read(read, rest));
     }
 
     private CompletionStage<Outcome> write(Command command) {
@@ -197,11 +167,6 @@ public final class LocalApi {
     @Override
     public boolean isClosed() {
       return loop.hasPassed(timeout, startedAt);
-    }
-
-    @Override
-    public boolean mayDisconnect() {
-      return false;
     }
   }
 }

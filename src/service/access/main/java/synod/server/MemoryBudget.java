@@ -56,6 +56,9 @@ public final class MemoryBudget {
   /** The size of the collector's regions, as set in {@code scripts/node.jvmopts}. */
   private static final int REGION_BYTES = 4 << 20;
 
+  /** Leaves room for the sums in {@link #fits}. */
+  private static final long UNLIMITED_BYTES = Long.MAX_VALUE / 8;
+
   /** Memory outside a budget, which a reservation borrows instead of waiting. */
   interface Spare {
     /** The number of bytes that may be borrowed now. */
@@ -122,6 +125,15 @@ public final class MemoryBudget {
     this.loop = loop;
     ticker = new Ticker(loop, TICK, () -> !waiting.isEmpty(), this::tick);
     this.size = size;
+  }
+
+  /** Creates a budget for a caller that owns the memory of its responses, and so never waits. */
+  static MemoryBudget unlimited(Loop loop) {
+    return new MemoryBudget(loop, UNLIMITED_BYTES);
+  }
+
+  boolean isUnlimited() {
+    return size == UNLIMITED_BYTES;
   }
 
   /**

@@ -81,16 +81,6 @@ public final class PendingRead {
     return send(open, sink).thenApply(done -> sink.reserved());
   }
 
-  /** Reads the answer to any query, or one page of it, for a caller that needs no reservation. */
-  CompletionStage<Outcome> whole() {
-    Function<ReadView, Slices<Outcome>> open =
-        view ->
-            query instanceof Query.Range range
-                ? page(view, range, 0, Function.identity())
-                : Slices.single(0, () -> checked(view, requester.principal()));
-    return collect(open).thenApply(Reserved::response);
-  }
-
   /** Reads a single key, with memory for its value. */
   public <T> CompletionStage<Reserved<T>> key(Function<Outcome, T> encode) {
     return collect(view -> Slices.single(valueBytes(view), () -> encode.apply(answer(view))));
@@ -117,7 +107,7 @@ public final class PendingRead {
    */
   public <T> CompletionStage<Reserved<T>> page(Duration timeout, Function<Outcome, T> encode) {
     if (query instanceof Query.Range range) {
-      return collect(view -> page(view, range, PAGE_MEMORY, encode));
+      return collect(view -> page(view, range, encode));
     }
     long bytes =
         switch (query) {
@@ -137,14 +127,13 @@ public final class PendingRead {
   }
 
   /** Plans a page before it reserves memory, because finding its keys may take many steps. */
-  private static <T> Slices<T> page(
-      ReadView view, Query.Range range, long maxMemory, Function<Outcome, T> encode) {
+  private static <T> Slices<T> page(ReadView view, Query.Range range, Function<Outcome, T> encode) {
     RangePage page = new RangePage(view.keys(), range);
     return Slices.after(
         page::plan,
         () ->
             Slices.single(
-                Math.min(maxMemory, COPIES_OF_A_PAGE * page.bytes()),
+                Math.min(PAGE_MEMORY, COPIES_OF_A_PAGE * page.bytes()),
                 () -> encode.apply(new Outcome.Answered(page.read(), view.applied()))));
   }
 

@@ -40,7 +40,6 @@ final class ReadBarriers {
     Principal client = requester.principal();
     if (!(read instanceof Operation.StaleRead stale)
         || stale.minRevision() == 0
-        || !requester.mayDisconnect()
         || monitor.summary().revision() >= stale.minRevision()) {
       return requests.awaitView(client, read, timeout);
     }

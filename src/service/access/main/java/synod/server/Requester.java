@@ -14,11 +14,6 @@ public interface Requester {
   /** Whether the client has stopped waiting for the response. */
   boolean isClosed();
 
-  /** Whether the client can vanish, after which its waiting request must hold nothing. */
-  default boolean mayDisconnect() {
-    return true;
-  }
-
   /**
    * Reports that the request is idle until a stage completes, for example because it needs a later
    * revision.

@@ -82,6 +82,7 @@ final class ResponseStreamer {
   /**
    * @param users returns users that are at least as recent as every view
    * @param whyNotServing returns the reason why reads must end now; empty if they may continue
+   * @param budget if it is unlimited, so are the permits
    */
   ResponseStreamer(
       Loop loop,
@@ -98,7 +99,8 @@ final class ResponseStreamer {
     longReads = new FairReadExecutor(threads.longReads());
     sorts = new MemoryBudget(loop, viewBytes / 2);
     ticker = new Ticker(loop, TICK, this::hasTransfers, this::tick);
-    pinned = new PinnedViews(loop, permits(viewBytes), viewBytes, ticker::start);
+    int permits = budget.isUnlimited() ? Integer.MAX_VALUE : permits(viewBytes);
+    pinned = new PinnedViews(loop, permits, viewBytes, ticker::start);
     shared =
         new ResponseTransfer.Shared(loop, pinned, budget, sorts, whyNotServing, this::schedule);
   }

@@ -128,7 +128,8 @@ public final class Store {
   }
 
   /**
-   * Answers a query whose answer is small: for the revisions, or about the cluster. Thread-safe.
+   * Answers a query as a whole, without reserving memory: for the revisions, about the cluster, or
+   * for a caller in this JVM. The gateway holds the read until it is answered. Thread-safe.
    *
    * @return the outcome; fails with a {@link NotPermittedException} if the client lacks permission
    */
