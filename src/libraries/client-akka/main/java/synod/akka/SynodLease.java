@@ -168,12 +168,15 @@ public final class SynodLease extends Lease {
    */
   private boolean hold(synod.client.Lease lease, CompletableFuture<Boolean> outcome) {
     held = lease;
+    // The outcome runs the owner's callbacks, which may block, and must precede the news of a loss.
+    CompletableFuture<Void> removed = new CompletableFuture<>();
+    client.cache(key, (cache, changes) -> checkKey(cache, lease, removed));
     if (!lease.isAlive() || !outcome.complete(true)) {
       held = null;
       return false;
     }
     lease.lost().thenAccept(reason -> lose(lease, reason));
-    client.cache(key, (cache, changes) -> checkKey(cache, lease));
+    removed.thenRun(() -> lose(lease, "its key was deleted or overwritten"));
     return true;
   }
 
@@ -181,13 +184,14 @@ public final class SynodLease extends Lease {
    * Notices that an operator has deleted or overwritten the key, which lets another owner acquire
    * it. A release or an expiry deletes the key too, so the cache is always closed here.
    */
-  private void checkKey(PrefixCache cache, synod.client.Lease lease) {
+  private void checkKey(
+      PrefixCache cache, synod.client.Lease lease, CompletableFuture<Void> removed) {
     if (cache.get(key).filter(entry -> entry.lease() == lease.id()).isEmpty()) {
       cache.close();
       if (lease.isAlive()) {
         lease.revoke();
       }
-      lose(lease, "its key was deleted or overwritten");
+      removed.complete(null);
     }
   }
 

@@ -10,6 +10,7 @@ import akka.coordination.lease.javadsl.Lease;
 import akka.coordination.lease.javadsl.LeaseProvider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.concurrent.Poll;
 import synod.junit.SynodExtension;
 import synod.junit.SynodNode;
 
@@ -131,6 +133,21 @@ class SynodLeaseIT {
     assertThat(lost.poll(20, TimeUnit.SECONDS).orElseThrow()).hasMessageContaining("its key was");
     assertThat(ann.checkLease()).isFalse();
     assertThat(done(lease("bob").acquire())).isTrue();
+  }
+
+  @Test
+  void anOwnerThatWorksInTheCallbackOfAcquireSeesThatItsKeyIsDeleted() throws Exception {
+    Lease ann = lease("ann");
+    CompletionStage<Boolean> hasNoticed =
+        ann.acquire(lost::add)
+            .thenApply(
+                isMine -> {
+                  synod.client().delete("akka/lease/door").block();
+                  return isMine && Poll.until(Duration.ofSeconds(15), () -> !ann.checkLease());
+                });
+
+    assertThat(done(hasNoticed)).isTrue();
+    assertThat(lost.poll(20, TimeUnit.SECONDS).orElseThrow()).hasMessageContaining("its key was");
   }
 
   @Test
