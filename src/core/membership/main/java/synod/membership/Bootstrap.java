@@ -97,7 +97,7 @@ final class Bootstrap {
   /** Two statements must have a disk in common, and the new cluster must be able to serve. */
   private static int needed(StepInputs inputs) {
     Quorums quorums = requireNonNull(inputs.settings().initialQuorums());
-    return Math.max(quorums.size() / 2 + 1, Math.max(quorums.phase1(), quorums.phase2()));
+    return Math.max(quorums.size() / 2 + 1, quorums.bothPhases());
   }
 
   /** Returns why the present acceptors cannot form a cluster; empty if they can. */

@@ -24,6 +24,12 @@ class QuorumsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"4,2,4", "2,4,4", "3,3,3"})
+  void theLargerQuorumSufficesForBothPhases(int phase1, int phase2, int both) {
+    assertThat(new Quorums(names(5), phase1, phase2).bothPhases()).isEqualTo(both);
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void sizesAreRefusedExactlyIfSomeQuorumsNeedNotIntersect(int n) {
     for (int q1 = -1; q1 <= n + 1; q1++) {

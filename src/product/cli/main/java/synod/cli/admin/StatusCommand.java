@@ -22,7 +22,6 @@ import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.StoreCommand;
 import synod.http.live.StatusJson;
 import synod.http.live.StatusJson.NodeJson;
-import synod.http.live.StatusJson.QuorumsJson;
 import synod.membership.MemberState.Kind;
 import synod.node.health.ClusterHealth;
 import synod.text.Durations;
@@ -116,8 +115,7 @@ public final class StatusCommand extends StoreCommand {
     }
     long up = statuses.stream().filter(StatusCommand::votes).count();
     int all = config.get().acceptors().size();
-    QuorumsJson quorums = config.get().quorums();
-    int needed = Math.max(quorums.phase1(), quorums.phase2());
+    int needed = config.get().toQuorums().bothPhases();
     String present =
         "In this cluster, %d of %d acceptors vote, and %d are a quorum. "
             .formatted(up, all, needed);

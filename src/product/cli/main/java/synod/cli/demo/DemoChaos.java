@@ -75,7 +75,7 @@ final class DemoChaos {
 
   /** The number of acceptors that can be down while the cluster remains available. */
   static int tolerable(Quorums quorums) {
-    return quorums.size() - Math.max(quorums.phase1(), quorums.phase2());
+    return quorums.size() - quorums.bothPhases();
   }
 
   private List<String> roles() {

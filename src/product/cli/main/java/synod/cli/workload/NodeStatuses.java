@@ -22,7 +22,6 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.concurrent.Poll;
 import synod.http.live.StatusJson;
-import synod.http.live.StatusJson.QuorumsJson;
 import synod.http.live.StatusJson.RoleJson;
 import synod.node.health.AkkaStatus;
 import synod.node.state.RoleState;
@@ -125,8 +124,7 @@ public record NodeStatuses(Map<String, StatusJson> nodes) {
             .findFirst()
             .orElseThrow(() -> new CommandFailedException("no node answers"))
             .config();
-    QuorumsJson sizes = config.quorums();
-    return new Quorums(List.copyOf(config.acceptors()), sizes.phase1(), sizes.phase2());
+    return config.toQuorums();
   }
 
   /**
@@ -138,7 +136,7 @@ public record NodeStatuses(Map<String, StatusJson> nodes) {
         down().entrySet().stream()
             .filter(role -> role.getKey().endsWith(" acceptor") && role.getValue() > 0)
             .count();
-    return quorums.size() - stopped < Math.max(quorums.phase1(), quorums.phase2());
+    return quorums.size() - stopped < quorums.bothPhases();
   }
 
   /**

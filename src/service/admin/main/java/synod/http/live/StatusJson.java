@@ -214,7 +214,11 @@ public record StatusJson(
       List<NodeJson> nodes,
       SortedSet<String> acceptors,
       QuorumsJson quorums,
-      List<String> seeds) {}
+      List<String> seeds) {
+    public Quorums toQuorums() {
+      return new Quorums(acceptors, quorums.phase1(), quorums.phase2());
+    }
+  }
 
   public record NodeJson(
       String name, String host, int peerPort, int clientPort, String kind, List<String> roles) {
