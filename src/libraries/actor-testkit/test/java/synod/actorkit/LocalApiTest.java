@@ -3,9 +3,11 @@ package synod.actorkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
@@ -97,12 +99,15 @@ class LocalApiTest {
         1,
         paxos -> {
           paxos.await(paxos.put("n1", "a", "1"));
-          LocalApi api = withStalledReaders(paxos.node("n1"));
+          List<Runnable> readSteps = new ArrayList<>();
+          LocalApi api = withReaders(paxos.node("n1"), readSteps::add);
           byte[] key = {'k'};
           byte[] large = new byte[Slices.SMALL_BYTES];
           Command put = new Command.Put(key, large, Command.Condition.NONE, true, 0);
           submit(api, 300, new Operation.Write(put));
           paxos.timePasses(Duration.ofSeconds(1));
+          // Each response is planned, and then keeps its view for a second step that never runs.
+          List.copyOf(readSteps).forEach(Runnable::run);
           List<Transaction.Step> steps =
               List.of(
                   new Transaction.Delete(KeyRange.of(key), false),
@@ -125,13 +130,13 @@ class LocalApiTest {
         .toList();
   }
 
-  private static LocalApi withStalledReaders(TestNode node) {
+  private static LocalApi withReaders(TestNode node, Executor readers) {
     return new LocalApi(
         node.context.config(),
         node.wiring.requests(node.context::now, (query, timeout) -> new CompletableFuture<>()),
         node.context.views(),
         node.wiring.monitor(),
-        new ReaderThreads(task -> {}, task -> {}),
+        new ReaderThreads(readers, readers),
         new ThreadlessLoop(node.context::now, (delay, task) -> {}));
   }
 }
