@@ -15,7 +15,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.client.GetResult;
-import synod.client.PrefixCache;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.thread.SystemScheduler;
@@ -169,8 +168,8 @@ public final class SynodLease extends Lease {
   private boolean hold(synod.client.Lease lease, CompletableFuture<Boolean> outcome) {
     held = lease;
     // The outcome runs the owner's callbacks, which may block, and must precede the news of a loss.
-    CompletableFuture<Void> removed = new CompletableFuture<>();
-    client.cache(key, (cache, changes) -> checkKey(cache, lease, removed));
+    CompletionStage<Void> removed =
+        InternalClient.keyGone(client, key, lease).thenRun(() -> giveUp(lease));
     if (!lease.isAlive() || !outcome.complete(true)) {
       held = null;
       return false;
@@ -180,18 +179,10 @@ public final class SynodLease extends Lease {
     return true;
   }
 
-  /**
-   * Notices that an operator has deleted or overwritten the key, which lets another owner acquire
-   * it. A release or an expiry deletes the key too, so the cache is always closed here.
-   */
-  private void checkKey(
-      PrefixCache cache, synod.client.Lease lease, CompletableFuture<Void> removed) {
-    if (cache.get(key).filter(entry -> entry.lease() == lease.id()).isEmpty()) {
-      cache.close();
-      if (lease.isAlive()) {
-        lease.revoke();
-      }
-      removed.complete(null);
+  /** Ends a lease without its key, because another owner can now acquire the key. */
+  private static void giveUp(synod.client.Lease lease) {
+    if (lease.isAlive()) {
+      lease.revoke();
     }
   }
 

@@ -1,8 +1,11 @@
 package synod.client;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.client.internal.ClientAccess;
@@ -132,6 +135,23 @@ final class Internals {
       return Pending.delivered(
           context(client).operations().read(options.operation(query), options.timeout, page),
           context(client).scheduler().completions());
+    }
+
+    @Override
+    public CompletionStage<Void> keyGone(
+        SynodClient client, String key, long lease, BooleanSupplier isHeld) {
+      CompletableFuture<Void> gone = new CompletableFuture<>();
+      byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+      // The end of the lease deletes the key too, so the watch always ends.
+      new KeyGuard(
+              client,
+              bytes,
+              entry -> entry.lease() == lease,
+              isHeld,
+              gone,
+              () -> gone.complete(null))
+          .start(key);
+      return gone;
     }
 
     @Override

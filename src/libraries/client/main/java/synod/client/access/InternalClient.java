@@ -1,7 +1,9 @@
 package synod.client.access;
 
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import synod.client.LeaderElection;
+import synod.client.Lease;
 import synod.client.Ownership;
 import synod.client.Pending;
 import synod.client.ReadOptions;
@@ -78,6 +80,11 @@ public final class InternalClient {
    */
   public static Optional<Ownership> place(LeaderElection candidate) {
     return ACCESS.place(candidate);
+  }
+
+  /** Completes when a key is no longer attached to a lease that is alive. */
+  public static CompletionStage<Void> keyGone(SynodClient client, String key, Lease lease) {
+    return ACCESS.keyGone(client, key, lease.id(), lease::isAlive);
   }
 
   /** Returns the number of leases that the client keeps alive. */

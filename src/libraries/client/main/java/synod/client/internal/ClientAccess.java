@@ -3,6 +3,7 @@ package synod.client.internal;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Worker;
@@ -48,6 +49,9 @@ public abstract class ClientAccess<C, W, T, O, E, P> {
   public abstract long slotOfWrite(W result);
 
   public abstract long slotOfTransaction(T result);
+
+  public abstract CompletionStage<Void> keyGone(
+      C client, String key, long lease, BooleanSupplier isHeld);
 
   public abstract int openLeases(C client);
 

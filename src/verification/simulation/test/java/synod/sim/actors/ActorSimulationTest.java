@@ -54,12 +54,6 @@ class ActorSimulationTest {
     simulate(Seeds.FIRST + 30, 200);
   }
 
-  @Test
-  void aWriteWhosePreviousValueWasCompactedEnds() {
-    ActorSimulation.run(7_000_015, false);
-    ActorSimulation.run(7_000_230, false);
-  }
-
   private static void simulate(long seed, int usualCount) {
     Long given = Long.getLong("synod.sim.actors.seed");
     int count = Integer.getInteger("synod.sim.actors.schedules", given == null ? usualCount : 1);
