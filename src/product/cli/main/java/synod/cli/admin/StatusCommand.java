@@ -22,6 +22,7 @@ import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.StoreCommand;
 import synod.http.live.StatusJson;
 import synod.http.live.StatusJson.NodeJson;
+import synod.http.live.StatusJson.QuorumsJson;
 import synod.membership.MemberState.Kind;
 import synod.node.health.ClusterHealth;
 import synod.text.Durations;
@@ -115,7 +116,8 @@ public final class StatusCommand extends StoreCommand {
     }
     long up = statuses.stream().filter(StatusCommand::votes).count();
     int all = config.get().acceptors().size();
-    int needed = config.get().toQuorums().bothPhases();
+    QuorumsJson quorums = config.get().quorums();
+    int needed = Math.max(quorums.phase1(), quorums.phase2());
     String present =
         "In this cluster, %d of %d acceptors vote, and %d are a quorum. "
             .formatted(up, all, needed);

@@ -22,6 +22,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.concurrent.Poll;
 import synod.http.live.StatusJson;
+import synod.http.live.StatusJson.QuorumsJson;
 import synod.http.live.StatusJson.RoleJson;
 import synod.node.health.AkkaStatus;
 import synod.node.state.RoleState;
@@ -124,7 +125,8 @@ public record NodeStatuses(Map<String, StatusJson> nodes) {
             .findFirst()
             .orElseThrow(() -> new CommandFailedException("no node answers"))
             .config();
-    return config.toQuorums();
+    QuorumsJson sizes = config.quorums();
+    return new Quorums(List.copyOf(config.acceptors()), sizes.phase1(), sizes.phase2());
   }
 
   /**

@@ -130,7 +130,7 @@ class EtcdClusterIT {
     // This is not a node's data, so an attempt to convert it fails.
     Path old = directory.resolve("a/a");
     Files.createDirectories(old);
-    EtcdSettings invalid = settings("a", a, force, "--heartbeat-interval=0");
+    EtcdSettings invalid = settings("a", a, force, "--heartbeat-interval=60000");
     assertThatThrownBy(invalid::prepareStart).isInstanceOf(ConfigurationException.class);
     Files.delete(old);
 

@@ -214,11 +214,7 @@ public record StatusJson(
       List<NodeJson> nodes,
       SortedSet<String> acceptors,
       QuorumsJson quorums,
-      List<String> seeds) {
-    public Quorums toQuorums() {
-      return new Quorums(acceptors, quorums.phase1(), quorums.phase2());
-    }
-  }
+      List<String> seeds) {}
 
   public record NodeJson(
       String name, String host, int peerPort, int clientPort, String kind, List<String> roles) {
