@@ -38,8 +38,9 @@ import synod.concurrent.Causes;
  * <p>A wait can itself fail, for example in a {@link java.util.concurrent.ForkJoinPool} that has no
  * spare thread. The result is then given up too, and fails with an {@link UnknownOutcomeException}.
  *
- * <p>As with any future, giving up a dependent stage, such as the result of {@code thenApply}, does
- * not affect this result. Use {@link SynodLock#withLockAsync} to chain work to a lock.
+ * <p>Giving up a dependent stage, such as the result of {@code thenApply}, also cancels such a
+ * request while it waits, because nobody might release its grant. A {@link #copy} is independent.
+ * Use {@link SynodLock#withLockAsync} to chain work that releases a lock however it ends.
  *
  * <p><b>Threads.</b> Callbacks run on the client's callback threads, or on a thread that registers
  * them or waits for this result. They never run on an I/O thread or on a thread of an embedded
@@ -60,13 +61,20 @@ public final class Pending<T> extends CompletableFuture<T> {
   /** Whether a blocked thread will run {@link #completion}, which saves a thread switch. */
   private final AtomicBoolean hasWaiter = new AtomicBoolean();
 
-  private Pending(@Nullable CompletableFuture<Void> arrived) {
+  /**
+   * Set by whichever comes first: the delivery of the grant, or a dependent stage that is given up.
+   * Null unless this result was created by {@link #owning}.
+   */
+  private final @Nullable AtomicBoolean isDecided;
+
+  private Pending(@Nullable CompletableFuture<Void> arrived, @Nullable AtomicBoolean isDecided) {
     this.arrived = arrived;
+    this.isDecided = isDecided;
   }
 
   /** Returns a result that completes like the given stage, but with the unwrapped exception. */
   public static <T> Pending<T> of(CompletionStage<T> stage) {
-    Pending<T> pending = new Pending<>(null);
+    Pending<T> pending = new Pending<>(null, null);
     stage.whenComplete(pending::completeWith);
     return pending;
   }
@@ -84,7 +92,7 @@ public final class Pending<T> extends CompletableFuture<T> {
   /** Like {@link #of}, but the thread that completes {@code response} runs no callbacks. */
   static <T> Pending<T> delivered(CompletionStage<T> response, Executor completions) {
     CompletableFuture<Void> arrived = new CompletableFuture<>();
-    Pending<T> pending = new Pending<>(arrived);
+    Pending<T> pending = new Pending<>(arrived, null);
     response.whenComplete(
         (result, failure) -> {
           Runnable completion = () -> pending.completeWith(result, failure);
@@ -106,7 +114,8 @@ public final class Pending<T> extends CompletableFuture<T> {
    */
   @SuppressWarnings("ReferenceEquality") // A value that a caller supplies is never the stage's own.
   static <T> Pending<T> owning(CompletionStage<T> stage, Runnable abandon) {
-    Pending<T> pending = new Pending<>(null);
+    AtomicBoolean isDecided = new AtomicBoolean();
+    Pending<T> pending = new Pending<>(null, isDecided);
     CompletableFuture<Void> abandoned = new CompletableFuture<>();
     abandoned.thenRun(abandon);
     AtomicReference<@Nullable Object> offered = new AtomicReference<>(new Object());
@@ -120,7 +129,7 @@ public final class Pending<T> extends CompletableFuture<T> {
         (result, failure) -> {
           offered.set(result);
           // A caller's callback can delay the check above, and may be waiting for the same lock.
-          if (!pending.completeWith(result, failure)) {
+          if (isDecided.getAndSet(true) || !pending.completeWith(result, failure)) {
             abandoned.complete(null);
           }
         });
@@ -288,26 +297,19 @@ public final class Pending<T> extends CompletableFuture<T> {
     }
   }
 
-  /** Ensures that dependent stages have the same {@link #defaultExecutor}. */
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    return new Dependent<>();
+    return new DependentStage<>(
+        isDecided == null ? null : new DependentStage.Request(this, isDecided));
+  }
+
+  @Override
+  public CompletableFuture<T> copy() {
+    return isDecided == null ? super.copy() : of(this).copy();
   }
 
   @Override
   public Executor defaultExecutor() {
     return SystemScheduler.CALLBACKS;
-  }
-
-  private static final class Dependent<T> extends CompletableFuture<T> {
-    @Override
-    public <U> CompletableFuture<U> newIncompleteFuture() {
-      return new Dependent<>();
-    }
-
-    @Override
-    public Executor defaultExecutor() {
-      return SystemScheduler.CALLBACKS;
-    }
   }
 }

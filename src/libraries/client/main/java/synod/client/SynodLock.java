@@ -191,10 +191,9 @@ public final class SynodLock implements Lock {
   }
 
   /**
-   * Like {@link #acquire}, but does not block. Cancelling or completing the result withdraws the
-   * request. If the result already holds the ownership, the caller must {@link Ownership#release
-   * release} it instead. A dependent stage that is given up withdraws nothing, so prefer {@link
-   * #withLockAsync}.
+   * Like {@link #acquire}, but does not block. Cancelling or completing the result, or a stage that
+   * depends on it, withdraws the request. If the result already holds the ownership, the caller
+   * must {@link Ownership#release release} it instead, so prefer {@link #withLockAsync}.
    */
   public Pending<Ownership> acquireAsync() {
     return LockRequest.submit(queue, LockRequest.FOREVER, Optional::orElseThrow);
