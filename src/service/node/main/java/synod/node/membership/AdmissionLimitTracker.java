@@ -35,6 +35,9 @@ final class AdmissionLimitTracker {
   /** The limit on stored results while disks are full. It leaves room for concurrent deletes. */
   static final long RESULTS_ON_FULL_DISKS = 1 << 20;
 
+  /** The limit on stored results at a replica without a quota. */
+  private static final long RESULTS_WITHOUT_QUOTA = 1 << 30;
+
   private final NodeContext node;
   private final Publisher<AdmissionLimits> limits;
   private final Supplier<ReplicaSize> replica;
@@ -99,7 +102,8 @@ final class AdmissionLimitTracker {
 
   /**
    * Returns how many bytes of results the sessions may store freely: the smallest quota of a
-   * replica, or {@link #RESULTS_ON_FULL_DISKS} while full disks cause puts to be refused.
+   * replica, which is {@link #RESULTS_WITHOUT_QUOTA} if it has none, or {@link
+   * #RESULTS_ON_FULL_DISKS} while full disks cause puts to be refused.
    */
   static long resultLimit(SortedSet<String> refusing, Map<String, NodeHealth> healthByNode) {
     long limit = Long.MAX_VALUE;
@@ -107,8 +111,9 @@ final class AdmissionLimitTracker {
       NodeHealth.Space space = member.getValue().space();
       if (space.nearlyFull() && refusing.contains(member.getKey())) {
         limit = Math.min(limit, RESULTS_ON_FULL_DISKS);
-      } else if (space.quotaBytes() > 0) {
-        limit = Math.min(limit, space.quotaBytes());
+      } else {
+        limit =
+            Math.min(limit, space.quotaBytes() > 0 ? space.quotaBytes() : RESULTS_WITHOUT_QUOTA);
       }
     }
     return limit;

@@ -53,7 +53,7 @@ final class ResultLimit {
             Reason.OVERLOADED,
             "the results that sessions store for retries exceed the "
                 + (limit >> 20)
-                + " MiB that the quota or the disks allow: acknowledge this session's writes up to "
+                + " MiB that are allowed for them: acknowledge this session's writes up to "
                 + needed
                 + " and retry, or find the sessions that keep many results with \"synod sessions\","
                 + " and close them with \"synod sessions --close SESSION\""));

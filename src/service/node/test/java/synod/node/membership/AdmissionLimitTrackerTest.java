@@ -62,7 +62,7 @@ class AdmissionLimitTrackerTest {
 
   @Test
   void theSmallestQuotaOfAReplicaLimitsStoredResultsUntilFullDisksRefusePuts() {
-    assertThat(resultLimit()).isEqualTo(Long.MAX_VALUE);
+    assertThat(resultLimit()).isEqualTo(1 << 30);
 
     report("n1", new NodeHealth.Space(true, false, 0, 0, 9 << 20));
     report("n2", new NodeHealth.Space(false, false, 0, 0, 8 << 20));
@@ -71,6 +71,14 @@ class AdmissionLimitTrackerTest {
 
     report("n3", true, false);
     assertThat(resultLimit()).isEqualTo(AdmissionLimitTracker.RESULTS_ON_FULL_DISKS);
+  }
+
+  @Test
+  void quotasAboveTheDefaultLimitOfStoredResultsRaiseIt() {
+    for (String name : List.of("n1", "n2", "n3")) {
+      report(name, new NodeHealth.Space(false, false, 0, 0, 8L << 30));
+    }
+    assertThat(resultLimit()).isEqualTo(8L << 30);
   }
 
   private long resultLimit() {
