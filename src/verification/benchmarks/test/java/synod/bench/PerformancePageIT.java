@@ -15,42 +15,41 @@ import synod.testsupport.Repository;
 /** Tests how {@code scripts/bench report} writes saved results into documents. Needs Python 3. */
 @Timeout(60)
 class PerformancePageIT {
-  /** The results of a run in which only one part finished, and another failed. */
+  /** The results of a run in which some parts finished, and others failed or were not run. */
   private static final String RESULTS =
       """
       {"small": {"build": "a", "date": "2026-01-01", "shortfalls": [], "versions": ["synod 1", "etcd 3.5"],
         "machine": {"cores": 2, "processor": "p", "memoryBytes": 1, "java": "j", "fileSystem": "ext4", "syncMicros": 1},
         "rounds": [
-          {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 8000, "p99Micros": 30000, "serverCpuMillisPer1000": 100},
+          {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 8000, "p99Micros": 30000, "compilerPercent": 5},
           {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 4000, "p99Micros": 20000},
-          {"target": "grpc", "operation": "get", "outstanding": 64, "perSecond": 3000, "p99Micros": 1000, "failed": 7},
-          {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000, "p99Micros": 2000},
-          {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 7200, "p99Micros": 40000, "compilerPercent": 20},
-          {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 700}]},
+          {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 3000, "p99Micros": 1000, "failed": 7},
+          {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000, "p99Micros": 2000}]},
+       "direct": {"build": "a", "shortfalls": [], "rounds": [
+         {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 7200, "p99Micros": 40000, "compilerPercent": 20},
+         {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 8000, "p99Micros": 30000}]},
        "tls": {"build": "a", "shortfalls": [], "rounds": [
-         {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 6000},
+         {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 6000},
          {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 2000}]},
-       "fleet-tls": {"build": "a", "shortfalls": [], "rounds": [
-         {"target": "grpc", "registeredAgents": 1900, "registrationCpuSeconds": 9},
-         {"target": "grpc", "resumedWatches": 1800, "resumeSeconds": null, "lostLeases": 100, "restartCpuSeconds": 20, "peakResidentMiB": 400},
-         {"target": "etcd", "registeredAgents": 2000, "registrationCpuSeconds": 3},
-         {"target": "etcd", "resumedWatches": 2000, "resumeSeconds": 6, "lostLeases": 0, "restartCpuSeconds": 4, "peakResidentMiB": 500}]},
-       "java-10kb": {"build": "a", "shortfalls": [], "rounds": [
-         {"target": "synod", "operation": "get", "perSecond": 9000},
-         {"target": "etcd", "operation": "get", "perSecond": 6000}]},
-       "network-3": {"build": "a", "shortfalls": [], "rounds": [
-         {"target": "grpc", "operation": "20ms put at follower", "p50Micros": 21000, "compilerPercent": 5},
+       "fleet": {"build": "a", "shortfalls": [], "rounds": [
+         {"target": "akka", "registeredAgents": 2900},
+         {"target": "akka", "resumedWatches": 2800, "resumeSeconds": null, "lostLeases": 100, "restartCpuSeconds": 20, "peakResidentMiB": 400},
+         {"target": "etcd", "registeredAgents": 3000},
+         {"target": "etcd", "resumedWatches": 3000, "resumeSeconds": 6, "lostLeases": 0, "restartCpuSeconds": 4, "peakResidentMiB": 500}]},
+       "network": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "akka", "operation": "20ms put at follower", "p50Micros": 35000, "compilerPercent": 30},
          {"target": "etcd", "operation": "20ms put at follower", "p50Micros": 22000},
-         {"target": "etcd", "operation": "2ms, sync 20ms put at leader", "p50Micros": 43000}]},
+         {"target": "etcd", "operation": "2ms, sync 5ms put at leader", "p50Micros": 43000}]},
        "features": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "akka", "feature": "list", "interface": "json", "size": 1500, "unit": "keys", "millis": 2, "tenfoldMillis": 40},
          {"target": "etcd", "feature": "list", "interface": "json", "size": 1500, "unit": "keys", "millis": 3, "tenfoldMillis": 20},
          {"target": "akka", "feature": "put", "interface": "grpc", "size": 30, "unit": "calls", "millis": 2, "tenfoldMillis": 20},
          {"target": "akka", "feature": "put", "interface": "commands", "size": 1, "unit": "calls", "millis": 400},
          {"target": "etcd", "feature": "put", "interface": "commands", "size": 1, "unit": "calls", "millis": 20}]},
-       "partition": {"build": "a", "shortfalls": ["iptables is not installed"], "rounds": []},
-       "failover": {"build": "a", "shortfalls": ["etcd has no leader"]}}
+       "failover": {"build": "a", "shortfalls": ["etcd has no leader"], "rounds": [
+         {"target": "akka", "scenario": "kill", "gapMillis": 50},
+         {"target": "akka", "scenario": "pause", "gapMillis": 600},
+         {"target": "akka", "scenario": "pause", "gapMillis": 800}]}}
       """;
 
   @TempDir private Path directory;
@@ -79,33 +78,31 @@ class PerformancePageIT {
 
     assertThat(exitCode).isEqualTo(1);
     assertThat(read("log"))
-        .contains(
-            "the arguments: start failover pause partition 10kb 100kb 1mb kubernetes tls-100kb");
+        .contains("the arguments: start failover fleet-large 100kb kubernetes three");
     assertThat(read("performance.md").replaceAll("\n *", " "))
         .contains(
             "| PUT 100 B ×64 | 8,000 (4,000) | 2.00 (2.00–2.00) | **30.0** (20.0) |",
             "| GET 100 B ×64 | 3,000 (6,000) | **0.50** (0.50–0.50) | 1.00 (2.00) |",
-            "| PUT 1 MB ×4 | - (-) | - (-) | - (-) |",
+            "| PUT 100 KB ×4 | - (-) | - (-) | - (-) |",
             "Failed operations of Synod in the part `small`: **7**.",
             "**The part `failover` is incomplete:** etcd has no leader",
-            "**The part `partition` is incomplete:** iptables is not installed",
-            "| PUT 100 B ×64 | 7,200 (8,000) | **0.90** (0.90–0.90) | **40.0** (30.0) |",
-            "**Synod was not yet warm** for `put` in the part `small` with `akka`",
+            "| Frozen | 700 (-) | 800 (-) |",
+            "| PUT 100 B ×64, transport direct | 7,200† (8,000) | **0.90** (0.90–0.90) | **40.0** (30.0) |",
             "| PUT 100 B ×64, TLS | 6,000 (2,000) | 3.00 (",
-            "| 2,000, TLS, 512 MiB | **1,900** (2,000) | **100** (0) | - (6.00) | **9.00** (3.00) | **20.0** (4.00) | 400 (500) |",
-            "**The part `fleet` is incomplete:** it was not run",
+            "| 3,000 | **2,900** (3,000) | **100** (0) | - (6.00) | **20.0** (4.00) | 400 (500) |",
+            "**The part `fleet-large` is incomplete:** it was not run",
             "The results are of Synod 1 and etcd 3.5, with one build",
-            "| GET 10 KB ×16, Java client | 9,000 (6,000) | 1.50 (",
-            "| PUT ×1 at a follower | - / - (-) | 21.0 / **35.0**† (22.0) |",
-            "| PUT ×1 | - / - (-) | - / - (-) | - / - (43.0) |",
-            "**The part `network-5` is incomplete:** it was not run",
-            "| list, 1,500 keys |  | 1.50 / **0.50**† |  |  |  |  |",
+            "| PUT ×1 at a follower | - (-) | **35.0**† (22.0) |",
+            "| PUT ×1 | - (-) | - (-) | - (43.0) |",
+            "| list, 1,500 keys |  | 1.50 / **0.50**‡ |  |  |  |  |",
             "| put, 30 calls | 2.00 / 20.0 ms |  |  |  |  | **0.05** |",
+            "2 features. Of all 3 ratios, **2** are losses, and the median is 0.50.",
             "## Tuning");
     assertThat(read("README.md"))
         .contains(
-            "| PUTs of 100 B per second, 64 at a time | 7,200 | **8,000** | 4,000 |",
-            "20 ms between nodes, ms | 35.0 | **21.0** | 22.0 |");
+            "| PUTs per second, 64 at a time | **8,000** | 4,000 |",
+            "| GETs per second, 64 at a time | 3,000 | **6,000** |",
+            "between nodes, ms | 35.0 | **22.0** |");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
 

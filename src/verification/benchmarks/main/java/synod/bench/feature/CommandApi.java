@@ -137,7 +137,8 @@ abstract class CommandApi implements Api.History, Api.Backups, Api.Scripts {
 
     @Override
     public List<Entry> list(Range range) throws IOException {
-      return Pages.read(range, page -> json(listOf(page) + " --json", ""));
+      return Pages.entries(
+          json(listOf(range) + (range.limit() == 0 ? " --all" : "") + " --json", ""));
     }
 
     @Override

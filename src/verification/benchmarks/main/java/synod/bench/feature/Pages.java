@@ -10,7 +10,7 @@ import java.util.List;
 import synod.bench.feature.Api.Entry;
 import synod.bench.feature.Api.Range;
 
-/** Reads a range through {@code /v1/kv} or {@code synod list}, which return one page at a time. */
+/** Reads the JSON of a range, which {@code /v1/kv} returns one page at a time. */
 final class Pages {
   private static final int KEYS_MAX = 1_000;
 
@@ -26,12 +26,20 @@ final class Pages {
     Range rest = range.limit() == 0 ? range.first(KEYS_MAX) : range;
     while (true) {
       JsonNode page = source.page(rest);
-      page.path("entries").forEach(entry -> entries.add(entry(entry, "key64", "value64")));
+      entries.addAll(entries(page));
       if (range.limit() > 0 || !page.path("more").asBoolean()) {
         return entries;
       }
       rest = rest.after(entries).at(page.path("revision").asLong());
     }
+  }
+
+  /** Decodes the answer of {@code /v1/kv} or {@code synod list}. */
+  static List<Entry> entries(JsonNode page) {
+    return page.path("entries")
+        .valueStream()
+        .map(entry -> entry(entry, "key64", "value64"))
+        .toList();
   }
 
   /** Decodes an entry, given the names of its two fields in base64. */
