@@ -18,7 +18,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-client</artifactId>
-      <version>3.0.0</version>
+      <version>3.1.0</version>
     </dependency>
   </dependencies>
 

@@ -19,7 +19,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-paxos</artifactId>
-      <version>3.0.0</version>
+      <version>3.1.0</version>
     </dependency>
   </dependencies>
 
