@@ -87,15 +87,15 @@ class PerformancePageIT {
             "Failed operations of Synod in the part `small`: **7**.",
             "**The part `failover` is incomplete:** etcd has no leader",
             "| Frozen | 700 (-) | 800 (-) |",
-            "| PUT 100 B ×64, transport direct | 7,200† (8,000) | **0.90** (0.90–0.90) | **40.0** (30.0) |",
+            "| PUT 100 B ×64, `direct` | 7,200† (8,000) | **0.90** (0.90–0.90) | **40.0** (30.0) |",
             "| PUT 100 B ×64, TLS | 6,000 (2,000) | 3.00 (",
             "| 3,000 | **2,900** (3,000) | **100** (0) | - (6.00) | **20.0** (4.00) | 400 (500) |",
             "**The part `fleet-large` is incomplete:** it was not run",
             "The results are of Synod 1 and etcd 3.5, with one build",
             "| PUT ×1 at a follower | - (-) | **35.0**† (22.0) |",
             "| PUT ×1 | - (-) | - (-) | - (43.0) |",
-            "| list, 1,500 keys |  | 1.50 / **0.50**‡ |  |  |  |  |",
-            "| put, 30 calls | 2.00 / 20.0 ms |  |  |  |  | **0.05** |",
+            "| list, 1,500 keys |  | 1.50, **0.50**‡ |  |  |  |  |",
+            "| put, 30 calls | 2.00, 20.0 ms |  |  |  |  | **0.05** |",
             "2 features. Of all 3 ratios, **2** are losses, and the median is 0.50.",
             "## Tuning");
     assertThat(read("README.md"))
