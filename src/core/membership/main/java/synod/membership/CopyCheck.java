@@ -2,6 +2,7 @@ package synod.membership;
 
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -95,7 +96,22 @@ final class CopyCheck {
    */
   static boolean needsNewId(StepInputs inputs, boolean hasChecked) {
     return canBeReplaced(inputs, Set.of(MemberState.Kind.VOTING))
-        && (!hasChecked || !missing(inputs).isEmpty());
+        && (!hasChecked || !missing(inputs).isEmpty())
+        && awaitedMove(inputs).isEmpty();
+  }
+
+  /**
+   * Returns the move that must be recorded before copied files give up their ID. Only the disk with
+   * the vote can move its member, and a new ID gets the vote only at the recorded address.
+   */
+  static Optional<StateReason> awaitedMove(StepInputs inputs) {
+    return inputs
+        .latest()
+        .node(inputs.name())
+        .map(Member::address)
+        .filter(recorded -> !recorded.equals(inputs.address()))
+        .filter(_ -> canBeReplaced(inputs, Set.of(MemberState.Kind.VOTING)))
+        .map(recorded -> new StateReason.Misplaced(inputs.settings().self(), recorded));
   }
 
   /**

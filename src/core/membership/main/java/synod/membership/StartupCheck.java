@@ -43,6 +43,11 @@ final class StartupCheck {
     return isDone;
   }
 
+  /** Whether the node has had the time to hear of the latest epoch, and may ask for its address. */
+  boolean knowsEpoch(StepInputs inputs) {
+    return isDone || (isDiscoveryDone && CopyCheck.awaitedMove(inputs).isPresent());
+  }
+
   void peerConnected(Address from) {
     if (!isDiscoveryDone) {
       callers.add(from);
@@ -138,9 +143,11 @@ final class StartupCheck {
     if (!unknown.isEmpty()) {
       return new StateReason.UnknownListed(unknown);
     }
-    return missing.isEmpty()
-        ? StateReason.Simple.PEERS_HAVE_NOT_ANSWERED
-        : new StateReason.CopyAwaits(missing);
+    return CopyCheck.awaitedMove(inputs)
+        .orElse(
+            missing.isEmpty()
+                ? StateReason.Simple.PEERS_HAVE_NOT_ANSWERED
+                : new StateReason.CopyAwaits(missing));
   }
 
   /**
