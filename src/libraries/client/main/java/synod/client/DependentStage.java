@@ -18,7 +18,7 @@ final class DependentStage<T> extends CompletableFuture<T> {
   /**
    * A request for something that must be released.
    *
-   * @param isDecided whoever sets it first either delivers the grant or cancels the result
+   * @param isDecided set once, either to deliver the grant or to cancel the result
    */
   record Request(Future<?> result, AtomicBoolean isDecided) {}
 
