@@ -121,7 +121,7 @@ public final class MemberAdvice {
         Member self = misplaced.self();
         yield String.format(
             Locale.ROOT,
-            "the member %1$s is recorded at %2$s, not at %3$s. If it has moved, run \"synod member update %1$s %4$s\"; otherwise two nodes have the same name",
+            "the member %1$s is recorded at %2$s, not at %3$s. If it has moved, run \"synod member update %1$s %4$s\" with the --http address of another member; otherwise two nodes have the same name",
             self.name(),
             misplaced.recorded(),
             self.address(),
