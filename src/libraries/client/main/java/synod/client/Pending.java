@@ -39,8 +39,9 @@ import synod.concurrent.Causes;
  * spare thread. The result is then given up too, and fails with an {@link UnknownOutcomeException}.
  *
  * <p>Giving up a dependent stage, such as the result of {@code thenApply}, also cancels such a
- * request while it waits, because nobody might release its grant. A {@link #copy} is independent.
- * Use {@link SynodLock#withLockAsync} to chain work that releases a lock however it ends.
+ * request while it waits, because nobody might release its grant. A {@link #copy} is independent,
+ * and so is another future that takes this result as its input, as in {@link #allOf}. Use {@link
+ * SynodLock#withLockAsync} to chain work that releases a lock however it ends.
  *
  * <p><b>Threads.</b> Callbacks run on the client's callback threads, or on a thread that registers
  * them or waits for this result. They never run on an I/O thread or on a thread of an embedded

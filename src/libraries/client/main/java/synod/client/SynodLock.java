@@ -192,7 +192,7 @@ public final class SynodLock implements Lock {
 
   /**
    * Like {@link #acquire}, but does not block. Cancelling or completing the result, or a stage that
-   * depends on it, withdraws the request. If the result already holds the ownership, the caller
+   * is chained to it, withdraws the request. If the result already holds the ownership, the caller
    * must {@link Ownership#release release} it instead, so prefer {@link #withLockAsync}.
    */
   public Pending<Ownership> acquireAsync() {

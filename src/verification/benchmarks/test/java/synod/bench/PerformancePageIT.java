@@ -100,9 +100,10 @@ class PerformancePageIT {
             "## Tuning");
     assertThat(read("README.md"))
         .contains(
-            "| PUTs per second, 64 at a time | **8,000** | 4,000 |",
-            "| GETs per second, 64 at a time | 3,000 | **6,000** |",
-            "between nodes, ms | 35.0 | **22.0** |");
+            "| PUTs per second, 64 at a time | 8,000 | 4,000 |",
+            "| GETs per second, 64 at a time | **3,000** | 6,000 |",
+            "between nodes, ms | **35.0** | 22.0 |",
+            "| Their lost leases | **100** | 0 |");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
 
