@@ -50,7 +50,9 @@ record Footprint(Map<Resource, Long> amounts) {
     amounts.put(Resource.DESCRIPTORS, entries(pid, "fd"));
     amounts.put(Resource.THREADS, entries(pid, "task"));
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    String classes = Shell.run(jcmd, Long.toString(pid), "GC.class_histogram");
+    // A JVM is paused while it streams a histogram, so it could not read its own from the pipe.
+    String buffered = "-J-Djdk.attach.allowStreamingOutput=false";
+    String classes = Shell.run(jcmd, buffered, Long.toString(pid), "GC.class_histogram");
     Files.writeString(histogram, classes);
     long totalBytes = Long.parseLong(classes.substring(classes.lastIndexOf(' ') + 1));
     amounts.put(Resource.HEAP, totalBytes >> 10);
