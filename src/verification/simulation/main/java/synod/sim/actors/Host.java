@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
+import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipEffect;
 import synod.membership.MembershipView;
@@ -50,6 +51,9 @@ final class Host extends Computer {
   /** The epoch that the current process was last seen in. */
   private long epoch;
 
+  /** The state that the current process was last seen in. */
+  private MemberState state;
+
   /** The operator's changes that the current process has not answered. */
   private final List<ChangeRequest> changes = new ArrayList<>();
 
@@ -81,6 +85,7 @@ final class Host extends Computer {
     changes.clear();
     transport = new SimulatedTransport(this);
     machine = new Machine(this, sim.config(this), transport);
+    state = view().state();
     transport.connectTo(view());
     node().whenDiscarded().thenAccept(discard -> later(0, () -> moveAside(discard)));
     // An injected disk fault excuses a failed role, but never a violated invariant.
@@ -167,6 +172,15 @@ final class Host extends Computer {
     if (epoch() > epoch) {
       epoch = epoch();
       sim.watch().entered(this, node().logStatus().reached());
+    }
+  }
+
+  /** Shows the operator the member's state. */
+  void noticeState() {
+    if (isUp()) {
+      MemberState before = state;
+      state = view().state();
+      sim.operator().followAdvice(before, state);
     }
   }
 

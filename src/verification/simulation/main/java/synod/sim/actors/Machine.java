@@ -120,6 +120,7 @@ final class Machine {
           sim.trace().add(1, host.index());
           turn.run();
           host.noticeEpoch();
+          host.noticeState();
         });
   }
 

@@ -1,6 +1,7 @@
 package synod.sim.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
@@ -46,6 +47,11 @@ class ActorSimulationTest {
   @Test
   void noRuleIsBrokenOnRandomSchedules() {
     simulate(Seeds.FIRST, 30);
+  }
+
+  @Test
+  void aClusterGrowsFromOneVoterWhoseListIsOutdated() {
+    assertThatNoException().isThrownBy(() -> ActorSimulation.run(1_799_473_887, false));
   }
 
   @Test
