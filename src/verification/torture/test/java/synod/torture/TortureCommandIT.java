@@ -141,6 +141,8 @@ class TortureCommandIT {
     assertThat(
             new ObjectMapper().readTree(result.toFile()).path("faults").findValuesAsText("fault"))
         .containsExactly("disk-full: three nearly");
+    assertThat(Files.readString(run.resolve("cluster/logs/n1.log")))
+        .containsSubsequence("puts are refused", "puts are accepted again");
   }
 
   /**

@@ -55,7 +55,12 @@ public final class Lab implements AutoCloseable {
   public static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
 
   private static final int ROLE_DOWNTIME_MILLIS = 1_500;
-  private static final long DISK_BYTES = 128L << 20;
+
+  /**
+   * Besides its own files, a node needs 4.4 times {@link #LOW_SPACE_BYTES} to accept puts again.
+   */
+  private static final long DISK_BYTES = 7 * LOW_SPACE_BYTES;
+
   private static final long DISK_BYTES_PER_SECOND = 512 << 10;
 
   private final Path directory;
