@@ -27,6 +27,7 @@ import synod.cli.transfer.format.Format;
 import synod.cli.transfer.format.ReadSettings;
 import synod.cli.transfer.format.Row;
 import synod.client.exception.SynodException;
+import synod.client.exception.UnknownOutcomeException;
 
 /** {@code import}: checks a whole file, and then stores its keys and values. */
 @Command(
@@ -87,7 +88,9 @@ public final class ImportCommand extends StoreCommand {
       sayError(InputFile.name(file) + ": " + e.getMessage() + NOTHING_WRITTEN);
       return ExitCode.SOFTWARE;
     } catch (SynodException e) {
-      sayError(access().explain(e) + (loader == null ? NOTHING_WRITTEN : "; " + state(loader)));
+      String trial = e instanceof UnknownOutcomeException ? "; that write was only a trial" : "";
+      sayError(
+          access().explain(e) + (loader == null ? trial + NOTHING_WRITTEN : "; " + state(loader)));
       return loader == null ? ExitCode.SOFTWARE : ExitCodes.UNKNOWN_OUTCOME;
     }
   }
