@@ -17,6 +17,8 @@
   <version>1</version>
 
   <properties>
+    <!-- The compiler that Boot 3 chooses does not run on Java 25. -->
+    <kotlin.version>2.5.0</kotlin.version>
     <!-- The compiler's daemon would outlive the test. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
   </properties>
