@@ -314,6 +314,7 @@ class DeployScriptIT {
 
   @Test
   @Tag("nightly")
+  @Tag("alone")
   void aClusterGrowsToFiveShrinksToThreeAndGrowsAgain() throws IOException {
     String[] install = secured();
     assertThat(deploy(hosts, install).exitCode()).isZero();

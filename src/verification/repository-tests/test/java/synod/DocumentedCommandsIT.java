@@ -22,6 +22,7 @@ import synod.testsupport.Repository;
  * etcdctl on the PATH.
  */
 @Tag("nightly")
+@Tag("alone")
 class DocumentedCommandsIT {
   private static final Pattern BLOCK =
       Pattern.compile("(?ms)(<!-- not run: [^\n]*\n)?^```sh\n(.*?)^```$");

@@ -285,6 +285,7 @@ class LabIT {
 
   @Test
   @Tag("nightly")
+  @Tag("alone")
   void allStagesPassAndFiveNodesRunTheStudentsCode() throws Exception {
     Path processes = Files.createDirectory(directory.resolve("processes"));
     edit(
