@@ -70,6 +70,16 @@ final class ForgetfulStorage extends MemoryStorage {
     }
 
     @Override
+    public long chosenUpTo() {
+      return log.chosenUpTo();
+    }
+
+    @Override
+    public long learnedUpTo() {
+      return log.learnedUpTo();
+    }
+
+    @Override
     public Optional<Entry> entry(long slot) {
       return log.entry(slot).filter(vote -> !forgotten.contains(vote));
     }

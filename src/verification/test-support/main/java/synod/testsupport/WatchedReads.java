@@ -7,7 +7,7 @@ import synod.paxos.Entry;
 import synod.paxos.acceptor.AcceptorLog;
 
 /** An acceptor's log that runs a callback before each read that may block on the disk. */
-public final class WatchedReads implements AcceptorLog {
+public class WatchedReads implements AcceptorLog {
   private final AcceptorLog log;
   private final Runnable beforeRead;
 
@@ -37,6 +37,16 @@ public final class WatchedReads implements AcceptorLog {
   @Override
   public long lastSlot() {
     return log.lastSlot();
+  }
+
+  @Override
+  public long chosenUpTo() {
+    return log.chosenUpTo();
+  }
+
+  @Override
+  public long learnedUpTo() {
+    return log.learnedUpTo();
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.Optional;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
+import synod.paxos.learner.ChosenRange;
 
 /**
  * Read access to an acceptor's stable storage. Every answer reflects all writes that have
@@ -33,6 +34,16 @@ public interface AcceptorLog {
    * started; 0 if there is none.
    */
   long lastSlot();
+
+  /** The slot up to which the node's learner has recorded all slots as chosen; 0 if none. */
+  long chosenUpTo();
+
+  /**
+   * The highest slot that the learner has recorded as chosen, although the acceptor may have no
+   * vote for its value: see {@link ChosenRange#learnedUpTo}. The votes hold the values of all later
+   * slots up to {@link #chosenUpTo}.
+   */
+  long learnedUpTo();
 
   /** The entry accepted at a slot. */
   Optional<Entry> entry(long slot);

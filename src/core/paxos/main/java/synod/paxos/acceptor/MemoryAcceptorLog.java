@@ -91,6 +91,16 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
   }
 
   @Override
+  public long chosenUpTo() {
+    return chosen.upTo();
+  }
+
+  @Override
+  public long learnedUpTo() {
+    return chosen.learnedUpTo(learned.isEmpty() ? 0 : learned.lastKey());
+  }
+
+  @Override
   public Optional<Entry> entry(long slot) {
     return Optional.ofNullable(slot < trimmedBelow ? null : entries.get(slot));
   }

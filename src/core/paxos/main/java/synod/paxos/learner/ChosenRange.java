@@ -34,6 +34,16 @@ public record ChosenRange(long from, long upTo) {
   }
 
   /**
+   * Returns the highest chosen slot whose value may be missing from the acceptor's votes. Nothing
+   * is known about the slots before this range, which a snapshot may have replaced.
+   *
+   * @param lastLearned the slot of the last {@link DurableRecord.Learned} record in the log
+   */
+  public long learnedUpTo(long lastLearned) {
+    return Math.max(lastLearned, from - 1);
+  }
+
+  /**
    * Returns this range extended by the given slots, or a new range if there is a gap before them. A
    * learner skips slots only if its durable state already includes them, either because it
    * installed a snapshot or because a crash truncated the log.

@@ -85,6 +85,20 @@ final class CandidateState implements ProposerState {
     return leadIfComplete(now, effects);
   }
 
+  /** An acceptor wants this node to catch up first, which its learner may have done already. */
+  void declined(Message.Trimmed reply, List<Effect> effects) {
+    if (phase1.declined(reply)) {
+      effects.add(new Effect.ToLearner(context.node, new Message.ProgressQuery()));
+    }
+  }
+
+  /** Asks again once the local learner has the slots for which an acceptor has declined. */
+  void askAgainIfCaughtUp(List<Effect> effects) {
+    if (phase1.skipApplied(context.firstUnchosen())) {
+      effects.addAll(phase1.prepares());
+    }
+  }
+
   private ProposerState leadIfComplete(long now, List<Effect> effects) {
     return phase1.isComplete() ? LeaderState.start(context, phase1, now, effects) : this;
   }

@@ -204,6 +204,16 @@ public final class WalAppender implements ChosenLog {
   }
 
   /**
+   * Records that the learner's state durably holds the slots up to the given one, if they reach
+   * beyond the log, as after the installation of a snapshot. The acceptor must know of these slots.
+   */
+  public synchronized void skipTo(long applied) {
+    if (applied > range.upTo() && !failed) {
+      release(applied + 1, false);
+    }
+  }
+
+  /**
    * Releases the values below a slot, so that they can be deleted.
    *
    * @param below at most one more than the last slot that is durable in the learner's state, unless

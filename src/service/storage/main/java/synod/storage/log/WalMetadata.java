@@ -12,13 +12,19 @@ import synod.paxos.learner.ChosenRange;
  * The state that results from a log's records, excluding the values.
  *
  * @param lastSlot the highest slot ever accepted, 0 if there is none
+ * @param lastLearned the highest slot with a learned value, 0 if there is none
  * @param chosen the slots that the learner can read
  */
 record WalMetadata(
-    Ballot promised, long round, long lastSlot, long trimmedBelow, ChosenRange chosen) {
+    Ballot promised,
+    long round,
+    long lastSlot,
+    long lastLearned,
+    long trimmedBelow,
+    ChosenRange chosen) {
 
   /** The state of an empty log. */
-  static final WalMetadata NONE = new WalMetadata(Ballot.NONE, 0, 0, 1, ChosenRange.NONE);
+  static final WalMetadata NONE = new WalMetadata(Ballot.NONE, 0, 0, 0, 1, ChosenRange.NONE);
 
   /**
    * Returns the state after these records, which are written atomically.
@@ -30,6 +36,7 @@ record WalMetadata(
     Ballot nextPromised = promised;
     long nextRound = round;
     long nextLast = lastSlot;
+    long nextLearned = lastLearned;
     long nextTrimmed = trimmedBelow;
 
     Ballot highestAccepted = Ballot.NONE;
@@ -50,6 +57,8 @@ record WalMetadata(
             "slot %d accepted, below the trim point %d",
             entry.slot(),
             nextTrimmed);
+      } else if (record instanceof DurableRecord.Learned learned) {
+        nextLearned = Math.max(nextLearned, learned.slot());
       } else if (record instanceof DurableRecord.Trimmed trim) {
         Invariant.check(
             trim.below() >= nextTrimmed, "trimmed at %d after %d", trim.below(), nextTrimmed);
@@ -65,7 +74,11 @@ record WalMetadata(
         "accepted at %s, above the promise of %s",
         highestAccepted,
         nextPromised);
-    return new WalMetadata(nextPromised, nextRound, nextLast, nextTrimmed, nextChosen);
+    return new WalMetadata(nextPromised, nextRound, nextLast, nextLearned, nextTrimmed, nextChosen);
+  }
+
+  long learnedUpTo() {
+    return chosen.learnedUpTo(lastLearned);
   }
 
   private static void requireNotBelow(Ballot ballot, Ballot promised, String what) {
@@ -73,7 +86,10 @@ record WalMetadata(
         !ballot.isBelow(promised), "%s %s, below the promise of %s", what, ballot, promised);
   }
 
-  /** Returns records that recreate this state from {@link #NONE}, except for the last slot. */
+  /**
+   * Returns records that recreate this state from {@link #NONE}, except for the last slots. A file
+   * is deleted only if its values lie before {@link #chosen}, so {@link #learnedUpTo} survives.
+   */
   List<DurableRecord> records() {
     List<DurableRecord> records = new ArrayList<>();
     records.add(new DurableRecord.Promised(promised));
