@@ -223,7 +223,14 @@ public final class DataDirectory implements AutoCloseable {
       throw e;
     }
     restrictToOwner(path);
-    return log.resume();
+    log.resume();
+    if (!identity.recognizesCopies()) {
+      LOG.warn(
+          "the file system of {} records no creation times, so a restored copy of this directory may go"
+              + " unnoticed; see \"Old copies of a disk\" in docs/reference/guarantees.md",
+          path);
+    }
+    return log;
   }
 
   /** Checks the state without changing it, and returns its last slot. */

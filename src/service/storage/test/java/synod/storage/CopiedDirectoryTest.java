@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,5 +98,75 @@ class CopiedDirectoryTest {
 
     assertThat(isCopy(data)).isFalse();
     assertThat(isCopy(copy())).isTrue();
+  }
+
+  private void run() {
+    try (DataDirectory opened = DataDirectory.open(data, "synod", "n1")) {
+      opened.openAcceptor().close();
+    }
+  }
+
+  /** Like {@code cp -a backup/. data/}, which keeps the inodes and their creation times. */
+  private void overwriteInPlace(Path backup) throws IOException {
+    try (Stream<Path> files = Files.walk(backup)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.write(data.resolve(backup.relativize(file)), Files.readAllBytes(file));
+      }
+    }
+  }
+
+  private List<Path> generations() throws IOException {
+    try (Stream<Path> files = Files.list(mark(data).getParent())) {
+      return files
+          .filter(file -> file.getFileName().toString().startsWith("generation-"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @Test
+  void aRestoreInPlaceIsRecognizedUntilTheFilesAreTrusted() throws IOException {
+    run();
+    Path backup = copy(COPY_ATTRIBUTES);
+    run();
+    assertThat(isCopy(data)).isFalse();
+
+    overwriteInPlace(backup);
+    run();
+    assertThat(isCopy(data)).isTrue();
+
+    save(data, stored -> stored.withCopy(false));
+    run();
+    assertThat(isCopy(data)).isFalse();
+  }
+
+  @Test
+  void aRestoreInPlaceOfARunningNodesBackupIsRecognized() throws IOException {
+    Path backup;
+    try (DataDirectory opened = DataDirectory.open(data, "synod", "n1");
+        var _ = opened.openAcceptor()) {
+      backup = copy(COPY_ATTRIBUTES);
+    }
+
+    overwriteInPlace(backup);
+
+    assertThat(isCopy(data)).isTrue();
+  }
+
+  /**
+   * Only the generation shows this, as it does after tar on a file system without creation times.
+   */
+  @Test
+  void aRestoreInPlaceThatDeletesNewerFilesIsRecognized() throws IOException {
+    run();
+    Path backup = copy(COPY_ATTRIBUTES);
+    run();
+    Path newer = generations().getLast();
+
+    overwriteInPlace(backup);
+    Files.delete(newer);
+
+    assertThat(generations()).hasSize(1);
+    assertThat(isCopy(data)).isTrue();
   }
 }

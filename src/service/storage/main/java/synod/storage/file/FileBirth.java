@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What distinguishes a file from its copies: the number of its inode, and the time of its creation.
- * Both survive a reboot, a rename, and a change of the owner. The device number is left out,
- * because it changes across reboots and container starts. An image of a disk keeps all of them.
+ * What distinguishes a file from its copies: the time of its creation. That time survives a reboot,
+ * a rename, a change of the owner, and an image of the disk.
  *
- * @param inode 0 on a file system that has none
+ * <p>The number of the inode is no evidence. Shrinking a volume changes it, some file systems
+ * change it at every mount, and a copy often gets the number of the deleted original.
+ *
+ * @param inode part of the stored text, which release 3.1 compares; 0 if the file system has none
  * @param created the time of the last modification, if the platform does not know the creation
  */
 record FileBirth(long inode, Instant created) {
@@ -42,20 +44,18 @@ record FileBirth(long inode, Instant created) {
   }
 
   /**
-   * Whether a file is the one that was recorded. The inode alone would not show that, because a
-   * copy often gets the number of the deleted original. A copy is never created before the recorded
-   * time, whichever of its two meanings that time has.
+   * Whether a file is the one that was recorded. A copy is never created before the recorded time,
+   * whichever of its two meanings that time has.
    */
   boolean isOf(Path file) throws IOException {
-    FileBirth found = of(file);
-    return found.inode == inode && !(found.created.isAfter(created) && knowsCreation(file));
+    return !(of(file).created.isAfter(created) && knowsCreation(file));
   }
 
   /**
    * Java substitutes the time of the last modification for an unknown creation time. A file that
    * was written only once shows no difference either, so the two directories above it count too.
    */
-  private static boolean knowsCreation(Path file) throws IOException {
+  static boolean knowsCreation(Path file) throws IOException {
     for (Path each : Stream.iterate(file, DurableFiles::parent).limit(3).toList()) {
       BasicFileAttributes times = attributes(each);
       if (!times.creationTime().equals(times.lastModifiedTime())) {
