@@ -116,6 +116,23 @@ class ClusterHealthTest {
   }
 
   @Test
+  void votersWithFullDisksCountAsVotersButNotForWrites() {
+    for (String name : List.of("n3", "n4", "n5")) {
+      node(name).accepts = false;
+      node(name).space = new Space(true, false, 0, 0, 0);
+    }
+
+    assertThat(health().summary())
+        .isEqualTo("The cluster is unavailable: 5 of 5 acceptors vote (3 with a full disk).");
+    assertThat(health().findings().getFirst().problem())
+        .contains("Writes are refused", "there are 2", "Reads continue");
+
+    answering.put("n3", new Reporter());
+    assertThat(health().failuresTolerated()).isZero();
+    assertThat(health().members().get(1).cannotStop()).contains("would fall to 2");
+  }
+
+  @Test
   void aMemberThatListsOnlyItselfGetsANoticeWithTheCureForItsLauncher() {
     node("n1").founders = new FounderList(List.of("n1"), true);
     assertThat(health().summary()).startsWith("The cluster is healthy").doesNotContain("upgrade");
