@@ -1,10 +1,8 @@
 package synod.membership;
 
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -12,11 +10,11 @@ import java.util.stream.Stream;
  * its promises count only together with the logs of the other voters: see {@link
  * MembershipView#witnesses}.
  *
- * <p>A doubt ends when those voters have applied every slot that the disk may have forgotten,
- * because no proposer will then ask about these slots again.
+ * <p>A doubt ends when this node has durably recorded as chosen every slot that the disk may have
+ * forgotten. Its acceptor then lets no candidate and no read overlook these slots.
  *
- * <p>Copied files get a new ID instead if the other voters are a quorum without copies. Otherwise,
- * as after the move of a whole cluster, they vote only once all voters have answered.
+ * <p>Copied files vote once all voters have answered, so recognizing a copy costs nothing in a
+ * complete cluster. While a voter is missing, they get a new ID if the others can name it.
  */
 final class CopyCheck {
   private boolean isConfirmed;
@@ -37,29 +35,27 @@ final class CopyCheck {
 
   /** Returns whether the doubt has ended. The result never changes back. */
   boolean confirm(StepInputs inputs) {
-    RoleProgress own = inputs.progress();
-    if (isConfirmed || !own.hearsLeader() || !missing(inputs).isEmpty()) {
-      return isConfirmed;
+    if (!isConfirmed && inputs.progress().hearsLeader() && missing(inputs).isEmpty()) {
+      target = OptionalLong.of(nextTarget(inputs));
     }
+    isConfirmed |= target.isPresent() && inputs.local().recordedSlot() >= target.getAsLong();
+    return isConfirmed;
+  }
+
+  private long nextTarget(StepInputs inputs) {
     List<Peer> witnesses = inputs.answeringVoters();
-    if (target.isEmpty()) {
-      target =
-          OptionalLong.of(
-              witnesses.stream()
-                  .mapToLong(peer -> Math.max(peer.progress().applied(), durableSlot(peer)))
-                  .reduce(own.applied(), Math::max));
-    }
-    LongSummaryStatistics applied =
-        Stream.concat(witnesses.stream().map(Peer::progress), Stream.of(own))
-            .mapToLong(RoleProgress::applied)
-            .summaryStatistics();
+    long applied =
+        witnesses.stream()
+            .mapToLong(peer -> peer.progress().applied())
+            .reduce(inputs.progress().applied(), Math::max);
+    long held =
+        target.orElse(
+            witnesses.stream().mapToLong(CopyCheck::durableSlot).reduce(applied, Math::max));
     // A vote that no leader has recovered waits for the next write, which may never come.
     boolean isRecovered =
         witnesses.stream()
             .allMatch(peer -> peer.timeWithLeader() >= inputs.settings().suspectTimeout());
-    long due = isRecovered ? Math.min(target.getAsLong(), applied.getMax()) : target.getAsLong();
-    isConfirmed = applied.getMin() >= due;
-    return isConfirmed;
+    return isRecovered ? Math.min(held, applied) : held;
   }
 
   private static long durableSlot(Peer peer) {
@@ -84,20 +80,12 @@ final class CopyCheck {
     return Stream.concat(voters, inputs.silentStrangers().stream()).toList();
   }
 
-  /** Whether copied files must not vote under their ID now. */
-  static boolean forbidsVote(StepInputs inputs) {
-    return !missing(inputs).isEmpty()
-        || canBeReplaced(inputs, Set.of(MemberState.Kind.CHECKING, MemberState.Kind.VOTING));
-  }
-
   /**
-   * Whether copied files give up their ID now. If they vote already, as in a cluster that was
-   * moved, they do so only when a voter goes missing before the doubt has ended.
+   * Whether copied files give up their ID now. That cannot be undone, so a voter must really be
+   * missing, and not just be waiting for the comparison of the logs.
    */
-  static boolean needsNewId(StepInputs inputs, boolean hasChecked) {
-    return canBeReplaced(inputs, Set.of(MemberState.Kind.VOTING))
-        && (!hasChecked || !missing(inputs).isEmpty())
-        && awaitedMove(inputs).isEmpty();
+  static boolean needsNewId(StepInputs inputs) {
+    return canBeReplaced(inputs) && awaitedMove(inputs).isEmpty();
   }
 
   /**
@@ -110,23 +98,37 @@ final class CopyCheck {
         .node(inputs.name())
         .map(Member::address)
         .filter(recorded -> !recorded.equals(inputs.address()))
-        .filter(_ -> canBeReplaced(inputs, Set.of(MemberState.Kind.VOTING)))
+        .filter(_ -> canBeReplaced(inputs))
         .map(recorded -> new StateReason.Misplaced(inputs.settings().self(), recorded));
   }
 
   /**
-   * The voters that would name the new ID are no copies, so they keep their IDs and their quorum.
+   * Whether a voter is missing, and the others can choose the epoch that names a new ID. They are
+   * no copies, so they keep their IDs and their quorum, and they have space for that epoch.
    */
-  private static boolean canBeReplaced(StepInputs inputs, Set<MemberState.Kind> states) {
-    if (!inputs.nodeRecord().isCopy() || !inputs.settings().repairs()) {
+  private static boolean canBeReplaced(StepInputs inputs) {
+    if (!inputs.settings().repairs()
+        || missing(inputs).stream().allMatch(name -> isStarting(inputs, name))) {
       return false;
     }
     long originals =
         inputs.answeringVoters().stream()
             .map(peer -> peer.report)
             .filter(report -> report.doubt() != DiskDoubt.COPIED && report.repairs())
-            .filter(report -> states.contains(report.state()))
+            .filter(report -> report.state() == MemberState.Kind.VOTING)
+            .filter(report -> report.progress().accepts() && report.progress().learns())
             .count();
-    return originals >= inputs.latest().quorum();
+    return originals >= inputs.latest().quorum() && inputs.progress().accepts();
+  }
+
+  /** Whether a voter runs on its disk, and will answer once the logs have been compared. */
+  private static boolean isStarting(StepInputs inputs, String name) {
+    Members members = inputs.latest();
+    return members
+        .node(name)
+        .flatMap(inputs::answering)
+        .filter(peer -> peer.isEvidenceFor(members.cluster()))
+        .filter(peer -> members.isVoterDisk(name, peer.report.disk()))
+        .isPresent();
   }
 }

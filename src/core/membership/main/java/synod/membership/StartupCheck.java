@@ -100,7 +100,7 @@ final class StartupCheck {
                 && !awaitsComparison(inputs)
                 && !awaitsReplay(inputs)
                 && !canLearnLaterEpoch(inputs)
-                && !CopyCheck.forbidsVote(inputs)
+                && CopyCheck.missing(inputs).isEmpty()
                 && unknownListed(inputs).isEmpty()
                 && !PeerEvidence.awaitsProofOfClaim(inputs));
   }

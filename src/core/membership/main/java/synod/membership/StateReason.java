@@ -20,6 +20,8 @@ public sealed interface StateReason {
     /** See {@link StartupCheck}. */
     PEERS_HAVE_NOT_ANSWERED,
     NEW_ACCEPTOR_LAGS,
+    /** The files are copies, and have yet to get the slots that the other voters hold. */
+    COPY_LAGS,
     LOG_HAS_FORKED,
     /** The node is removed, but must run until the remaining members have a leader. */
     REMOVED_BUT_NEEDED,

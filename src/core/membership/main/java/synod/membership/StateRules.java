@@ -68,10 +68,14 @@ final class StateRules {
       StateReason misplaced = new StateReason.Misplaced(inputs.settings().self(), self.address());
       return new MemberState(Kind.VOTING, true, Optional.of(misplaced));
     }
+    if (!inputs.nodeRecord().isCopy()) {
+      return MemberState.VOTING;
+    }
+    // The node is not ready, because an election could not count its promise without all voters.
     List<String> missing = CopyCheck.missing(inputs);
-    return missing.isEmpty()
-        ? MemberState.VOTING
-        : new MemberState(Kind.VOTING, true, Optional.of(new StateReason.CopyAwaits(missing)));
+    StateReason copy =
+        missing.isEmpty() ? StateReason.Simple.COPY_LAGS : new StateReason.CopyAwaits(missing);
+    return new MemberState(Kind.VOTING, true, Optional.of(copy));
   }
 
   /**

@@ -156,7 +156,7 @@ class ConditionsTest {
             settings(List.of(N1)), NodeRecord.empty("empty"), 1, now, () -> "new", () -> "next");
     local =
         new LocalState(
-            Epoch.FIRST, RoleProgress.NONE, 0, Optional.empty(), Optional.empty(), new byte[0]);
+            Epoch.FIRST, RoleProgress.NONE, 0, 0, Optional.empty(), Optional.empty(), new byte[0]);
 
     receive(healthy(N2));
     core.disconnected(N2.address());
@@ -198,6 +198,7 @@ class ConditionsTest {
             members.toEpoch(),
             progress(leaderEpoch, SLOT, true),
             0,
+            SLOT,
             Optional.empty(),
             Optional.empty(),
             new byte[0]);

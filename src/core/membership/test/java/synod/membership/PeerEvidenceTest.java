@@ -35,7 +35,13 @@ class PeerEvidenceTest {
 
   private final LocalState local =
       new LocalState(
-          Epoch.FIRST, progress(AUTHOR, 10), 0, Optional.empty(), Optional.empty(), new byte[0]);
+          Epoch.FIRST,
+          progress(AUTHOR, 10),
+          0,
+          10,
+          Optional.empty(),
+          Optional.empty(),
+          new byte[0]);
   private Membership core =
       start(NodeRecord.empty("n1").in(NodeRecord.Stage.FORMED, MEMBERS, "n1"));
   private long now;

@@ -3,6 +3,8 @@ package synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +57,7 @@ class CopiedDirectoryClusterIT {
   void aStoppedClusterCanBeCopiedToNewDisks() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       assertThat(cluster.put("n1", "paid", "yes")).isInstanceOf(Outcome.Written.class);
+      Collection<String> originals = cluster.members("n1").voterDisks().values();
       for (String name : THREE) {
         cluster.stop(name);
         Path moved =
@@ -69,7 +72,10 @@ class CopiedDirectoryClusterIT {
             () -> !cluster.node(name).api().monitor().membership().durable().isCopy(),
             name + " confirms its files");
       }
-      assertThat(cluster.members("n1").epoch()).isZero();
+      TestCluster.await(
+          () -> Collections.disjoint(cluster.members("n3").voterDisks().values(), originals),
+          "the originals lose their votes");
+      awaitReady(cluster, THREE);
       cluster.stop("n1");
       assertThat(cluster.get("n3", "paid")).isEqualTo("yes");
     }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import synod.membership.DiskDoubt;
+import synod.membership.DiskLineage;
 import synod.membership.DiskPosition;
 import synod.membership.MemberState;
 import synod.membership.Members;
@@ -76,11 +77,13 @@ final class Descriptions {
         && members.epoch() > Math.max(before.members().epoch(), disk.epoch().number())) {
       facts.add("epoch " + members.epoch() + " has begun");
     }
-    if (before.isFormed() && !next.disk().equals(before.disk())) {
+    if (before.isFormed() && !DiskLineage.continues(next.disk(), before.disk())) {
       String copy = before.isCopy() ? " has copied files" : " is an older copy";
       facts.add("disk " + before.disk() + copy + ", and becomes " + next.disk());
     } else if (before.isCopy() && !next.isCopy()) {
-      facts.add("its copied files are confirmed");
+      facts.add("its copied files are confirmed as " + next.disk());
+    } else if (before.isFormed() && !next.disk().equals(before.disk())) {
+      facts.add("disk " + before.disk() + " is now " + next.disk());
     }
     if (!claim(next).equals(claim(before))) {
       facts.add(claim(next));

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import synod.membership.Address;
 import synod.membership.ChangeRequest;
+import synod.membership.DiskLineage;
 import synod.membership.LocalState;
 import synod.membership.Members;
 import synod.membership.Membership;
@@ -166,7 +167,7 @@ final class Node {
   void replaceDisk(Disk next) {
     requireDown();
     disk = next;
-    usedDiskIds.add(next.stored().disk());
+    usedDiskIds.add(DiskLineage.ownId(next.stored().disk()));
   }
 
   void inject(Fault fault) {
@@ -263,7 +264,7 @@ final class Node {
     if (saving != null && !has(Fault.SLOW_SAVE)) {
       Descriptions.saved(disk, saving).ifPresent(this::say);
       disk = disk.with(saving);
-      usedDiskIds.add(saving.disk());
+      usedDiskIds.add(DiskLineage.ownId(saving.disk()));
       saving = null;
       perform(core.saved(local(), cluster.now()));
     }
@@ -300,6 +301,7 @@ final class Node {
             !view().state().kind().hasCluster()
                 ? RoleProgress.NONE
                 : has(Fault.SLOW_START) ? REPLAYING : progress,
+            applied,
             applied,
             has(Fault.DAMAGE) ? Optional.of("a checksum is wrong") : Optional.empty(),
             has(Fault.IMMOVABLE_DATA)

@@ -11,6 +11,7 @@ import synod.cli.io.StateNames;
 import synod.cli.io.Text;
 import synod.http.admin.MembersHandler.MemberJson;
 import synod.http.admin.MembersHandler.StateJson;
+import synod.membership.DiskLineage;
 import synod.membership.Member;
 
 /** One member in a {@link MemberList}. */
@@ -57,7 +58,9 @@ record MemberEntry(MemberJson json) {
 
   /** The disk that the member reports, if the vote belongs to another disk. */
   Optional<String> otherDisk() {
-    return reported().map(StateJson::disk).filter(disk -> hasVote() && !disk.equals(json.disk()));
+    return reported()
+        .map(StateJson::disk)
+        .filter(disk -> json.disk() != null && !DiskLineage.continues(disk, json.disk()));
   }
 
   boolean hasClientPort() {

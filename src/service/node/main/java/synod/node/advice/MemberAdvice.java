@@ -54,6 +54,8 @@ public final class MemberAdvice {
       case PEERS_HAVE_NOT_ANSWERED ->
           "this node has just started, and asks the other members whether its disk is up to date";
       case NEW_ACCEPTOR_LAGS -> "this member has no vote yet, and gets it when it has caught up";
+      case COPY_LAGS ->
+          "this node's data directory is a copy, so keep the other members running until it has caught up with them";
       case LOG_HAS_FORKED ->
           "this node does not serve, because its log differs from the cluster's log. A member has run on an older copy of its disk,"
               + " so the cluster may lack acknowledged writes that this node holds."
@@ -176,7 +178,8 @@ public final class MemberAdvice {
       case StateReason.CopyAwaits copy ->
           String.format(
               Locale.ROOT,
-              "this node's data directory is a copy, which may lack acknowledged writes, so the node waits for %1$s. Start %1$s."
+              "this node's data directory is a copy, which may lack acknowledged writes, so the node waits for %1$s."
+                  + " It needs every other voter, running with the data that it has voted with."
                   + " If that is impossible, and the copy is current or you accept the loss, stop this node,"
                   + " run \"synod trust-copy DIR\" with its data directory, and start it",
               String.join(", ", copy.names()));

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import synod.log.Log;
 import synod.log.StoryEvent;
 import synod.membership.ChangeResult;
+import synod.membership.DiskLineage;
 import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.Members;
@@ -69,7 +70,8 @@ final class MembershipLogger {
     MemberState state = view.state();
     Members members = view.members();
     logProblem(state);
-    if (before.durable().isFormed() && !view.durable().disk().equals(before.durable().disk())) {
+    if (before.durable().isFormed()
+        && !DiskLineage.continues(view.durable().disk(), before.durable().disk())) {
       // The repair usually takes too little time for the state to be logged.
       LOG.warn(
           "{}: {}. The disk gets a new ID, and votes again when it has caught up",

@@ -11,10 +11,12 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
+import synod.paxos.acceptor.AcceptorLog;
 import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 import synod.sim.node.SimProposer;
 import synod.store.log.EntryCodec;
+import synod.testsupport.WatchedReads;
 
 /** Classic bugs in leader election, one class each. */
 final class ElectionMutants {
@@ -200,6 +202,19 @@ final class ElectionMutants {
       return batches -> {
         EntryCodec.Contents entry = EntryCodec.decode(measured.apply(batches));
         return EntryCodec.encode(entry.timestampMillis(), entry.author(), 0, batches);
+      };
+    }
+  }
+
+  /** An acceptor promises although its node has learned values that its votes lack. */
+  static final class PromisesWithoutItsLearner implements Mutant {
+    @Override
+    public AcceptorLog acceptorLog(AcceptorLog log) {
+      return new WatchedReads(log, () -> {}) {
+        @Override
+        public long learnedUpTo() {
+          return 0;
+        }
       };
     }
   }

@@ -14,9 +14,11 @@ import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.paxos.acceptor.AcceptorLog;
 import synod.sim.node.Mutant;
 import synod.sim.node.SimNode;
 import synod.sim.node.SimRole;
+import synod.testsupport.WatchedReads;
 
 /** Bugs in the questions and answers with which a gateway confirms its reads. */
 final class ReadMutants {
@@ -217,6 +219,19 @@ final class ReadMutants {
     @Override
     public boolean sendsAnyway(Message message) {
       return message instanceof Message.LastVote;
+    }
+  }
+
+  /** An acceptor answers reads from its votes alone. */
+  static final class AnswersWithoutItsLearner implements Mutant {
+    @Override
+    public AcceptorLog acceptorLog(AcceptorLog log) {
+      return new WatchedReads(log, () -> {}) {
+        @Override
+        public long chosenUpTo() {
+          return 0;
+        }
+      };
     }
   }
 

@@ -1,5 +1,6 @@
 package synod.sim.rule;
 
+import synod.membership.DiskLineage;
 import synod.membership.NodeRecord;
 import synod.sim.base.SimulationFailure;
 import synod.sim.node.Computer;
@@ -20,7 +21,7 @@ public final class IntactDisksKeepTheirIds implements Watcher {
 
   @Override
   public void renamed(Computer node, NodeRecord from) {
-    if (!from.isCopy()) {
+    if (!from.isCopy() && !DiskLineage.continues(node.disk().id(), from.disk())) {
       requireOldCopy(node, from.disk());
     }
   }

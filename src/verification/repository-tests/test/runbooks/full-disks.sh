@@ -1,0 +1,25 @@
+# Fills the disk of a cluster of "synod cluster", and moves one data directory after the other to a disk with room.
+
+# shellcheck shell=bash
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+
+as_user mkdir -p .synod-cluster/data large
+mount -t tmpfs -o "size=2g,uid=$(stat -c %u large)" tmpfs .synod-cluster/data
+as_user scripts/synod cluster start --nodes 3
+export SYNOD_CLUSTER=.synod-cluster/cluster.conf DISK=$PWD/large
+synod put first write
+
+mount -o remount,size=100m .synod-cluster/data
+deadline=$((SECONDS + 60))
+until fails_with 'Writes are refused, because they need 2 acceptors with free disk space' synod health; do
+  ((SECONDS < deadline))
+done
+
+for NODE in n1 n2 n3; do
+  export NODE
+  block recover-from-a-full-disk.1
+  [[ "$(synod get first --node "$NODE")" == write ]]
+  [[ "$NODE" == n1 ]] || synod put "after-$NODE" write
+done
+require_voters n1 n2 n3
+echo "== done after $SECONDS s"
