@@ -51,6 +51,8 @@ class HttpsIT {
 
   private static final String BORINGSSL = " ";
 
+  private static final String FLAG_FOR_THE_JDK = "-Dio.netty.handler.ssl.noOpenSsl=true";
+
   @TempDir private Path directory;
 
   private final Logger logger = (Logger) LoggerFactory.getLogger("synod.server.net.ServerTls");
@@ -315,20 +317,15 @@ class HttpsIT {
       "keyUsage=critical,keyEncipherment,dataEncipherment\n";
 
   @ParameterizedTest
-  @CsvSource({"TLS1.2, true", "TLS1.2, false", "TLS1.3, true", "TLS1.3, false"})
-  void aClientNeedsNoKeyUsageForSignatures(String version, boolean usesJdk) throws Exception {
+  @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+  void withTheJdkAClientNeedsNoKeyUsageForSignatures(String version) throws Exception {
     Certificates lab = Certificates.make(directory.resolve("lab"), "n1=127.0.0.1");
     Certificates other = Certificates.make(directory.resolve("other"), "--user", "bob");
     lab.issue("ann", "RSA", ENCIPHERS_ONLY + "extendedKeyUsage=clientAuth");
     lab.issue("server", "RSA", ENCIPHERS_ONLY + "extendedKeyUsage=serverAuth");
     other.issue("ann", "RSA", ENCIPHERS_ONLY + "extendedKeyUsage=clientAuth");
     String settings = "require-certificate = on, max-version = " + version;
-    try (ServerFixture server = serve(security(lab, (usesJdk ? JDK : BORINGSSL) + settings))) {
-      if (!usesJdk) {
-        assertRefused(user(lab, "ann"), server.port);
-        ServerFixture.await(() -> !refusals().isEmpty());
-        assertThat(refusals()).singleElement().asString().contains("lacks digitalSignature");
-      }
+    try (ServerFixture server = serve(security(lab, JDK + settings))) {
       try (SSLSocket socket = connect(user(lab, "ann"), server.port)) {
         assertThat(status(socket)).startsWith("HTTP/1.1 200 ");
       }
@@ -336,6 +333,39 @@ class HttpsIT {
       Identity foreign = new Identity(other.certificate("ann"), other.key("ann"));
       assertRefused(Tls.trusting(lab.ca(), Optional.of(foreign)), server.port);
       assertRefused(Tls.trusting(lab.ca()), server.port);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+  void aCertificateThatBoringSslRefusesChangesNoProviderAndLogsTheFlagThatDoes(String version)
+      throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    lab.issue("ann", "RSA", ENCIPHERS_ONLY + "extendedKeyUsage=clientAuth");
+    lab.issue("bob", "ED25519", "extendedKeyUsage=clientAuth");
+    String settings = "require-certificate = on, max-version = " + version;
+    try (ServerFixture server = serve(security(lab, settings))) {
+      for (String name : List.of("ann", "ann", "bob")) {
+        int before = refusals().size();
+        assertRefused(user(lab, name), server.port);
+        ServerFixture.await(() -> refusals().size() > before);
+      }
+      assertThat(refusals()).allMatch(line -> line.contains(" " + FLAG_FOR_THE_JDK));
+    }
+  }
+
+  @Test
+  void aRenewedCertificateMayHaveAKeyThatBoringSslCannotUse() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    NodeConfig.Security security = security(lab, BORINGSSL);
+    try (ServerFixture server = serve(security)) {
+      lab.issue("n1", "ED448", "subjectAltName=DNS:n1,IP:127.0.0.1");
+      TestCredentials.renew(security);
+
+      try (SSLSocket socket = connect(Tls.trusting(lab.ca()), server.port)) {
+        assertThat(socket.getSession().getPeerCertificates()[0])
+            .isEqualTo(parse(lab.certificate("n1")));
+      }
     }
   }
 
@@ -359,7 +389,11 @@ class HttpsIT {
       server.connect().close(); // A probe of the port is no refusal.
       assertRefused(Tls.trusting(lab.ca(), Optional.of(foreign)), server.port);
       ServerFixture.await(() -> !refusals().isEmpty());
-      assertThat(refusals()).singleElement().asString().contains("127.0.0.1", "PKIX path");
+      assertThat(refusals())
+          .singleElement()
+          .asString()
+          .contains("127.0.0.1", "PKIX path")
+          .doesNotContain(FLAG_FOR_THE_JDK);
 
       for (int i = 0; i < 30; i++) {
         try (Socket plain = server.connect()) {

@@ -92,7 +92,7 @@ final class ServerTls {
   }
 
   Handler newHandler(Connection connection) {
-    SSLEngine engine = contexts.current(connection.address).newEngine(connection.channel.alloc());
+    SSLEngine engine = contexts.current().newEngine(connection.channel.alloc());
     return new Handler(engine, connection, handshakes.client(connection.address));
   }
 
@@ -123,16 +123,11 @@ final class ServerTls {
         || warmingUp.remove(connection.channel.remoteAddress())) {
       return;
     }
-    if (contexts.switchesToJdk(connection.address, failure)) {
-      refusals.warn(
-          "a connection from the client {} is closed, because the key usage of its certificate lacks digitalSignature. Its next connections will work, with the JDK's slower TLS. To avoid both, issue a certificate with that usage",
-          connection.address);
-    } else {
-      refusals.warn(
-          "a connection from the client {} is closed, because TLS failed: {}",
-          connection.address,
-          TlsFailures.reason(failure));
-    }
+    String advice = TlsContexts.advice(failure).map(text -> ". " + text).orElse("");
+    refusals.warn(
+        "a connection from the client {} is closed, because TLS failed: {}",
+        connection.address,
+        TlsFailures.reason(failure) + advice);
   }
 
   /**

@@ -11,13 +11,11 @@ import java.io.UncheckedIOException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.io.AnyKeyUsage;
 import synod.io.OwnCertificate;
@@ -29,9 +27,8 @@ import synod.node.security.ClientTls;
  * port. It uses BoringSSL, whose handshakes take a fraction of the JDK's time and need no warm-up,
  * unless that library cannot be loaded or cannot follow the settings. Not thread-safe.
  *
- * <p>BoringSSL also refuses a client's certificate without the key usage {@code digitalSignature},
- * before it asks any trust manager. The context is chosen before that certificate arrives, so only
- * the client's next connections can use the JDK.
+ * <p>All clients get the same provider, and none of them can change it. It follows from the node's
+ * settings and files, so a renewal changes it only if the new files need another one.
  */
 final class TlsContexts {
   private static final Log LOG = Log.of(TlsContexts.class);
@@ -49,23 +46,19 @@ final class TlsContexts {
   private static final List<String> TLS_13_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-  /** BoringSSL's name for a missing key usage. Netty reports it only as part of a message. */
-  private static final String WRONG_KEY_USAGE = "KEY_USAGE_BIT_INCORRECT";
-
-  /** Maximum size of {@link #needJdk}. An address that is dropped loses one more handshake. */
-  private static final int MAX_ADDRESSES = 4096;
+  /**
+   * BoringSSL's errors for a certificate that only the JDK accepts. Netty reports them only as part
+   * of a message. A client whose kind of key is not offered sends an alert, or no certificate.
+   */
+  private static final Pattern UNSUPPORTED_CERTIFICATE =
+      Pattern.compile(
+          "KEY_USAGE_BIT_INCORRECT|ALERT_HANDSHAKE_FAILURE|PEER_DID_NOT_RETURN_A_CERTIFICATE");
 
   private record Built(OwnCertificate own, Object trustVersion, SslContext context) {}
 
   private final ClientTls settings;
   private final boolean offersHttp2;
   private Built latest;
-
-  /** The JDK's equivalent of {@link #latest}; null until a client needs it. */
-  private @Nullable SslContext ofJdk;
-
-  /** The addresses of clients whose key usage BoringSSL has refused, the oldest first. */
-  private final SequencedSet<String> needJdk = new LinkedHashSet<>();
 
   TlsContexts(ClientTls settings, boolean offersHttp2) {
     this.settings = settings;
@@ -78,33 +71,16 @@ final class TlsContexts {
     if (!latest.own().equals(settings.own())
         || !latest.trustVersion().equals(settings.trustVersion())) {
       latest = build();
-      ofJdk = null;
     }
     return latest.context();
   }
 
-  /** Returns the context for a new connection from an address. */
-  SslContext current(String address) {
-    SslContext usual = current();
-    if (!needJdk.contains(address)) {
-      return usual;
-    }
-    if (ofJdk == null) {
-      ofJdk = build(latest.own(), SslProvider.JDK);
-    }
-    return ofJdk;
-  }
-
-  /** Records a failed handshake, and returns whether the client's next one will use the JDK. */
-  boolean switchesToJdk(String address, Throwable failure) {
-    if (!Causes.message(failure).contains(WRONG_KEY_USAGE)) {
-      return false;
-    }
-    needJdk.addLast(address);
-    if (needJdk.size() > MAX_ADDRESSES) {
-      needJdk.removeFirst();
-    }
-    return true;
+  /** Returns advice for a handshake that may have failed only because the provider is BoringSSL. */
+  static Optional<String> advice(Throwable failure) {
+    return UNSUPPORTED_CERTIFICATE.matcher(Causes.message(failure)).find()
+        ? Optional.of(
+            "If the client has a certificate without the key usage digitalSignature, or with a key other than RSA, P-256 or P-384, restart the node with the JVM flag -Dio.netty.handler.ssl.noOpenSsl=true, for example in SYNOD_JAVA_OPTS. The JDK's slower TLS accepts such certificates")
+        : Optional.empty();
   }
 
   private Built build() {
