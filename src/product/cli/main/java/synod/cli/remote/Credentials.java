@@ -1,6 +1,5 @@
 package synod.cli.remote;
 
-import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +8,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.http.Http;
+import synod.cli.io.PasswordPrompt;
 import synod.cli.io.UsageException;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Login;
@@ -118,12 +118,11 @@ final class Credentials {
         throw new UsageException("--password-file: " + Causes.message(e));
       }
     } else if (password == null) {
-      Console terminal = System.console();
-      if (terminal == null) {
-        throw new UsageException("--user needs --password-file when there is no terminal");
-      }
-      char[] typed = terminal.readPassword("Password of %s: ", user);
-      password = typed == null ? "" : new String(typed);
+      password =
+          PasswordPrompt.ask("Password of " + user + ": ")
+              .orElseThrow(
+                  () ->
+                      new UsageException("--user needs --password-file when there is no terminal"));
     }
     return password;
   }
