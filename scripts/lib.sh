@@ -46,30 +46,52 @@ show_help() { sed -n -e '1d' -e '/^#/!q' -e "s|\"synod |\"$(command_name | sed '
 
 NEEDED_JAVA='Java 25 or newer (Debian 13: apt install openjdk-25-jre-headless)'
 
+# java_version HOME: reading the release file is faster than starting a JVM.
+java_version() { sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$1/release"; }
+is_recent_java() { [[ "$1" =~ ^[0-9]+ && "${BASH_REMATCH[0]}" -ge 25 ]]; }
+
+# how_to_select_java HOME: scripts/deploy has its own version.
+how_to_select_java() { printf 'run: export JAVA_HOME=%q' "$1"; }
+
+# refuse_java PROBLEM: ends the script, and names a suitable Java if the PATH or one of the usual directories has one.
+refuse_java() {
+  local java home version
+  while read -r java; do
+    home="$(realpath "$java" 2>/dev/null)" || continue
+    home="${home%/bin/java}"
+    version="$(java_version "$home" 2>/dev/null)" || continue
+    if is_recent_java "$version"; then
+      die "$1."$'\n'"  Java $version is installed. To use it, $(how_to_select_java "$home")"
+    fi
+  done < <(
+    type -ap java || true
+    printf '%s/bin/java\n' {/usr/lib/jvm,/opt,~/.jdks,~/.sdkman/candidates/java}/* {,~}/Library/Java/JavaVirtualMachines/*/Contents/Home
+  )
+  die "$1."$'\n'"  Install $NEEDED_JAVA."$'\n'"  If it is in DIR, $(how_to_select_java DIR)"
+}
+
 # Sets JAVA, JAVA_HOME (so that child processes use the same Java), and JAVA_COMMAND, which is java with the flags that Synod needs.
 find_java() {
-  local found home version properties
+  local found selector home version properties
   if [[ -n "${JAVA_HOME:-}" ]]; then
-    found="$JAVA_HOME/bin/java"
-    [[ -x "$found" ]] || die "JAVA_HOME is $JAVA_HOME, but there is no bin/java in it"
+    found="$JAVA_HOME/bin/java" selector="${JAVA_HOME_ORIGIN:-JAVA_HOME}"
+    [[ -x "$found" ]] || refuse_java "$selector is $JAVA_HOME, but there is no bin/java in it"
   else
-    found="$(command -v java)" || die "java is not installed: install $NEEDED_JAVA"
+    selector='the PATH'
+    found="$(command -v java)" || refuse_java "there is no java on the PATH, and JAVA_HOME is not set"
   fi
   JAVA="$(realpath "$found")"
   home="${JAVA%/bin/java}"
-  # Reading the release file is faster than starting a JVM.
   if [[ -r "$home/release" ]]; then
-    version="$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$home/release")"
+    version="$(java_version "$home")"
   else
     # This java is a launcher outside the JDK, such as /usr/bin/java on macOS or the shim of a version manager.
     properties="$("$JAVA" -XshowSettings:properties -version 2>&1)" || true
     home="$(sed -n 's/^ *java\.home = //p' <<<"$properties")"
     version="$(sed -n 's/^ *java\.version = //p' <<<"$properties")"
   fi
-  local major="${version%%[!0-9]*}"
-  if [[ -z "$major" || "$major" -lt 25 ]]; then
-    die "$JAVA is version ${version:-unknown}: install $NEEDED_JAVA"
-  fi
+  is_recent_java "$version" ||
+    refuse_java "$selector selects $found, which is version ${version:-unknown}, but Synod needs Java 25 or newer"
   export JAVA_HOME="$home"
   # Akka uses sun.misc.Unsafe and RocksDB a native library. Java warns about both unless they are allowed.
   JAVA_COMMAND=("$JAVA" --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED)
@@ -93,6 +115,26 @@ choose_flags() {
       -*) JVM_FLAGS+=("$flag") ;;
     esac
   done
+}
+
+# Keeps the JVM's own output, such as warnings, thread dumps and logs, away from standard output, where it would become part of a
+# command's data. Changes JVM_FLAGS, which must already include the user's flags.
+reserve_standard_output() {
+  local silence=-Xlog:all=off:stdout
+  local first=(-XX:+DisplayVMOutputToStderr "$silence" '-Xlog:all=warning,cds*=off:stderr')
+  # Java applies these old flags after all -Xlog flags, and only -Xloggc redirects their log.
+  if [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${JVM_FLAGS[*]} ${_JAVA_OPTIONS:-}" =~ -verbose:gc|-XX:[+]PrintGC ]]; then
+    first+=(-Xloggc:stderr)
+  fi
+  # Java warns about some flags as it reads them, and reads these two variables before the command line, and _JAVA_OPTIONS after it.
+  if [[ -n "${JAVA_TOOL_OPTIONS:-}" ]]; then
+    JAVA_TOOL_OPTIONS="${first[*]} $JAVA_TOOL_OPTIONS"
+  elif [[ -n "${JDK_JAVA_OPTIONS:-}" ]]; then
+    JDK_JAVA_OPTIONS="${first[*]} $JDK_JAVA_OPTIONS"
+  else
+    JVM_FLAGS=("${first[@]}" "${JVM_FLAGS[@]}")
+  fi
+  if [[ -n "${_JAVA_OPTIONS:-}" ]]; then _JAVA_OPTIONS+=" $silence"; else JVM_FLAGS+=("$silence"); fi
 }
 
 # Prints what identifies a complete archive for this JDK and these jars. Dates are not enough, because all packages have the same date.
@@ -149,7 +191,10 @@ run_synod() {
   # The data directory keeps other users out. With this, its files also stay private when they are copied elsewhere.
   case "${1-}" in node | etcd | restore | cluster) umask 077 ;; esac
   choose_flags "${SYNOD_JAVA_OPTS:-}" "${JVM_FLAGS[@]}"
-  exec "${JAVA_COMMAND[@]}" "${JVM_FLAGS[@]}" ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} -cp "$CLASS_PATH" synod.cli.Main "$@"
+  JVM_FLAGS+=(${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"})
+  # The standard output of a running node is its log.
+  if [[ ! "${1-}" =~ ^(node|etcd)$ || " $* " =~ \ (--?(help|version)|-[hV])\  ]]; then reserve_standard_output; fi
+  exec "${JAVA_COMMAND[@]}" "${JVM_FLAGS[@]}" -cp "$CLASS_PATH" synod.cli.Main "$@"
 }
 
 # A source tree replaces prepare and locate_package with versions that build first.

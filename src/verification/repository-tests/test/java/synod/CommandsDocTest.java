@@ -40,6 +40,8 @@ class CommandsDocTest {
       Run a command as `scripts/synod COMMAND`, or as `synod COMMAND` if it is on the `PATH`. Messages show the form that works. `--help` after a command also lists its exit codes. \
       Defaults are in parentheses. For transactions, leases, locks, elections and compaction, use [etcdctl](etcd.md).
 
+      Standard output carries only data, so a command's JVM log needs another target, as in `-Xlog:gc:stderr`.
+
       ## Shared options
 
       The synopsis of a command names the groups of shared options that the command accepts. Client options can appear before or after the command.

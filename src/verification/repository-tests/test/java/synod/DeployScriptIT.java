@@ -443,8 +443,8 @@ class DeployScriptIT {
     String line = Files.readAllLines(hosts).get(1) + " java-home=" + path("old");
 
     assertThat(deploy(Files.writeString(directory.resolve("one.txt"), line), secured()).said())
-        .contains("is version 21.0.8", "Java 25 or newer", "java-home=DIR")
-        .doesNotContain("apt install");
+        .contains("java-home in the file of hosts selects", "is version 21.0.8", "put java-home=")
+        .doesNotContain("apt install", "JAVA_HOME");
   }
 
   @Test

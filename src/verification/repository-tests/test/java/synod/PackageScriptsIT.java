@@ -186,6 +186,27 @@ class PackageScriptsIT {
     assertThat(startNode(home())).contains("runs a node");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"JAVA_HOME", "the PATH"})
+  void anOldJavaIsRefusedWithWhatSelectedItAndACommandThatSelectsANewOne(String selector)
+      throws Exception {
+    Path old = Files.createDirectories(directory.resolve("old/bin"));
+    Files.copy(directory.resolve("jdk/bin/java"), old.resolve("java"));
+    Files.writeString(old.resolveSibling("release"), "JAVA_VERSION=\"17.0.2\"\n");
+    ProcessBuilder node = command("synod", home(), "");
+    node.environment().put("JAVA_HOME", selector.equals("JAVA_HOME") ? old.getParent() + "" : "");
+    node.environment().put("PATH", "%s:%s/bin:%<s/jdk/bin".formatted(old, directory));
+
+    String said = run(node, 1);
+
+    assertThat(said)
+        .contains(selector + " selects " + old.resolve("java") + ", which is version 17.0.2")
+        .contains("Java 25.0.1 is installed");
+    String advice = said.substring(said.indexOf("export ")).strip();
+    assertThat(run(node.command("bash", "-c", advice + "; \"$0\" node", node.command().getFirst())))
+        .isEqualTo(WITHOUT_ARCHIVE);
+  }
+
   @Test
   void theLauncherPassesANameByWhichTheUserCanCallIt() throws Exception {
     ProcessBuilder name = command("synod", home(), "");
