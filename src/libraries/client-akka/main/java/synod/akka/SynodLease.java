@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.client.GetResult;
+import synod.client.Pending;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.thread.SystemScheduler;
@@ -209,7 +210,8 @@ public final class SynodLease extends Lease {
    * lease.
    */
   private synchronized CompletionStage<Boolean> enqueue(Step step) {
-    CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+    // Unlike a plain future, this one times out on a thread on which callbacks may block.
+    Pending<Boolean> outcome = Pending.of(new CompletableFuture<>());
     last =
         last.thenComposeAsync(before -> step.begin(outcome), SystemScheduler.CALLBACKS)
             .handle(

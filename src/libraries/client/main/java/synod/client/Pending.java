@@ -1,17 +1,24 @@
 package synod.client;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +29,7 @@ import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.StoreReplacedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.client.thread.CallerTimeouts;
 import synod.client.thread.SystemScheduler;
 import synod.concurrent.Causes;
 
@@ -38,16 +46,27 @@ import synod.concurrent.Causes;
  * <p>A wait can itself fail, for example in a {@link java.util.concurrent.ForkJoinPool} that has no
  * spare thread. The result is then given up too, and fails with an {@link UnknownOutcomeException}.
  *
- * <p>Giving up a dependent stage, such as the result of {@code thenApply}, also cancels such a
- * request while it waits, because nobody might release its grant. A {@link #copy} is independent,
- * and so is another future that takes this result as its input, as in {@link #allOf}. Use {@link
- * SynodLock#withLockAsync} to chain work that releases a lock however it ends.
+ * <p><b>Dependent stages.</b> A waiting request for a lock, a permit or a lease is also cancelled
+ * when its grant might reach nobody:
  *
- * <p><b>Threads.</b> Callbacks run on the client's callback threads, or on a thread that registers
- * them or waits for this result. They never run on an I/O thread or on a thread of an embedded
- * replica, so they may block. A callback that blocks delays the callbacks of other operations by
- * several milliseconds, until the client has added a thread. The {@code Async} methods, such as
- * {@code thenApplyAsync}, avoid this delay.
+ * <ul>
+ *   <li>A stage that is chained to it, such as the result of {@code thenApply}, is given up.
+ *   <li>No stage needs it any longer, and no thread has waited for it. For example, it has lost in
+ *       {@code applyToEither}, the other input of {@code thenCombine} has failed, or a function has
+ *       returned it to a {@code thenCompose} that is given up.
+ * </ul>
+ *
+ * <p>A {@link #copy} keeps the request, whatever happens to the copy. Futures of other classes,
+ * such as the result of {@link #anyOf}, neither keep nor withdraw it. A grant that has been
+ * delivered is never released, even if a timeout skips the next stage, so prefer {@link
+ * SynodLock#withLockAsync}. A cache can have many users, so its dependent stages never end it.
+ *
+ * <p><b>Threads.</b> Callbacks run on the client's callback threads, also after a timeout, or on a
+ * thread of the application that registers them, waits for this result or completes one of their
+ * inputs. They never run on an I/O thread or on a thread of an embedded replica, so they may block.
+ * A callback that blocks delays the callbacks of other operations by several milliseconds, until
+ * the client has added a thread. The {@code Async} methods, such as {@code thenApplyAsync}, avoid
+ * this delay.
  */
 public final class Pending<T> extends CompletableFuture<T> {
   /**
@@ -63,19 +82,18 @@ public final class Pending<T> extends CompletableFuture<T> {
   private final AtomicBoolean hasWaiter = new AtomicBoolean();
 
   /**
-   * Set by whichever comes first: the delivery of the grant, or a dependent stage that is given up.
-   * Null unless this result was created by {@link #owning}.
+   * Null if this stage cannot lead to a request that must be released. Set before the caller gets
+   * this stage.
    */
-  private final @Nullable AtomicBoolean isDecided;
+  private volatile @Nullable Demand demand;
 
-  private Pending(@Nullable CompletableFuture<Void> arrived, @Nullable AtomicBoolean isDecided) {
+  private Pending(@Nullable CompletableFuture<Void> arrived) {
     this.arrived = arrived;
-    this.isDecided = isDecided;
   }
 
   /** Returns a result that completes like the given stage, but with the unwrapped exception. */
   public static <T> Pending<T> of(CompletionStage<T> stage) {
-    Pending<T> pending = new Pending<>(null, null);
+    Pending<T> pending = new Pending<>(null);
     stage.whenComplete(pending::completeWith);
     return pending;
   }
@@ -93,7 +111,7 @@ public final class Pending<T> extends CompletableFuture<T> {
   /** Like {@link #of}, but the thread that completes {@code response} runs no callbacks. */
   static <T> Pending<T> delivered(CompletionStage<T> response, Executor completions) {
     CompletableFuture<Void> arrived = new CompletableFuture<>();
-    Pending<T> pending = new Pending<>(arrived, null);
+    Pending<T> pending = new Pending<>(arrived);
     response.whenComplete(
         (result, failure) -> {
           Runnable completion = () -> pending.completeWith(result, failure);
@@ -113,14 +131,24 @@ public final class Pending<T> extends CompletableFuture<T> {
    * @param abandon runs once if the result completes with anything but the stage's value. It must
    *     also release a value that arrives later
    */
-  @SuppressWarnings("ReferenceEquality") // A value that a caller supplies is never the stage's own.
   static <T> Pending<T> owning(CompletionStage<T> stage, Runnable abandon) {
-    AtomicBoolean isDecided = new AtomicBoolean();
-    Pending<T> pending = new Pending<>(null, isDecided);
+    Pending<T> pending = new Pending<>(null);
+    pending.demand = Demand.ofRequest(pending);
+    return offer(pending, stage, abandon);
+  }
+
+  /** Like {@link #owning}, for a value with many users, which no dependent stage gives up. */
+  static <T> Pending<T> shared(CompletionStage<T> stage, Runnable abandon) {
+    return offer(new Pending<>(null), stage, abandon);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A value that a caller supplies is never the stage's own.
+  private static <T> Pending<T> offer(
+      Pending<T> pending, CompletionStage<T> stage, Runnable abandon) {
     CompletableFuture<Void> abandoned = new CompletableFuture<>();
     abandoned.thenRun(abandon);
     AtomicReference<@Nullable Object> offered = new AtomicReference<>(new Object());
-    pending.whenComplete(
+    pending.observe(
         (result, failure) -> {
           if (failure != null || result != offered.get()) {
             abandoned.complete(null);
@@ -130,15 +158,31 @@ public final class Pending<T> extends CompletableFuture<T> {
         (result, failure) -> {
           offered.set(result);
           // A caller's callback can delay the check above, and may be waiting for the same lock.
-          if (isDecided.getAndSet(true) || !pending.completeWith(result, failure)) {
+          if (!pending.grant() || !pending.completeWith(result, failure)) {
             abandoned.complete(null);
           }
         });
     return pending;
   }
 
+  /** Returns whether the outcome of this request may be delivered. */
+  private boolean grant() {
+    Demand own = demand;
+    Optional<List<Future<?>>> rivals = own == null ? Optional.of(List.of()) : own.grant();
+    rivals.ifPresent(this::cancelWhenDone);
+    return rivals.isPresent();
+  }
+
+  /** Unlike {@link #complete}, does not count as giving up. */
   private boolean completeWith(T result, @Nullable Throwable failure) {
-    return failure == null ? complete(result) : completeExceptionally(Causes.unwrap(failure));
+    return failure == null
+        ? super.complete(result)
+        : super.completeExceptionally(Causes.unwrap(failure));
+  }
+
+  /** Like {@link #whenComplete}, but does not count as wanting the outcome. */
+  private void observe(BiConsumer<? super T, ? super @Nullable Throwable> observer) {
+    minimalCompletionStage().whenComplete(observer);
   }
 
   /** Converts the result. The function must neither block nor call application code. */
@@ -148,12 +192,13 @@ public final class Pending<T> extends CompletableFuture<T> {
 
   /** Like {@link #map}, but giving up the new result also gives up or releases this one. */
   <U> Pending<U> mapOwned(Function<T, U> converter, Consumer<T> release) {
-    return owning(
-        thenApply(converter),
+    Runnable abandon =
         () -> {
           cancel(false);
           thenAccept(release);
-        });
+        };
+    CompletionStage<U> converted = thenApply(converter);
+    return demand == null ? shared(converted, abandon) : owning(converted, abandon);
   }
 
   /**
@@ -279,6 +324,10 @@ public final class Pending<T> extends CompletableFuture<T> {
    * @return the event to wait for before calling {@link #endWaiting}; null to wait normally
    */
   private @Nullable CompletableFuture<Void> beginWaiting() {
+    Demand own = demand;
+    if (own != null && !isDone()) {
+      own.keep();
+    }
     CompletableFuture<Void> response = arrived;
     if (response == null
         || isDone()
@@ -298,19 +347,309 @@ public final class Pending<T> extends CompletableFuture<T> {
     }
   }
 
+  /**
+   * Gives up this result with a {@link TimeoutException} unless it completes in time. Its callbacks
+   * then run on a callback thread, so they may block.
+   *
+   * @return this result
+   */
+  @Override
+  public Pending<T> orTimeout(long timeout, TimeUnit unit) {
+    return onTimeout(unit.toNanos(timeout), () -> completeExceptionally(new TimeoutException()));
+  }
+
+  /** Like {@link #orTimeout}, but completes this result with a value. */
+  @Override
+  public Pending<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+    return onTimeout(unit.toNanos(timeout), () -> complete(value));
+  }
+
+  private Pending<T> onTimeout(long nanos, Runnable expiry) {
+    if (!isDone()) {
+      Future<?> timer = CallerTimeouts.schedule(Duration.ofNanos(nanos), expiry);
+      observe((_, _) -> timer.cancel(false));
+    }
+    return this;
+  }
+
+  @Override
+  public boolean complete(T value) {
+    giveUp();
+    return super.complete(value);
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    requireNonNull(failure, "failure");
+    giveUp();
+    return super.completeExceptionally(failure);
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterrupt) {
+    giveUp();
+    return super.cancel(mayInterrupt);
+  }
+
+  private void giveUp() {
+    Demand own = demand;
+    if (own != null && !isDone()) {
+      cancelWhenDone(own.giveUp());
+    }
+  }
+
+  /** An earlier cancellation could reach this stage, and replace its outcome. */
+  private void cancelWhenDone(List<Future<?>> withdrawn) {
+    if (!withdrawn.isEmpty()) {
+      observe((_, _) -> cancelAll(withdrawn));
+    }
+  }
+
+  private static void cancelAll(List<Future<?>> withdrawn) {
+    withdrawn.forEach(request -> request.cancel(false));
+  }
+
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    return new DependentStage<>(
-        isDecided == null ? null : new DependentStage.Request(this, isDecided));
+    Pending<U> dependent = new Pending<>(null);
+    Demand own = demand;
+    if (own != null && !isDone()) {
+      dependent.track(own.chain());
+    }
+    return dependent;
+  }
+
+  private Demand track(Demand own) {
+    demand = own;
+    observe((_, _) -> cancelAll(own.end()));
+    return own;
   }
 
   @Override
   public CompletableFuture<T> copy() {
-    return isDecided == null ? super.copy() : of(this).copy();
+    return demand == null ? super.copy() : of(this).copy();
   }
 
   @Override
   public Executor defaultExecutor() {
     return SystemScheduler.CALLBACKS;
+  }
+
+  private static @Nullable Demand demandOf(CompletionStage<?> stage) {
+    return stage instanceof Pending<?> pending ? pending.demand : null;
+  }
+
+  /** Records a further input of a dependent stage. */
+  private static <U> CompletableFuture<U> consuming(
+      CompletableFuture<U> stage, @Nullable Demand input) {
+    if (input != null && stage instanceof Pending<U> dependent && !dependent.isDone()) {
+      Demand own = dependent.demand;
+      cancelAll((own == null ? dependent.track(new Demand()) : own).consume(input));
+    }
+    return stage;
+  }
+
+  /** Makes the stage that a function returns an input of {@code inner}. */
+  private static <A, U> Function<A, CompletionStage<U>> tracked(
+      Function<? super A, ? extends CompletionStage<U>> function, Demand inner) {
+    requireNonNull(function, "function");
+    return argument -> {
+      CompletionStage<U> returned = function.apply(argument);
+      Demand input = demandOf(returned);
+      if (input != null) {
+        cancelAll(inner.consume(input));
+      }
+      return returned;
+    };
+  }
+
+  /** Returns a stage with the first of two outcomes. It stops wanting the other outcome. */
+  private static <U> Pending<U> first(
+      Pending<? extends U> one, CompletionStage<? extends U> other) {
+    CompletableFuture<? extends U> two = other.toCompletableFuture();
+    Demand ofOne = requireNonNullElseGet(one.demand, Demand::new);
+    Demand ofTwo = requireNonNullElseGet(demandOf(two), Demand::new);
+    Pending<U> first = new Pending<>(null);
+    Demand race = first.track(ofOne.race(ofTwo));
+    anyOf(one, two)
+        .whenComplete(
+            (_, _) -> {
+              first.cancelWhenDone(race.finish(one.isDone() ? ofOne : ofTwo));
+              CompletableFuture<? extends U> winner = race.isWonBy(ofOne) ? one : two;
+              winner.whenComplete(first::completeWith);
+            });
+    return first;
+  }
+
+  /**
+   * Records the other input of a stage that needs two. If one input fails, the stage's function
+   * will not run, so the stage fails at once instead of waiting for a grant.
+   */
+  private <U> CompletableFuture<U> both(CompletableFuture<U> stage, CompletionStage<?> other) {
+    if (consuming(stage, demandOf(other)) instanceof Pending<U> dependent
+        && dependent.demand != null) {
+      for (CompletableFuture<?> input : List.of(this, other.toCompletableFuture())) {
+        input.minimalCompletionStage().whenComplete((_, failure) -> dependent.inputEnded(failure));
+      }
+    }
+    return stage;
+  }
+
+  private void inputEnded(@Nullable Throwable failure) {
+    List<Future<?>> withdrawn = failure == null ? List.of() : requireNonNull(demand).end();
+    if (!withdrawn.isEmpty()) {
+      cancelWhenDone(withdrawn);
+      super.completeExceptionally(failure);
+    }
+  }
+
+  // A future does not reveal its further inputs, so each method that adds one is overridden.
+
+  @Override
+  public <U> CompletableFuture<U> thenCompose(
+      Function<? super T, ? extends CompletionStage<U>> fn) {
+    Demand inner = new Demand();
+    return consuming(super.thenCompose(tracked(fn, inner)), inner);
+  }
+
+  @Override
+  public <U> CompletableFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> fn) {
+    return thenComposeAsync(fn, defaultExecutor());
+  }
+
+  @Override
+  public <U> CompletableFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> fn, Executor executor) {
+    Demand inner = new Demand();
+    return consuming(super.thenComposeAsync(tracked(fn, inner), executor), inner);
+  }
+
+  @Override
+  public CompletableFuture<T> exceptionallyCompose(
+      Function<Throwable, ? extends CompletionStage<T>> fn) {
+    Demand inner = new Demand();
+    return consuming(super.exceptionallyCompose(tracked(fn, inner)), inner);
+  }
+
+  @Override
+  public CompletableFuture<T> exceptionallyComposeAsync(
+      Function<Throwable, ? extends CompletionStage<T>> fn) {
+    return exceptionallyComposeAsync(fn, defaultExecutor());
+  }
+
+  @Override
+  public CompletableFuture<T> exceptionallyComposeAsync(
+      Function<Throwable, ? extends CompletionStage<T>> fn, Executor executor) {
+    Demand inner = new Demand();
+    return consuming(super.exceptionallyComposeAsync(tracked(fn, inner), executor), inner);
+  }
+
+  @Override
+  public <U> CompletableFuture<U> applyToEither(
+      CompletionStage<? extends T> other, Function<? super T, U> fn) {
+    return Pending.<T>first(this, other).thenApply(fn);
+  }
+
+  @Override
+  public <U> CompletableFuture<U> applyToEitherAsync(
+      CompletionStage<? extends T> other, Function<? super T, U> fn) {
+    return applyToEitherAsync(other, fn, defaultExecutor());
+  }
+
+  @Override
+  public <U> CompletableFuture<U> applyToEitherAsync(
+      CompletionStage<? extends T> other, Function<? super T, U> fn, Executor executor) {
+    return Pending.<T>first(this, other).thenApplyAsync(fn, executor);
+  }
+
+  @Override
+  public CompletableFuture<Void> acceptEither(
+      CompletionStage<? extends T> other, Consumer<? super T> action) {
+    return Pending.<T>first(this, other).thenAccept(action);
+  }
+
+  @Override
+  public CompletableFuture<Void> acceptEitherAsync(
+      CompletionStage<? extends T> other, Consumer<? super T> action) {
+    return acceptEitherAsync(other, action, defaultExecutor());
+  }
+
+  @Override
+  public CompletableFuture<Void> acceptEitherAsync(
+      CompletionStage<? extends T> other, Consumer<? super T> action, Executor executor) {
+    return Pending.<T>first(this, other).thenAcceptAsync(action, executor);
+  }
+
+  @Override
+  public CompletableFuture<Void> runAfterEither(CompletionStage<?> other, Runnable action) {
+    return Pending.<Object>first(this, other).thenRun(action);
+  }
+
+  @Override
+  public CompletableFuture<Void> runAfterEitherAsync(CompletionStage<?> other, Runnable action) {
+    return runAfterEitherAsync(other, action, defaultExecutor());
+  }
+
+  @Override
+  public CompletableFuture<Void> runAfterEitherAsync(
+      CompletionStage<?> other, Runnable action, Executor executor) {
+    return Pending.<Object>first(this, other).thenRunAsync(action, executor);
+  }
+
+  @Override
+  public <U, V> CompletableFuture<V> thenCombine(
+      CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> fn) {
+    return both(super.thenCombine(other, fn), other);
+  }
+
+  @Override
+  public <U, V> CompletableFuture<V> thenCombineAsync(
+      CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> fn) {
+    return thenCombineAsync(other, fn, defaultExecutor());
+  }
+
+  @Override
+  public <U, V> CompletableFuture<V> thenCombineAsync(
+      CompletionStage<? extends U> other,
+      BiFunction<? super T, ? super U, ? extends V> fn,
+      Executor executor) {
+    return both(super.thenCombineAsync(other, fn, executor), other);
+  }
+
+  @Override
+  public <U> CompletableFuture<Void> thenAcceptBoth(
+      CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
+    return both(super.thenAcceptBoth(other, action), other);
+  }
+
+  @Override
+  public <U> CompletableFuture<Void> thenAcceptBothAsync(
+      CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
+    return thenAcceptBothAsync(other, action, defaultExecutor());
+  }
+
+  @Override
+  public <U> CompletableFuture<Void> thenAcceptBothAsync(
+      CompletionStage<? extends U> other,
+      BiConsumer<? super T, ? super U> action,
+      Executor executor) {
+    return both(super.thenAcceptBothAsync(other, action, executor), other);
+  }
+
+  @Override
+  public CompletableFuture<Void> runAfterBoth(CompletionStage<?> other, Runnable action) {
+    return both(super.runAfterBoth(other, action), other);
+  }
+
+  @Override
+  public CompletableFuture<Void> runAfterBothAsync(CompletionStage<?> other, Runnable action) {
+    return runAfterBothAsync(other, action, defaultExecutor());
+  }
+
+  @Override
+  public CompletableFuture<Void> runAfterBothAsync(
+      CompletionStage<?> other, Runnable action, Executor executor) {
+    return both(super.runAfterBothAsync(other, action, executor), other);
   }
 }

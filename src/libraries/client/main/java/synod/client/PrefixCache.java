@@ -112,7 +112,7 @@ public final class PrefixCache implements AutoCloseable {
   static Pending<PrefixCache> of(SynodClient client, String prefix, Listener listener) {
     PrefixCache cache = new PrefixCache(client, prefix, listener);
     cache.load();
-    return Pending.owning(cache.ready, cache::close);
+    return Pending.shared(cache.ready, cache::close);
   }
 
   /**

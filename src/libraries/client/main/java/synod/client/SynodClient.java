@@ -297,7 +297,8 @@ public interface SynodClient extends AutoCloseable {
 
   /**
    * Creates a cache of all keys with a prefix. Completes when the keys are loaded, and keeps trying
-   * during an outage. To limit the wait, use {@link Pending#orTimeout}.
+   * during an outage. To stop trying, give up the result itself, for example with {@link
+   * Pending#orTimeout}. Giving up a copy or a dependent stage leaves the cache to its other users.
    */
   default Pending<PrefixCache> cache(String prefix) {
     return cache(prefix, (cache, changes) -> {});

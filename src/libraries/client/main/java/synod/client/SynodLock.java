@@ -192,8 +192,9 @@ public final class SynodLock implements Lock {
 
   /**
    * Like {@link #acquire}, but does not block. Cancelling or completing the result, or a stage that
-   * is chained to it, withdraws the request. If the result already holds the ownership, the caller
-   * must {@link Ownership#release release} it instead, so prefer {@link #withLockAsync}.
+   * is chained to it, withdraws the request, as {@link Pending} describes. If the result already
+   * holds the ownership, the caller must {@link Ownership#release release} it instead, so prefer
+   * {@link #withLockAsync}.
    */
   public Pending<Ownership> acquireAsync() {
     return LockRequest.submit(queue, LockRequest.FOREVER, Optional::orElseThrow);

@@ -60,6 +60,7 @@ class CleanupTest {
             lock::tryLock,
             () -> lock.acquireAsync().block(),
             () -> lock.acquireAsync().join(),
+            () -> lock.acquireAsync().thenApply(Ownership::token).join(),
             () -> lock.acquireAsync().get(1, TimeUnit.DAYS));
     for (Callable<?> call : calls) {
       assertThatThrownBy(withoutSpareThread(call)::get)

@@ -133,6 +133,23 @@ class RetryLoggerTest {
   }
 
   @Test
+  void aSubscriberThatGivesUpLeavesACacheToLaterSubscribers() {
+    ValueCodec<String> text = ValueCodec.ofText(String::strip, String::strip);
+    List<Pending<?>> caches =
+        List.of(client.cache("a/"), client.typedKeys("b/", text).cache(TypedCache.OnBadValue.SKIP));
+    for (Pending<?> cache : caches) {
+      cache.thenRun(() -> {}).cancel(false);
+      cache.runAfterEither(Pending.completed(0), () -> {});
+      Pending.completed(0).thenCompose(_ -> cache).cancel(false);
+    }
+
+    for (Pending<?> cache : caches) {
+      store.reply(new Outcome.Answered(new Query.RangeAnswer(List.of(), false, 0, null, 1, 1), 1));
+      assertThat(cache).isCompleted();
+    }
+  }
+
+  @Test
   void aCacheFailsAtOnceIfRetryingCannotHelp() {
     Pending<PrefixCache> cache = client.cache("config/");
     store.reply(new Outcome.Refused(Reason.PERMISSION_DENIED, "not for this user"));

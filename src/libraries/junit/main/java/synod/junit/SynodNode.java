@@ -6,10 +6,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.client.thread.Cleanup;
+import synod.concurrent.Timers;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
@@ -129,8 +128,7 @@ public final class SynodNode {
     if (both.isZero()) {
       transmission.run();
     } else {
-      CompletableFuture.delayedExecutor(both.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-          .execute(transmission);
+      Timers.delayed(both, Runnable::run).execute(transmission);
     }
   }
 

@@ -162,6 +162,12 @@ class SynodLeaseIT {
     assertThatThrownBy(() -> done(lease("ann").acquire()))
         .hasCauseInstanceOf(LeaseTimeoutException.class)
         .hasMessageContaining("hasn't answered within 100 ms");
+
+    // A callback may block after a timeout, even for another attempt that times out.
+    Lease bob = lease("bob");
+    CompletionStage<Boolean> retried =
+        bob.acquire().exceptionally(_ -> bob.acquire().toCompletableFuture().join());
+    assertThatThrownBy(() -> done(retried)).hasCauseInstanceOf(LeaseTimeoutException.class);
   }
 
   @Test

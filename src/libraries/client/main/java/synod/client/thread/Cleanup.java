@@ -11,8 +11,9 @@ public final class Cleanup {
 
   /** Like {@link CompletableFuture#join}, but also waits in a pool that has no spare thread. */
   public static void await(CompletionStage<?> step) {
-    // A failed wait would give up a result of the client, so this method waits for a copy.
-    CompletableFuture<?> done = step.toCompletableFuture().copy();
+    // A failed wait would give up a result of the client, so this method waits for a plain future.
+    CompletableFuture<?> done =
+        step.toCompletableFuture().minimalCompletionStage().toCompletableFuture();
     try {
       done.join();
     } catch (RejectedExecutionException noSpareThread) {

@@ -4,19 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.net.URLDecoder;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.client.Ownership;
 import synod.client.Pending;
 import synod.client.PrefixCache;
 import synod.client.SynodClient;
+import synod.client.thread.SystemScheduler;
+import synod.concurrent.Timers;
 import synod.model.KeyValue;
 import synod.model.recipe.RecipeKind;
 import synod.spring.key.KeyNames;
@@ -35,7 +36,7 @@ final class JobQueue implements AutoCloseable {
   private static final String HEADER = "jobs\n";
 
   private static final Executor AFTER_PAUSE =
-      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+      Timers.delayed(Duration.ofSeconds(1), SystemScheduler.CALLBACKS);
 
   /**
    * @param jobs empty if the candidate may have any job
