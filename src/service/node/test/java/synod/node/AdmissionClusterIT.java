@@ -18,6 +18,7 @@ import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.config.HeapBudget;
 import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
 
@@ -66,7 +67,8 @@ class AdmissionClusterIT {
                   Reason.INVALID,
                   "the key has 32769 bytes; at most 32768 are allowed. Use a shorter key, or raise"
                       + " the limit on n1: the heap has 184 MiB and needs 256 MiB; give the node"
-                      + " more memory, or set SYNOD_JAVA_OPTS=-Xmx256m"));
+                      + " more memory, or set SYNOD_JAVA_OPTS=-Xmx256m (for an embedded replica,"
+                      + " raise synod.limits.heap)"));
     }
   }
 
@@ -135,6 +137,23 @@ class AdmissionClusterIT {
                   .detail()
                   .contains("the heap has 64 MiB and needs 192 MiB"),
           "the learner reports the heap");
+    }
+  }
+
+  @Test
+  void aShareOfTheHeapOpensStoredKeysThatExceedIt() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
+      fillIndex(cluster, (int) (HeapBudget.loadableIndex(HeapBudget.MINIMUM_HEAP) >> 20) + 3);
+      cluster.stop("n1");
+      cluster.configure("n1", "synod.limits.heap = 1%");
+      cluster.startAll();
+      TestCluster.await(
+          () ->
+              cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
+                  && refused.reason() == Reason.QUOTA_EXCEEDED,
+          "new keys are refused");
+
+      assertThat(cluster.put("n1", "0/0" + LONG, "new")).isInstanceOf(Outcome.Written.class);
     }
   }
 

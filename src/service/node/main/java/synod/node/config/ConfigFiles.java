@@ -112,15 +112,16 @@ public record ConfigFiles(
   /**
    * Returns the resolved configuration of a replica that is embedded in an application. Only the
    * application's settings under {@code synod} are used, because its Akka settings are meant for
-   * its own actor system. The default transport is {@code direct}, and most file descriptors are
-   * left to the application.
+   * its own actor system. The default transport is {@code direct}, and most of the heap and of the
+   * file descriptors are left to the application.
    */
   public static Config embedded(Config settings) {
     try {
       Config own = settings.withOnlyPath("synod");
       return (own.hasPath(CLUSTER) ? alone(own) : own)
           .withFallback(ConfigFactory.parseString(APPLICATION_OWNS_THE_JVM))
-          .withFallback(ConfigFactory.parseString("synod.limits.open-files-percent = 25"))
+          .withFallback(
+              ConfigFactory.parseString("synod.limits { heap = 25%, open-files-percent = 25 }"))
           .withFallback(ConfigFactory.parseString(DIRECT))
           .withFallback(defaults())
           .resolve();

@@ -89,6 +89,15 @@ public enum HeapBudget {
   }
 
   /**
+   * A percentage of a heap, in bytes. It is raised to {@link #MINIMUM_HEAP} and to what requests of
+   * the given size need, as far as the whole heap allows.
+   */
+  static long share(long whole, int percent, int requestBytes) {
+    long needed = smallestHeap(size -> largestRequest(size) >= requestBytes);
+    return Math.min(whole, Math.max(needed, Math.ceilDiv(whole, 100) * percent));
+  }
+
+  /**
    * The size of this budget in bytes. Below the minimum heap, all budgets shrink in proportion.
    *
    * @param heap the usable heap in bytes
@@ -200,6 +209,8 @@ public enum HeapBudget {
         + (needed >> 20)
         + " MiB; give the node more memory, or set SYNOD_JAVA_OPTS=-Xmx"
         + (needed >> 20)
-        + "m";
+        + "m (for an embedded replica, raise "
+        + ConfigReader.HEAP
+        + ")";
   }
 }

@@ -48,7 +48,7 @@ final class StoredReplica {
     long heap = node.config().admission().heap();
     // Allow the index to use both of its budgets, so that a node with a slightly undersized heap
     // can still delete keys.
-    long room = HeapBudget.loadableIndex(heap);
+    long room = HeapBudget.loadableIndex(node.config().admission().heapForStoredKeys());
     try {
       return new KvStateMachine(
           node.storage().state(),

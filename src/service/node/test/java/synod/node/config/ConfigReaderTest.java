@@ -3,6 +3,7 @@ package synod.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.within;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -64,6 +65,23 @@ class ConfigReaderTest {
     NodeConfig.Admission small =
         new NodeConfig.Admission(64 << 20, admission.descriptors(), admission.requests());
     assertThatThrownBy(small::requireHeap).hasMessageContainingAll("do not fit", "-Xmx");
+  }
+
+  @Test
+  void anEmbeddedReplicaTakesAQuarterOfTheHeapUnlessItsSettingsSayOtherwise() {
+    long whole = HeapBudget.heapOfJvm();
+    Config auto = with("synod.limits.heap = auto");
+
+    Config unset = ConfigFiles.embedded(auto.withoutPath(ConfigReader.HEAP));
+
+    assertThat(ConfigReader.read(unset, "n1").admission().heap())
+        .isCloseTo(Math.max(whole / 4, HeapBudget.MINIMUM_HEAP), within(100L));
+    assertThat(ConfigReader.read(ConfigFiles.embedded(auto), "n1").admission().heap())
+        .isEqualTo(whole);
+    for (String share : List.of("0%", "101%", "2.5%", "%")) {
+      assertThatThrownBy(() -> ConfigReader.read(with("synod.limits.heap = " + share), "n1"))
+          .hasMessageContaining("must be a percentage from 1% to 100%");
+    }
   }
 
   @Test

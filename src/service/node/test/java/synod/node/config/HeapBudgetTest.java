@@ -10,10 +10,20 @@ import synod.store.mvcc.MvccWriter;
 
 class HeapBudgetTest {
   @Test
+  void aShareIsRaisedToWhatANodeNeedsButNotAboveTheWholeHeap() {
+    int request = RequestLimits.DEFAULT_BYTES;
+    assertThat(HeapBudget.share(4000L << 20, 25, request)).isEqualTo(1000L << 20);
+    assertThat(HeapBudget.share(512L << 20, 25, request)).isEqualTo(HeapBudget.MINIMUM_HEAP);
+    assertThat(HeapBudget.share(128L << 20, 25, request)).isEqualTo(128L << 20);
+    assertThat(HeapBudget.largestRequest(HeapBudget.share(2L << 30, 25, 10 << 20)))
+        .isBetween(10L << 20, 12L << 20);
+  }
+
+  @Test
   void theHeapThatIsAdvisedForAnIndexAcceptsNewKeys() {
     for (long index = 1 << 20; index < 8L << 30; index += index / 20) {
       String advice = HeapBudget.adviceForIndex(64 << 20, index);
-      long heap = Long.parseLong(advice.replaceAll(".*-Xmx(\\d+)m", "$1")) << 20;
+      long heap = Long.parseLong(advice.replaceAll(".*-Xmx(\\d+)m.*", "$1")) << 20;
       assertThat(HeapBudget.indexLimit(heap)).as(advice).isGreaterThan(index + index / 5);
     }
   }
