@@ -52,19 +52,18 @@ public final class Timers {
   }
 
   /** Like {@link CompletableFuture#completeOnTimeout}. */
-  public static <T extends @Nullable Object> CompletableFuture<T> completeOnTimeout(
-      CompletableFuture<T> future, T value, Duration timeout) {
+  public static <T> CompletableFuture<T> completeOnTimeout(
+      CompletableFuture<T> future, @Nullable T value, Duration timeout) {
     return limit(future, timeout, () -> future.complete(value));
   }
 
   /** Like {@link CompletableFuture#orTimeout}. */
-  public static <T extends @Nullable Object> CompletableFuture<T> orTimeout(
-      CompletableFuture<T> future, Duration timeout) {
+  public static <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, Duration timeout) {
     return limit(future, timeout, () -> future.completeExceptionally(new TimeoutException()));
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // Cancelling a timer cannot fail.
-  private static <T extends @Nullable Object> CompletableFuture<T> limit(
+  private static <T> CompletableFuture<T> limit(
       CompletableFuture<T> future, Duration timeout, Runnable expiry) {
     if (!future.isDone()) {
       Future<?> timer = schedule(timeout, expiry);
