@@ -38,6 +38,14 @@ class AdmissionClusterIT {
     }
   }
 
+  private static void awaitFullIndex(TestCluster cluster) {
+    TestCluster.await(
+        () ->
+            cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
+                && refused.reason() == Reason.QUOTA_EXCEEDED,
+        "new keys are refused");
+  }
+
   private static Transaction.Put put(String key) {
     return new Transaction.Put(key.getBytes(UTF_8), new byte[0], 0, false);
   }
@@ -78,11 +86,7 @@ class AdmissionClusterIT {
     try (TestCluster cluster =
         new TestCluster(directory, 1, "synod.limits.heap = 64 MiB").startAll()) {
       fillIndex(cluster, 7);
-      TestCluster.await(
-          () ->
-              cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
-                  && refused.reason() == Reason.QUOTA_EXCEEDED,
-          "new keys are refused");
+      awaitFullIndex(cluster);
       assertThat(((Outcome.Refused) cluster.put("n1", "new", "")).detail())
           .contains("its limit of 6 MiB", "on n1", "SYNOD_JAVA_OPTS=-Xmx192m");
       assertThat(cluster.put("n1", "0/0" + LONG, "overwritten"))
@@ -147,11 +151,7 @@ class AdmissionClusterIT {
       cluster.stop("n1");
       cluster.configure("n1", "synod.limits.heap = 1%");
       cluster.startAll();
-      TestCluster.await(
-          () ->
-              cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
-                  && refused.reason() == Reason.QUOTA_EXCEEDED,
-          "new keys are refused");
+      awaitFullIndex(cluster);
 
       assertThat(cluster.put("n1", "0/0" + LONG, "new")).isInstanceOf(Outcome.Written.class);
     }
@@ -165,11 +165,7 @@ class AdmissionClusterIT {
       // With this heap limit, the budget is 7.0 MiB.
       cluster.configure("n1", "synod.limits.heap = 64 MiB");
       cluster.startAll();
-      TestCluster.await(
-          () ->
-              cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
-                  && refused.reason() == Reason.QUOTA_EXCEEDED,
-          "new keys are refused");
+      awaitFullIndex(cluster);
 
       assertThat(openSession(cluster, "client").join())
           .isInstanceOfSatisfying(
