@@ -212,6 +212,28 @@ class ArchitectureTest {
               DescribedPredicate.describe(
                   "a stage runs in the common pool", ArchitectureTest::usesDefaultExecutor));
 
+  /**
+   * A callback of the application can block the JDK's only timer thread. The exceptions own their
+   * JVM, or only delay the count of suppressed log lines.
+   */
+  @ArchTest
+  static final ArchRule timeoutsDoNotUseTheTimerOfTheJdk =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("synod.cli..", "synod.bench..", "synod.torture..", "synod.log")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.<JavaAccess<?>>describe(
+                  "a timeout is not one of synod.concurrent.Timers",
+                  access ->
+                      access
+                              .getTargetOwner()
+                              .getName()
+                              .equals("java.util.concurrent.CompletableFuture")
+                          && access
+                              .getName()
+                              .matches("orTimeout|completeOnTimeout|delayedExecutor")));
+
   /** Akka's own stages run all their dependents in the common pool. */
   @ArchTest
   static final ArchRule aNodeUsesAkkasStagesInOnePlace =
@@ -266,7 +288,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theLoopsUseNoActor =
-      usesOnly("synod.node.loop", "io.netty..", "synod.log..");
+      usesOnly("synod.node.loop", "io.netty..", "synod.concurrent..", "synod.log..");
 
   /**
    * The rest of a node must also work with the transport {@code direct}, which has only local

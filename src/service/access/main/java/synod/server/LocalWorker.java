@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Timers;
 import synod.concurrent.Worker;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -80,10 +80,7 @@ public final class LocalWorker implements Worker {
     Executor clients = new EventLoop(node.threads().loops())::next;
     Loop loop =
         new ThreadlessLoop(
-            System::nanoTime,
-            (delay, task) ->
-                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, clients)
-                    .execute(task));
+            System::nanoTime, (delay, task) -> Timers.delayed(delay, clients).execute(task));
     return new LocalApi(
         node.config(),
         node.requests(),

@@ -3,7 +3,7 @@ package synod.server;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import synod.concurrent.Timers;
 import synod.model.Reason;
 import synod.model.internal.Principal;
 import synod.model.request.Operation;
@@ -62,8 +62,7 @@ final class ReadBarriers {
       Requester requester, Principal client, Operation.StaleRead read, Duration timeout) {
     CompletableFuture<Boolean> reached = monitor.waiters().reached(read.minRevision());
     requester.waitsFor(reached, () -> reached.complete(false));
-    return reached
-        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+    return Timers.completeOnTimeout(reached, false, timeout)
         .thenComposeAsync(
             isThere -> {
               requester.checkAccess();

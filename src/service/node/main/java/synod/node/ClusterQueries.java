@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import synod.concurrent.Timers;
 import synod.membership.Members;
 import synod.membership.PollResult;
 import synod.model.ClusterMember;
@@ -59,7 +59,7 @@ final class ClusterQueries implements RequestService.ClusterAnswers {
       return CompletableFuture.completedFuture(
           new Outcome.Answered(new Query.MembersAnswer(listed, revision()), 0));
     }
-    return poll().copy().completeOnTimeout(TIMED_OUT, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return Timers.completeOnTimeout(poll().copy(), TIMED_OUT, timeout);
   }
 
   /**

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import synod.concurrent.Timers;
 
 /**
  * Lets many calls wait for one event, each with its own timeout. Unlike the event's future, it
@@ -31,6 +31,6 @@ final class SharedWait {
     if (isDone()) {
       call.complete(null);
     }
-    return call.completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return Timers.completeOnTimeout(call, null, timeout);
   }
 }

@@ -2,6 +2,7 @@ package synod.http.live;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
+import synod.concurrent.Timers;
 import synod.http.io.Json;
 import synod.log.Log;
 import synod.node.NodeApi;
@@ -132,7 +134,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
    * @return a stage that fails if there is no reply within {@code millis}
    */
   public CompletionStage<byte[]> ask(String node, byte[] request, long millis) {
-    return nodeApi.admin().askLiveView(node, request).orTimeout(millis, TimeUnit.MILLISECONDS);
+    return Timers.orTimeout(nodeApi.admin().askLiveView(node, request), Duration.ofMillis(millis));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Timers;
 
 /**
  * One of a node's {@linkplain NodeLoops event loops}. It does network I/O and runs tasks, so that a
@@ -179,6 +181,6 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
    * Call this after {@link #stop}.
    */
   public CompletionStage<Boolean> whenStopped() {
-    return exited.completeOnTimeout(false, EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return Timers.completeOnTimeout(exited, false, Duration.ofSeconds(EXIT_TIMEOUT_SECONDS));
   }
 }

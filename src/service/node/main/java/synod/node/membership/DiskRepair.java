@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
+import synod.concurrent.Timers;
 import synod.log.Log;
 import synod.membership.Address;
 import synod.membership.ClusterDiscovery;
@@ -175,9 +175,7 @@ public final class DiskRepair {
               config.membership().suspectTimeout(),
               listener)
           .contact(peers);
-      return next.completeOnTimeout(
-              Optional.empty(), PEERS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
+      return Timers.completeOnTimeout(next, Optional.empty(), PEERS_TIMEOUT).join();
     } finally {
       loop.stop();
       loop.terminationFuture().awaitUninterruptibly();

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import synod.concurrent.Timers;
 
 /**
  * The callers that wait for a change of the {@link NodeSummary} or the {@link AuthState}.
@@ -63,7 +64,7 @@ public final class FactWaiters {
    * Like {@link #until(BooleanSupplier)}, but the future completes with false after the timeout.
    */
   public CompletableFuture<Boolean> until(BooleanSupplier condition, Duration timeout) {
-    return until(condition).completeOnTimeout(false, NANOSECONDS.convert(timeout), NANOSECONDS);
+    return Timers.completeOnTimeout(until(condition), false, timeout);
   }
 
   private static void check(CompletableFuture<Boolean> waiter, BooleanSupplier condition) {

@@ -1,10 +1,10 @@
 package synod.storage.file;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import synod.concurrent.Timers;
 import synod.log.Log;
 
 /**
@@ -134,9 +134,9 @@ public final class ExternalFiles {
     }
   }
 
-  /** Runs a task on the JDK's single timer thread, which must not block. */
+  /** Runs a task on the shared timer thread, which must not block. */
   private static void onTimer(int delaySeconds, Runnable task) {
-    CompletableFuture.delayedExecutor(delaySeconds, TimeUnit.SECONDS, Runnable::run).execute(task);
+    Timers.delayed(Duration.ofSeconds(delaySeconds), Runnable::run).execute(task);
   }
 
   private static void check() {

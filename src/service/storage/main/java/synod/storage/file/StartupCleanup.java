@@ -2,8 +2,8 @@ package synod.storage.file;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import synod.concurrent.Timers;
 import synod.log.Log;
 
 /**
@@ -26,7 +26,7 @@ public final class StartupCleanup {
   public static void close(Throwable cause, @Nullable AutoCloseable... opened) {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     // Log on the timer's own thread, because the application may have exhausted the common pool.
-    CompletableFuture.delayedExecutor(SLOW.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+    Timers.delayed(SLOW, Runnable::run)
         .execute(
             () -> {
               if (!closed.isDone()) {
