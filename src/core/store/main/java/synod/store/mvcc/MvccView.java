@@ -244,6 +244,28 @@ public final class MvccView {
     return Optional.ofNullable(Change.decode(stored(StoreKeys.history(aRevision, 0))).previous());
   }
 
+  /**
+   * Whether the keys that a revision has deleted take this much space, with their values. Reads no
+   * more of the history than the answer needs. False if the revision is compacted or in the future.
+   */
+  public boolean hasDeletedAtLeast(long aRevision, long bytes) {
+    if (aRevision <= compactedThrough || aRevision > revision) {
+      return false;
+    }
+    long deleted = 0;
+    try (ChangeCursor cursor = changes(aRevision, 0)) {
+      for (Change change = cursor.next();
+          change != null && change.version().modRevision() == aRevision && deleted < bytes;
+          change = cursor.next()) {
+        KeyVersion old = change.previous();
+        if (old != null && change.version().isDeleted()) {
+          deleted += old.key().length + old.valueBytes() + MvccWriter.INDEX_OVERHEAD_BYTES;
+        }
+      }
+    }
+    return deleted >= bytes;
+  }
+
   /** Whether all changes of a revision are stored, even if the revision is compacted. */
   public boolean hasChanges(long aRevision) {
     return aRevision > swept && aRevision <= revision;

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import synod.etcd.kv.Compactor;
 import synod.etcd.kv.FoundRange;
 import synod.etcd.kv.KvService;
 import synod.etcd.kv.MemberIds;
@@ -55,13 +56,13 @@ public final class MaintenanceService {
   private final Backups backups;
   private final NodeApi nodeApi;
 
-  private final KvService keys;
+  private final Compactor compactor;
   private final ViewResponses views;
   private final MemberIds ids;
 
   public MaintenanceService(
       SharedResources resources, KvService keys, ViewResponses views, MemberIds ids) {
-    this.keys = keys;
+    compactor = new Compactor(resources, keys, ids);
     this.nodeApi = resources.nodeApi();
     this.resources = resources;
     backups = new Backups(resources);
@@ -178,7 +179,7 @@ public final class MaintenanceService {
   /** Compacts the history. A physical compaction also waits until the history is deleted. */
   public CompletionStage<CompactionResponse> compact(
       CompactionRequest request, RpcResponder<?> call) {
-    CompletionStage<CompactionResponse> compacted = keys.compact(request, call);
+    CompletionStage<CompactionResponse> compacted = compactor.compact(request, call);
     return request.getPhysical()
         ? compacted.thenCompose(
             done -> SpaceReclaimWaiter.awaitOwn(resources, call).thenApply(freed -> done))

@@ -12,8 +12,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import synod.concurrent.Causes;
-import synod.etcd.messages.CompactionRequest;
-import synod.etcd.messages.CompactionResponse;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.DeleteRangeResponse;
 import synod.etcd.messages.PutRequest;
@@ -44,7 +42,6 @@ import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.SliceSink;
 import synod.server.Store;
-import synod.server.read.CompactRevision;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.store.ReadView;
@@ -134,10 +131,6 @@ public final class KvService {
     return isStale ? new Operation.StaleRead(query, 0) : new Operation.LinearizableRead(query);
   }
 
-  private static long compacted(Query.Answer now) {
-    return CompactRevision.of(((Query.RevisionsAnswer) now).compacted());
-  }
-
   // Writes
 
   public CompletionStage<ReservedResponse<PutResponse>> put(
@@ -200,36 +193,6 @@ public final class KvService {
   private ReservedResponse<DeleteRangeResponse> deleted(int keys, long revision) {
     return new ReservedResponse<>(
         DeleteRangeResponse.newBuilder().setHeader(ids.header(revision)).setDeleted(keys).build());
-  }
-
-  public CompletionStage<CompactionResponse> compact(
-      CompactionRequest request, RpcResponder<?> call) {
-    return store
-        .catchUp(call.timeout())
-        .thenApply(Outcome.Answered::answer)
-        .thenCompose(
-            now -> {
-              // The values that the latest revision has replaced normally remain for its events.
-              // While puts are refused, there may be no later revision whose compaction could free
-              // them.
-              boolean freesAll =
-                  request.getRevision() == now.revision() && resources.node().isOverQuota();
-              long firstKept = request.getRevision() + (freesAll ? 1 : 0);
-              if (firstKept <= compacted(now)) {
-                throw EtcdError.COMPACTED;
-              }
-              if (request.getRevision() > now.revision()) {
-                throw EtcdError.FUTURE;
-              }
-              CompactionResponse done =
-                  CompactionResponse.newBuilder().setHeader(ids.header(now.revision())).build();
-              if (request.getRevision() <= 1) {
-                // Nothing to compact: there are no changes before the first revision.
-                return CompletableFuture.completedFuture(done);
-              }
-              return write(new Command.Compact(firstKept - 1), call, Result.Compacted.class)
-                  .thenApply(compacted -> done);
-            });
   }
 
   /**

@@ -150,6 +150,45 @@ class SpaceReclaimWaiterIT {
     }
   }
 
+  @Test
+  void compactingALargeDeletionFreesItsSpace(@TempDir Path directory) throws Exception {
+    node = new OneNode(directory);
+    try {
+      for (int key = 1000; key < 9000; key += 100) {
+        assertThat(putHundredKeys(key)).isTrue();
+      }
+      long size = status().path("dbSize").asLong();
+
+      long small = delete("1000", "1100");
+      assertThat(compactCurrentRevision().statusCode()).isEqualTo(200);
+      delete("1100", "5000");
+      String atSmall = "{'key':'AA==','revision':" + small + "}";
+      assertThat(post("kv/range", atSmall).statusCode()).isEqualTo(200);
+
+      assertThat(compactCurrentRevision().statusCode()).isEqualTo(200);
+      assertThat(post("maintenance/defragment", "{}").statusCode()).isEqualTo(200);
+      assertThat(status().path("dbSize").asLong()).isLessThan(size * 6 / 10);
+      assertThat(compactCurrentRevision().body()).contains("has been compacted");
+
+      // Another client writes before this compaction.
+      long large = delete("5000", "9000");
+      overwrite();
+      assertThat(post("kv/compaction", "{'revision':" + large + "}").statusCode()).isEqualTo(200);
+      assertThat(post("maintenance/defragment", "{}").statusCode()).isEqualTo(200);
+      assertThat(status().path("dbSize").asLong()).isLessThan(size / 20);
+      assertThat(compactCurrentRevision().statusCode()).isEqualTo(200);
+      assertThat(compactCurrentRevision().body()).contains("has been compacted");
+    } finally {
+      node.close();
+    }
+  }
+
+  /** Returns the revision of the deletion. */
+  private long delete(String from, String to) {
+    String range = "{'key':'%s','range_end':'%s'}".formatted(from, to);
+    return OneNode.json(post("kv/deleterange", range)).at("/header/revision").asLong();
+  }
+
   private HttpResponse<String> compactCurrentRevision() throws Exception {
     long revision = status().at("/header/revision").asLong();
     return post("kv/compaction", "{'physical':true,'revision':" + revision + "}");
