@@ -15,6 +15,10 @@ record RecordedGateway(Gateway core, Consumer<GatewayEffect> recorder) {
     core.request(caller, request, now).forEach(recorder);
   }
 
+  void cleanUp(Consumer<Outcome> caller, Request request, long now) {
+    core.cleanUp(caller, request, now).forEach(recorder);
+  }
+
   void flush(long now) {
     core.flush(now).forEach(recorder);
   }

@@ -40,7 +40,8 @@ final class ReadBarriers {
     Principal client = requester.principal();
     if (!(read instanceof Operation.StaleRead stale)
         || stale.minRevision() == 0
-        || monitor.summary().revision() >= stale.minRevision()) {
+        || monitor.summary().revision() >= stale.minRevision()
+        || monitor.whyStalled().isPresent()) {
       return requests.awaitView(client, read, timeout);
     }
     if (earlyReads >= MAX_EARLY_READS) {
@@ -66,7 +67,8 @@ final class ReadBarriers {
         .thenComposeAsync(
             isThere -> {
               requester.checkAccess();
-              return isThere
+              // The request service refuses the read of a stalled replica, and says why.
+              return isThere || monitor.whyStalled().isPresent()
                   ? requests.awaitView(client, read, timeout)
                   : CompletableFuture.completedFuture(
                       new Outcome.Refused(

@@ -189,6 +189,14 @@ public final class Store {
   }
 
   /**
+   * Submits a write that cleans up after a client, with the node's own permissions. It takes effect
+   * even while the replica has {@linkplain #whyStalled stalled}, but its outcome is then unknown.
+   */
+  public CompletionStage<Outcome> cleanUp(Command command) {
+    return requests.cleanUp(command);
+  }
+
+  /**
    * Submits a put or delete that returns the previous value. Memory is reserved only after the
    * write, when the size of that value is known.
    *
@@ -305,7 +313,15 @@ public final class Store {
         .thenApply(outcome -> (Query.RevisionsAnswer) UnservedException.require(outcome).answer());
   }
 
-  /** Completes when the replica has reached a revision. */
+  /**
+   * Returns why calls that wait for changes must end, and new ones be refused; empty if they may
+   * continue. Thread-safe.
+   */
+  public Optional<String> whyStalled() {
+    return monitor.whyStalled();
+  }
+
+  /** Completes when the replica has reached a revision, or when it stalls. */
   public CompletionStage<?> reached(long revision) {
     return monitor.waiters().reached(revision).thenApplyAsync(isThere -> isThere, loop);
   }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -84,6 +85,7 @@ public final class NodeWiring {
   final MembershipPublishers membership;
   final Publisher<DiskStatus> disk = new Publisher<>(DiskStatus.UNKNOWN);
   final Publisher<Boolean> exceedsQuota = new Publisher<>(false);
+  final Publisher<OptionalLong> stalledAt = new Publisher<>(OptionalLong.empty());
   final Publisher<Optional<AkkaStatus>> akka = new Publisher<>(Optional.empty());
 
   /** Published by the request service. */
@@ -168,6 +170,7 @@ public final class NodeWiring {
         .forEach(publisher -> onChange(publisher, value -> value, waiters::wake));
     onChange(learner.users(), AccessControl::revision, waiters::wake);
     onChange(disk, DiskStatus::isLow, waiters::wake);
+    stalledAt.fact().listen((_, slot) -> slot.ifPresent(_ -> waiters.giveUpRevisions()));
     onChange(
         membership.view(),
         view -> List.of(view.state(), view.durable().isFormed(), view.durable().clusterId()),
@@ -288,7 +291,7 @@ public final class NodeWiring {
   public Behavior<HousekeepingActor.Message> housekeepingActor(
       RoleEnvironment env, RequestService requests) {
     return HousekeepingActor.create(
-        env, requests, exceedsQuota, monitor, learner.replica().fact(), report::fire);
+        env, requests, exceedsQuota, stalledAt, monitor, learner.replica().fact(), report::fire);
   }
 
   Behavior<DiskMonitorActor.Command> diskMonitorActor(RoleEnvironment env) {
@@ -307,6 +310,7 @@ public final class NodeWiring {
             queue,
             views,
             this::summary,
+            monitor::whyStalled,
             membership.view().fact(),
             roles.fact(),
             access,

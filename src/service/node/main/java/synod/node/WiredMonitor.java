@@ -165,6 +165,15 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
   }
 
   @Override
+  public Optional<String> whyStalled() {
+    // Progress ends a stall at once, and not only at the next check.
+    return wiring.learner.status().get().appliedSlot() <= wiring.stalledAt.get().orElse(-1)
+        ? Optional.of(
+            "this node's replica makes no progress while the cluster does: use another member")
+        : whyStuck();
+  }
+
+  @Override
   public List<Role> hungRoles() {
     return wiring.probes.get().hungRoles().get();
   }

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -201,6 +202,11 @@ public final class TestFacts {
   /** Makes the node lose its contact with the leader, as in a network partition. */
   public void loseLeader() {
     learner.status().update(LearnerStatus::unheard);
+  }
+
+  /** Marks the replica as stalled at its current slot. */
+  public void stall() {
+    wiring.stalledAt.publish(OptionalLong.of(learner.status().get().appliedSlot()));
   }
 
   public void beginToStop() {

@@ -111,6 +111,15 @@ class LonelyMemberIT {
   }
 
   @Test
+  void aStalledMemberHasNoLeaderForAWatchThatRequiresOne() {
+    server.facts.stall();
+
+    Answer answer = server.send("POST", "/v3/watch", "{}", "Grpc-Metadata-Hasleader", "true");
+
+    assertThat(answer.text()).contains("etcdserver: no leader");
+  }
+
+  @Test
   void aHealthWatchReportsEachChange() {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.port).usePlaintext().build();
@@ -127,6 +136,10 @@ class LonelyMemberIT {
       assertThat(first.next().getStatus()).isEqualTo(ServingStatus.SERVING);
       assertThat(second.next().getStatus()).isEqualTo(ServingStatus.SERVING);
 
+      server.facts.stall();
+      assertThat(first.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
+      server.facts.learned(true, 11, 11, 9);
+      assertThat(first.next().getStatus()).isEqualTo(ServingStatus.SERVING);
       server.facts.beginToStop();
       assertThat(first.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
     } finally {

@@ -74,7 +74,8 @@ final class HealthService {
     boolean isServing =
         resources.nodeApi().monitor().summary().ready()
             && resources.readiness().whyNoLeader().isEmpty()
-            && resources.store().whyNotServing().isEmpty();
+            && resources.store().whyNotServing().isEmpty()
+            && resources.store().whyStalled().isEmpty();
     return HealthCheckResponse.newBuilder()
         .setStatus(isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
         .build();

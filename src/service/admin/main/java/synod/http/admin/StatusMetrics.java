@@ -118,6 +118,10 @@ final class StatusMetrics {
         "1 if linearizable requests are served, which each scrape tests with a read, and a leader is reachable. A node without a gateway must hear a leader and have caught up",
         isReady);
     scrape.gauge(
+        "synod_replica_stalled",
+        "1 while this node ends and refuses watches, locks and elections, because its replica makes no progress",
+        nodeApi.monitor().whyStalled().isPresent());
+    scrape.gauge(
         "synod_live",
         "1 unless a role has failed permanently, or the node is fenced or has diverged",
         view.live());

@@ -63,7 +63,10 @@ public final class KvService {
   public KvService(SharedResources resources, ViewResponses views, MemberIds ids) {
     this.resources = resources;
     store = resources.store();
-    cleanups = new CleanupWrites(resources.loop()::after);
+    cleanups =
+        new CleanupWrites(
+            resources.loop()::after,
+            () -> store.whyStalled().isPresent() && !resources.node().isStopping());
     this.views = views;
     this.ids = ids;
   }
@@ -365,8 +368,7 @@ public final class KvService {
   public CompletionStage<Void> transactAlone(TxnRequest request) {
     Transaction transaction = new TransactionRequest(request, RequestLimits.DEFAULT).transaction();
     Command write = new Command.Transact(transaction);
-    Duration timeout = resources.node().requestTimeoutMax();
-    return cleanups.run(() -> store.write(Principal.NODE, write, null, timeout));
+    return cleanups.run(() -> store.cleanUp(write));
   }
 
   /** The permission that a transaction needs. */

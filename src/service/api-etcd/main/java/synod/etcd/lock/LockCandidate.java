@@ -126,6 +126,11 @@ final class LockCandidate {
       }
 
       @Override
+      public boolean awaitsChanges() {
+        return true;
+      }
+
+      @Override
       public CompletionStage<?> background() {
         return leaving;
       }

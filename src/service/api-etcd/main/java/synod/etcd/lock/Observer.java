@@ -57,6 +57,11 @@ final class Observer implements CallHandler<LeaderRequest> {
   }
 
   @Override
+  public boolean awaitsChanges() {
+    return true;
+  }
+
+  @Override
   public void close() {
     endTerm();
     closed.complete(null);

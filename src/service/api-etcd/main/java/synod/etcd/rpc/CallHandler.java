@@ -27,6 +27,14 @@ public interface CallHandler<Q> {
     return true;
   }
 
+  /**
+   * Whether the call waits for changes of keys. If so, it is ended or refused while the replica has
+   * stalled, so that its client can go to another member.
+   */
+  default boolean awaitsChanges() {
+    return false;
+  }
+
   /** Whether the call renews leases, and may therefore use the memory that is reserved for that. */
   default boolean renewsLeases() {
     return false;

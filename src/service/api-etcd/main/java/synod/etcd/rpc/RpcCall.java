@@ -3,6 +3,7 @@ package synod.etcd.rpc;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -93,6 +94,10 @@ public final class RpcCall<Q extends Message, A extends Message>
         return;
       }
       access.require(method.least(), exchange);
+      Optional<EtcdError> stall = stall();
+      if (stall.isPresent()) {
+        throw stall.get();
+      }
       if (handler.renewsLeases()) {
         exchange.scope().setUrgent(true);
       } else if (isOpenEnded() && !exchange.scope().holdOpen(0)) {
@@ -332,7 +337,22 @@ public final class RpcCall<Q extends Message, A extends Message>
       fail(EtcdError.NO_LEADER); // Pending writes may still be applied.
     } else if (!handler.isOpenEnded() && !response.hasBegun() && timeout.isOverdue()) {
       fail(EtcdError.TIMED_OUT);
+    } else {
+      stall().ifPresent(this::fail);
     }
+  }
+
+  /**
+   * Returns the error for a call that waits for changes which the replica does not get. etcd's Go
+   * client passes "no leader" to the application, and resumes a watch by itself after other errors.
+   */
+  private Optional<EtcdError> stall() {
+    return (handler.awaitsChanges() ? resources.store().whyStalled() : Optional.<String>empty())
+        .map(
+            why ->
+                requiresLeader()
+                    ? EtcdError.NO_LEADER
+                    : EtcdError.of(EtcdError.Code.UNAVAILABLE, why));
   }
 
   /**
@@ -344,7 +364,11 @@ public final class RpcCall<Q extends Message, A extends Message>
 
   /** Whether this node has no leader, and the client asked for the call to fail in that case. */
   private boolean lacksLeader() {
-    return "true".equals(Metadata.REQUIRES_LEADER.of(exchange)) && !resources.node().hearsLeader();
+    return requiresLeader() && !resources.node().hearsLeader();
+  }
+
+  private boolean requiresLeader() {
+    return "true".equals(Metadata.REQUIRES_LEADER.of(exchange));
   }
 
   /** Unary calls in progress are allowed to complete. */

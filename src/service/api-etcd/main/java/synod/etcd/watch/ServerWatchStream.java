@@ -216,6 +216,11 @@ public final class ServerWatchStream implements CallHandler<WatchRequest> {
   public void end() {}
 
   @Override
+  public boolean awaitsChanges() {
+    return true;
+  }
+
+  @Override
   public void close() {
     if (!isClosed()) {
       outbox.close();

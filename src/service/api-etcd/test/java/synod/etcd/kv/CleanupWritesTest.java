@@ -21,7 +21,7 @@ class CleanupWritesTest {
     Queue<Runnable> timers = new ArrayDeque<>();
 
     CompletionStage<Void> done =
-        new CleanupWrites((delay, task) -> timers.add(task))
+        new CleanupWrites((delay, task) -> timers.add(task), () -> false)
             .run(() -> completedFuture(outcomes.remove()));
     timers.remove().run();
     assertThat(done).isNotDone();
@@ -32,9 +32,22 @@ class CleanupWritesTest {
   }
 
   @Test
+  void aStalledNodeRepeatsAWriteThatItHasNotSent() {
+    Outcome unsent = new Outcome.Refused(Reason.UNAVAILABLE, "no session");
+    Queue<Outcome> outcomes = new ArrayDeque<>(List.of(unsent, new Outcome.Unknown("sent")));
+
+    CompletionStage<Void> done =
+        new CleanupWrites((delay, task) -> task.run(), () -> true)
+            .run(() -> completedFuture(outcomes.remove()));
+
+    assertThat(done).isCompleted();
+    assertThat(outcomes).isEmpty();
+  }
+
+  @Test
   void aWriteBeyondTheLimitStartsWhenAnotherHasEnded() {
     Queue<CompletableFuture<Outcome>> submitted = new ArrayDeque<>();
-    CleanupWrites cleanups = new CleanupWrites((delay, task) -> task.run());
+    CleanupWrites cleanups = new CleanupWrites((delay, task) -> task.run(), () -> false);
     for (int i = 0; i < CleanupWrites.MAX_STARTED + 2; i++) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
       cleanups.run(

@@ -121,6 +121,13 @@ public interface NodeMonitor {
 
   // Conclusions
 
+  /**
+   * Returns why a client that waits for changes must go to another member; empty if it need not.
+   * That is the case while the replica has applied nothing for some seconds although another
+   * member's replica is ahead, and while a thread of the node is stuck.
+   */
+  Optional<String> whyStalled();
+
   /** Returns why only a restart can make the node serve; empty if the node is live. */
   default Optional<String> whyNotLive() {
     return whyStuck().or(() -> NotReadyReasons.failure(summary()));

@@ -12,7 +12,9 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import synod.log.Log;
+import synod.membership.PeerReport;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -40,7 +42,7 @@ import synod.storage.task.MaintenanceTask;
  *   <li>The leader's node compacts the history ({@link SpaceMaintenance}), and advances the log's
  *       time while there are leases but no writes. If it fails to advance the time, the other nodes
  *       do.
- *   <li>Every node reclaims the disk space of removed data.
+ *   <li>Every node reclaims the disk space of removed data, and notices if its replica stalls.
  * </ul>
  */
 public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.Message> {
@@ -99,6 +101,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private final RequestService requests;
 
   private final SpaceMaintenance space;
+  private final ReplicaStallDetector stalls = new ReplicaStallDetector();
+  private final Publisher<OptionalLong> stalledAt;
 
   private final Runnable stopListening;
   private final Runnable stopWatchingReplica;
@@ -126,10 +130,12 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       RoleEnvironment env,
       RequestService requests,
       Publisher<Boolean> exceedsQuota,
+      Publisher<OptionalLong> stalledAt,
       NodeMonitor monitor,
       Fact<ReplicaStats> replica,
       Runnable report) {
     super(context);
+    this.stalledAt = stalledAt;
     this.node = env.node();
     this.roles = env.roles();
 
@@ -170,6 +176,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
    * Returns the actor.
    *
    * @param exceedsQuota see {@link NodeMonitor#exceedsQuota}
+   * @param stalledAt the slot at which the replica has {@linkplain NodeMonitor#whyStalled stalled}
    * @param replica wakes the actor when a change cannot wait for its next check
    * @param report makes the node report to the other members at once
    */
@@ -177,6 +184,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       RoleEnvironment env,
       RequestService requests,
       Publisher<Boolean> exceedsQuota,
+      Publisher<OptionalLong> stalledAt,
       NodeMonitor monitor,
       Fact<ReplicaStats> replica,
       Runnable report) {
@@ -185,7 +193,15 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
             Behaviors.withTimers(
                 timers ->
                     new HousekeepingActor(
-                        context, timers, env, requests, exceedsQuota, monitor, replica, report)));
+                        context,
+                        timers,
+                        env,
+                        requests,
+                        exceedsQuota,
+                        stalledAt,
+                        monitor,
+                        replica,
+                        report)));
   }
 
   @Override
@@ -205,6 +221,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onCheck() {
     logHungRoles();
+    checkProgress();
     roles.learner().send(new LearnerMessage.Maintain(SCRUB_STEPS));
     ReplicaStats replica = monitor.replica();
     boolean isBusy = node.now() < busyUntil;
@@ -233,6 +250,24 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       roles.learner().send(new LearnerMessage.ReportQuery(reports));
     }
     return this;
+  }
+
+  private void checkProgress() {
+    long elsewhere = 0;
+    for (PeerReport peer : monitor.membership().verifiedReports()) {
+      elsewhere = Math.max(elsewhere, peer.progress().applied());
+    }
+    OptionalLong slot = stalls.check(monitor.summary().appliedSlot(), elsewhere);
+    if (slot.isPresent() && stalledAt.get().isEmpty()) {
+      LOG.info(
+          "{}: the replica has stalled at slot {} while another member has applied slot {}, so this node ends and refuses watches, locks and elections",
+          node.name(),
+          slot.getAsLong(),
+          elsewhere);
+    } else if (slot.isEmpty() && stalledAt.get().isPresent()) {
+      LOG.info("{}: this node accepts watches, locks and elections again", node.name());
+    }
+    stalledAt.publishIfChanged(slot);
   }
 
   private void logHungRoles() {

@@ -1,6 +1,7 @@
 package synod.node.request;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import synod.membership.MembershipView;
 import synod.node.config.NodeConfig;
@@ -20,12 +21,14 @@ import synod.store.ReadViews;
  * @param views the read views of this node's replica
  * @param summary explains a refusal. It is built at each read, so the checks that every request
  *     passes use the single facts
+ * @param whyStalled see {@link synod.node.health.NodeMonitor#whyStalled}
  */
 public record RequestInputs(
     NodeConfig config,
     RequestQueue queue,
     ReadViews views,
     Supplier<NodeSummary> summary,
+    Supplier<Optional<String>> whyStalled,
     Fact<MembershipView> membership,
     Fact<Map<Role, RoleStatus>> roles,
     AuthState access,

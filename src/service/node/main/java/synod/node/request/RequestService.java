@@ -175,13 +175,25 @@ public final class RequestService {
    */
   public CompletionStage<Outcome> submitAsNode(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
-    if (!(operation instanceof Operation.Write write)) {
-      return enter(operation, session, timeout);
-    }
-    Operation authorized =
-        new Operation.Write(
-            inputs.access().control().withPrincipal(Principal.NODE, false, write.command()));
-    return enter(authorized, session, timeout);
+    return enter(
+        operation instanceof Operation.Write write ? asNode(write.command()) : operation,
+        session,
+        timeout);
+  }
+
+  /**
+   * Executes a write that cleans up after a client, without permission checks: see {@link
+   * synod.gateway.Gateway#cleanUp}.
+   */
+  public CompletionStage<Outcome> cleanUp(Command command) {
+    return whyNotServing()
+        .map(RequestService::refused)
+        .orElseGet(() -> forward(asNode(command), null, config.timing().requestTimeoutMax(), true));
+  }
+
+  private Operation asNode(Command command) {
+    return new Operation.Write(
+        inputs.access().control().withPrincipal(Principal.NODE, false, command));
   }
 
   /**
@@ -316,6 +328,10 @@ public final class RequestService {
     }
     if (!(operation instanceof Operation.StaleRead stale)) {
       return forward(operation, session, timeout);
+    }
+    Optional<String> stall = whyNotReached(stale.minRevision());
+    if (stall.isPresent()) {
+      return refused(stall.get());
     } else if (!inputs.access().hasBeenCurrent()) {
       return afterCatchingUp(operation, session, timeout);
     }
@@ -323,6 +339,13 @@ public final class RequestService {
     return atOnce == null
         ? forward(operation, session, timeout)
         : CompletableFuture.completedFuture(atOnce).thenApplyAsync(outcome -> outcome, answers);
+  }
+
+  /** Returns why it is pointless to wait for a revision at this node; empty if it is not. */
+  private Optional<String> whyNotReached(long revision) {
+    return revision == 0
+        ? Optional.empty()
+        : inputs.whyStalled().get().filter(_ -> inputs.summary().get().revision() < revision);
   }
 
   /**
@@ -366,6 +389,11 @@ public final class RequestService {
 
   private CompletionStage<Outcome> forward(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
+    return forward(operation, session, timeout, false);
+  }
+
+  private CompletionStage<Outcome> forward(
+      Operation operation, Request.@Nullable Stamp session, Duration timeout, boolean isCleanup) {
     long growth = Admission.possibleGrowth(operation);
     Optional<Outcome.Refused> refusal =
         Optional.ofNullable(handoff)
@@ -383,9 +411,9 @@ public final class RequestService {
     CompletableFuture<Outcome> outcome;
     if (handoff == null) {
       outcome = new CompletableFuture<>();
-      enqueue(request, growth, done -> answers.execute(() -> outcome.complete(done)));
+      enqueue(request, isCleanup, growth, done -> answers.execute(() -> outcome.complete(done)));
     } else {
-      outcome = handoff.send(request, caller -> enqueue(request, growth, caller));
+      outcome = handoff.send(request, caller -> enqueue(request, isCleanup, growth, caller));
     }
     // A retried command in a client session may be answered by a lagging replica.
     if (inputs.access().hasBeenCurrent() || session != null) {
@@ -400,13 +428,13 @@ public final class RequestService {
         });
   }
 
-  private void enqueue(Request request, long growth, Consumer<Outcome> caller) {
+  private void enqueue(Request request, boolean isCleanup, long growth, Consumer<Outcome> caller) {
     Consumer<Outcome> ended =
         done -> {
           admission.ended(growth, done);
           caller.accept(done);
         };
-    if (!inputs.queue().offer(new RequestQueue.Call(request, ended))) {
+    if (!inputs.queue().offer(new RequestQueue.Call(request, ended, isCleanup))) {
       NodeSummary view = inputs.summary().get();
       String why =
           !view.membership().kind().hasCluster() && view.live()

@@ -33,8 +33,9 @@ public final class FactWaiters {
   }
 
   /**
-   * Returns a future that completes with true when this node's replica reaches the revision. To
-   * stop waiting, the caller completes the future itself.
+   * Returns a future that completes with true when this node's replica reaches the revision, and
+   * with false if the replica stalls meanwhile. To stop waiting, the caller completes the future
+   * itself.
    */
   public synchronized CompletableFuture<Boolean> reached(long revision) {
     if (current.getAsLong() >= revision) {
@@ -113,6 +114,15 @@ public final class FactWaiters {
     if (!byCondition.isEmpty()) {
       byCondition.forEach(FactWaiters::check);
     }
+  }
+
+  /** Ends all waits for a revision, because the replica has stalled. */
+  public void giveUpRevisions() {
+    List<CompletableFuture<Boolean>> waiting;
+    synchronized (this) {
+      waiting = byRevision.values().stream().flatMap(Set::stream).toList();
+    }
+    waiting.forEach(waiter -> waiter.complete(false));
   }
 
   private synchronized void forget(long revision, CompletableFuture<Boolean> waiter) {
