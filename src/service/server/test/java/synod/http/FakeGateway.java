@@ -6,6 +6,8 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -40,6 +42,7 @@ public final class FakeGateway {
   /** Total number of requests received. */
   public volatile int requests;
 
+  private final Queue<RequestQueue.Call> ignored = new ConcurrentLinkedQueue<>();
   private final KvStateMachine machine;
   private final RequestQueue queue;
   private final SessionId own;
@@ -67,11 +70,20 @@ public final class FakeGateway {
 
   @SuppressWarnings("NonAtomicOperationOnVolatileField") // the actor is the only writer
   private void take(RequestQueue.Call call) {
+    if (silent) {
+      ignored.add(call);
+    }
     requests++;
     if (!silent) {
       Function<Request, Outcome> instead = answer;
       call.caller().accept(instead == null ? serve(call.request()) : instead.apply(call.request()));
     }
+  }
+
+  /** Ends the requests that were left unanswered, so that a test need not await their timeouts. */
+  public void refuseIgnored() {
+    Outcome refusal = new Outcome.Refused(Reason.UNAVAILABLE, "the test has ended");
+    ignored.forEach(call -> call.caller().accept(refusal));
   }
 
   /** Executes a request on the state machine. */

@@ -72,6 +72,7 @@ class BatchHttpIT {
   @AfterEach
   void stop() {
     client.close();
+    server.gateway.refuseIgnored();
     server.close();
   }
 
