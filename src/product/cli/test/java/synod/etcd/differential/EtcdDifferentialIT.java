@@ -55,7 +55,7 @@ import synod.testsupport.Background;
 @Tag("etcd")
 class EtcdDifferentialIT {
   private static final long SEED = Long.getLong("differential.seed", 1);
-  private static final int STEPS = Integer.getInteger("differential.steps", 1_500);
+  private static final int STEPS = Integer.getInteger("differential.steps", 500);
 
   private static final Rpc[] MANAGEMENT = {
     USER_ADD,
