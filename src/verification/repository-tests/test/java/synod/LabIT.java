@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,8 +156,20 @@ class LabIT {
             "return value.entry().value().length == 0 ? next() : Optional.of(value.entry());"));
   }
 
+  static Stream<Arguments> oneMistakePerClass() {
+    Set<Object> classes = new HashSet<>();
+    return mistakes().filter(mistake -> classes.add(mistake.get()[1]));
+  }
+
   @ParameterizedTest(name = "{0}")
   @MethodSource("mistakes")
+  @Tag("nightly")
+  void everyMistakeIsNamedByItsRule(String rule, String type, String[] edits) throws Exception {
+    aMistakeIsNamedByItsRule(rule, type, edits);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("oneMistakePerClass")
   void aMistakeIsNamedByItsRule(String rule, String type, String[] edits) throws Exception {
     edit(type, edits);
 

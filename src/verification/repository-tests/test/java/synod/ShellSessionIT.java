@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.testsupport.Repository;
@@ -78,6 +79,7 @@ class ShellSessionIT {
   }
 
   @Test
+  @Tag("nightly")
   void allCommandsUseTheSameWordsForAStoppedRole() throws Exception {
     shell(
         "scripts/cluster start --nodes 3 --free-ports && scripts/client chaos kill acceptor on n2 for 10m && scripts/client chaos kill proposer on n3 for 10m");

@@ -591,6 +591,7 @@ class LivePageIT {
   }
 
   @Test
+  @Tag("nightly")
   void aWriteWithoutAQuorumWaitsVisiblyAndCompletesWhenAnAcceptorReturns() throws Exception {
     open("n1");
     browser.leave();
@@ -1031,6 +1032,7 @@ class LivePageIT {
   }
 
   @Test
+  @Tag("nightly")
   void theElectionAfterALeaderFreezesIsRewoundAndSteppedThroughWithTheKeyboard() {
     LocalNode leader = cluster.leader().orElseThrow();
     String old = leader.name();
@@ -1206,6 +1208,7 @@ class LivePageIT {
   }
 
   @Test
+  @Tag("nightly")
   void thePageKeepsWritingWhenItsNodeIsFrozen() {
     open("n2");
     browser.leave();

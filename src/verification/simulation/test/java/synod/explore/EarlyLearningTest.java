@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.explore.Explorer.Exploration;
@@ -16,7 +17,7 @@ class EarlyLearningTest {
   private static final int LIMIT = 5_000_000;
 
   static List<World> worlds() {
-    return Worlds.LEARNING;
+    return Worlds.LEARNING.stream().filter(world -> !world.equals(Worlds.SILENT_ACCEPTOR)).toList();
   }
 
   static List<Mutants> mutants() {
@@ -32,6 +33,12 @@ class EarlyLearningTest {
     assertThat(found.counterexample()).isEmpty();
     assertThat(found.closed()).isTrue();
     assertThat(found.states()).isGreaterThan(10_000);
+  }
+
+  @Test
+  @Tag("nightly")
+  void everyStateOfTheLargestWorldKeepsEveryRule() {
+    everyStateKeepsEveryRule(Worlds.SILENT_ACCEPTOR);
   }
 
   @ParameterizedTest

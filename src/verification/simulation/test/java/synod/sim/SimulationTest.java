@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,13 +25,13 @@ class SimulationTest {
   @Test
   @Tag("slow")
   void noRuleIsBrokenOnRandomSchedules() {
-    simulate(Seeds.FIRST, 250);
+    simulate(Seeds.FIRST, 100);
   }
 
   @Test
   @Tag("nightly")
   void noRuleIsBrokenOnManyRandomSchedules() {
-    simulate(Seeds.FIRST + 250, 500);
+    simulate(Seeds.FIRST + 100, 650);
   }
 
   @Test
@@ -104,9 +105,19 @@ class SimulationTest {
   @Test
   @Tag("slow")
   void theSameSeedGivesTheSameRunInAnotherProcess() throws Exception {
-    List<Long> seeds = List.of(11L, 12L, 13L, 14L, 15L);
+    repeatInAnotherProcess(11, 11);
+  }
 
-    Process other = Programs.start(SimulationTest.class, "11", "15");
+  @Test
+  @Tag("nightly")
+  void furtherSeedsGiveTheSameRunsInAnotherProcess() throws Exception {
+    repeatInAnotherProcess(12, 15);
+  }
+
+  private static void repeatInAnotherProcess(long first, long last) throws Exception {
+    List<Long> seeds = LongStream.rangeClosed(first, last).boxed().toList();
+
+    Process other = Programs.start(SimulationTest.class, "" + first, "" + last);
     String printed = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
 

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,6 +136,7 @@ class RealClusterIT {
   }
 
   @Test
+  @Tag("nightly")
   void aWholeClusterThatWasKilledComesBackWithWhatItAcknowledged() throws Exception {
     cluster = create(3);
     cluster.start(TIMEOUT, System.out::println);
@@ -148,6 +150,7 @@ class RealClusterIT {
   }
 
   @Test
+  @Tag("nightly")
   void listedNodesJoinAndRemovedNodesExit() throws Exception {
     cluster = create(5);
     Path file = new LocalFiles(cluster.directory()).cluster();
@@ -170,6 +173,7 @@ class RealClusterIT {
   }
 
   @Test
+  @Tag("nightly")
   void aRestoredClusterIsRestartedAndSurvivesTheLossOfAVoter() throws Exception {
     String dir = "--dir=" + directory.resolve("c");
     Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -53,6 +54,7 @@ class FleetRunIT {
 
   /** Without a quorum, log time stands still, so the keys outlive their TTL. */
   @Test
+  @Tag("nightly")
   void leasesThatTheirClientsHaveGivenUpAreCounted() throws Exception {
     Duration ttl = Duration.ofSeconds(10);
     JsonNode figures =

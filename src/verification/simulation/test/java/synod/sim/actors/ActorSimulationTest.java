@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -141,7 +142,17 @@ class ActorSimulationTest {
 
   @Test
   void theSameSeedGivesTheSameRunInAnotherProcess() throws Exception {
-    List<Long> seeds = List.of(11L, 12L, 13L, 14L);
+    repeatInAnotherProcess(11, 11);
+  }
+
+  @Test
+  @Tag("nightly")
+  void furtherSeedsGiveTheSameRunsInAnotherProcess() throws Exception {
+    repeatInAnotherProcess(12, 14);
+  }
+
+  private static void repeatInAnotherProcess(long first, long last) throws Exception {
+    List<Long> seeds = LongStream.rangeClosed(first, last).boxed().toList();
 
     Process other =
         new ProcessBuilder(
@@ -152,8 +163,8 @@ class ActorSimulationTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 ActorSimulationTest.class.getName(),
-                "11",
-                "14")
+                "" + first,
+                "" + last)
             .redirectErrorStream(true)
             .start();
     String printed = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
