@@ -1,9 +1,11 @@
 package synod.server;
 
+import java.util.function.LongSupplier;
 import synod.model.internal.Principal;
 import synod.model.internal.RequestLimits;
 import synod.node.NodeApi;
 import synod.node.config.NodeConfig;
+import synod.node.health.Limit;
 import synod.server.metrics.ClientTraffic;
 
 /**
@@ -20,6 +22,7 @@ import synod.server.metrics.ClientTraffic;
  * @param parsers parses large and compressed requests
  * @param readiness checks whether the node serves linearizable requests
  * @param traffic counts requests and watches
+ * @param surge says whether clients arrive faster than the node can serve them
  */
 public record SharedResources(
     NodeApi nodeApi,
@@ -31,7 +34,8 @@ public record SharedResources(
     MemoryPools pools,
     ParserQueue parsers,
     Readiness readiness,
-    ClientTraffic traffic) {
+    ClientTraffic traffic,
+    ClientSurge surge) {
 
   public static SharedResources create(
       NodeApi nodeApi, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
@@ -59,12 +63,23 @@ public record SharedResources(
             nodeApi.monitor(),
             (read, timeout) -> store.ask(Principal.NODE, read, timeout),
             System::nanoTime),
-        traffic);
+        traffic,
+        new ClientSurge(loop));
   }
 
   /** The memory for large responses. */
   public MemoryBudget answers() {
     return pools.responses();
+  }
+
+  /** Reports the pending lease renewals in the metrics, which may read them on any thread. */
+  public void trackRenewals(LongSupplier pending, long max) {
+    pools.limits().track(Limit.RENEWALS, pending, max);
+  }
+
+  /** Like {@link #trackRenewals}, for the watches that wait for the end of a {@link #surge}. */
+  public void trackDeferredWatches(LongSupplier waiting) {
+    pools.limits().trackWaiting(Limit.REPLAY, waiting);
   }
 
   /** The limits on the size of a request. */

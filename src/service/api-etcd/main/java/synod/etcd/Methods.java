@@ -58,6 +58,7 @@ public final class Methods {
             resources.pools().open(),
             resources.traffic().watches(),
             progressInterval);
+    resources.trackDeferredWatches(dispatcher::deferred);
     LeaseService leases = new LeaseService(resources, keys, views, ids);
     Function<RpcResponder<WatchResponse>, CallHandler<WatchRequest>> watching =
         answers ->

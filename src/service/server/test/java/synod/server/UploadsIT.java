@@ -77,7 +77,8 @@ class UploadsIT {
             real.pools(),
             new ParserQueue(network.loop::next, Runnable::run),
             real.readiness(),
-            real.traffic());
+            real.traffic(),
+            real.surge());
     network.serve(
         exchange -> {
           exchange.scope().setTimeout(timeout);

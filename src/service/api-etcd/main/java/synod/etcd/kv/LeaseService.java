@@ -2,10 +2,11 @@ package synod.etcd.kv;
 
 import com.google.protobuf.Message;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import synod.etcd.kv.Renewals.Urgency;
 import synod.etcd.messages.LeaseGrantRequest;
 import synod.etcd.messages.LeaseGrantResponse;
 import synod.etcd.messages.LeaseKeepAliveRequest;
@@ -48,7 +49,7 @@ public final class LeaseService {
   private final Renewals renewals;
 
   /** Number of pending renewals across all calls. */
-  private int waitingInAll;
+  private final AtomicInteger waitingInAll = new AtomicInteger();
 
   public LeaseService(
       SharedResources resources, KvService keys, ViewResponses views, MemberIds ids) {
@@ -59,7 +60,10 @@ public final class LeaseService {
     Duration timeout = resources.node().requestTimeout();
     renewals =
         new Renewals(
-            command -> keys.write(command, Principal.NODE, timeout), this::after, System::nanoTime);
+            (command, client) -> keys.write(command, client, timeout),
+            this::after,
+            System::nanoTime);
+    resources.trackRenewals(waitingInAll::get, MAX_WAITING_RENEWALS);
   }
 
   private void after(Duration delay, Runnable task) {
@@ -114,18 +118,17 @@ public final class LeaseService {
       private CompletionStage<Void> last = DONE;
       private int waiting;
       private boolean hasRenewed;
+      private boolean hasAnswered;
       private long renewedAt;
 
       @Override
       public CompletionStage<Void> accept(LeaseKeepAliveRequest request) {
         long revision = resources.node().revision();
-        long now = System.nanoTime();
-        boolean isPeriodic = hasRenewed && now - renewedAt >= PERIODIC_AFTER.toNanos();
-        hasRenewed = true;
-        renewedAt = now;
-        CompletionStage<Long> renewal = renewed(request.getID(), isPeriodic, answers);
+        Principal client = answers.principal();
+        Principal checked = resources.store().isUnrestricted(client) ? Principal.NODE : client;
+        CompletionStage<Long> renewal = renewals.renew(request.getID(), checked, nextUrgency());
         waiting++;
-        waitingInAll++;
+        waitingInAll.incrementAndGet();
         // This chain of responses needs no limit: the call already limits its unread responses.
         last =
             last.thenAcceptBoth(
@@ -135,13 +138,25 @@ public final class LeaseService {
                 .whenComplete(
                     (sent, failure) -> {
                       waiting--;
-                      waitingInAll--;
+                      waitingInAll.decrementAndGet();
+                      hasAnswered = true;
                       if (failure != null) {
                         answers.fail(failure);
                       }
                     });
         // A call may use only a fraction of the remaining capacity, to avoid starving others.
-        return waiting < (MAX_WAITING_RENEWALS - waitingInAll) / 8 ? DONE : last;
+        return waiting < (MAX_WAITING_RENEWALS - waitingInAll.get()) / 8 ? DONE : last;
+      }
+
+      private Urgency nextUrgency() {
+        long now = System.nanoTime();
+        boolean isPeriodic = hasRenewed && now - renewedAt >= PERIODIC_AFTER.toNanos();
+        hasRenewed = true;
+        renewedAt = now;
+        if (!hasAnswered && resources.surge().isActive()) {
+          return Urgency.IN_SURGE;
+        }
+        return isPeriodic ? Urgency.PERIODIC : Urgency.AWAITED;
       }
 
       @Override
@@ -159,15 +174,6 @@ public final class LeaseService {
         last.thenRun(answers::end);
       }
     };
-  }
-
-  /** Renews a lease. Renewals are batched unless the caller's permissions must be checked. */
-  private CompletionStage<Long> renewed(long lease, boolean isPeriodic, RpcResponder<?> call) {
-    if (resources.store().isUnrestricted(call.principal())) {
-      return renewals.renew(lease, isPeriodic);
-    }
-    return keys.write(new Command.RenewLeases(List.of(lease)), call, Result.LeasesRenewed.class)
-        .thenApply(done -> done.ttlsMillis().get(0));
   }
 
   private LeaseKeepAliveResponse renewed(

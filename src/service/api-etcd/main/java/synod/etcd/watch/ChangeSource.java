@@ -34,6 +34,9 @@ interface ChangeSource {
   /** Returns a stage that completes when the replica has reached the given revision. */
   CompletionStage<?> reached(long revision);
 
+  /** See {@link synod.server.ClientSurge}. */
+  boolean isSurging();
+
   /** Runs a task after a delay, and never before the event loop has polled the network again. */
   void after(Duration delay, Runnable task);
 

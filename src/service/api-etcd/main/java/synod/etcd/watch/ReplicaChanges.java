@@ -28,6 +28,11 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
   }
 
   @Override
+  public boolean isSurging() {
+    return resources.surge().isActive();
+  }
+
+  @Override
   public void after(Duration delay, Runnable task) {
     resources.loop().after(delay, task);
   }

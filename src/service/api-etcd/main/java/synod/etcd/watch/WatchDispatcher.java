@@ -40,6 +40,7 @@ public final class WatchDispatcher {
   private final ChangeSource source;
   private final WatchScheduler scheduler;
   private final UnsyncedWatchers unsynced;
+  private final DeferredReplays deferred;
   private final WatchProgress progress;
 
   /**
@@ -92,7 +93,13 @@ public final class WatchDispatcher {
     this.retained = retained;
     scheduler = new WatchScheduler(source, this::failAll);
     unsynced = new UnsyncedWatchers(this, source, scheduler);
+    deferred = new DeferredReplays(source, scheduler, unsynced::add);
     progress = new WatchProgress(source, scheduler, () -> next - 1, progressInterval);
+  }
+
+  /** The number of new watches whose replay waits for the end of a surge. Thread-safe. */
+  public int deferred() {
+    return deferred.size();
   }
 
   /** The store's revision as of the last read. */
@@ -156,6 +163,7 @@ public final class WatchDispatcher {
     watcher.whenUnused().whenComplete((done, failure) -> retained.count(-watcher.bytes()));
     open.decrementAndGet();
     watcher.close();
+    deferred.remove(watcher);
     unsynced.remove(watcher);
     leave(watcher);
   }
@@ -186,11 +194,14 @@ public final class WatchDispatcher {
     if (current.isEmpty()) {
       next = revision + 1;
     }
-    if (watcher.next() < next) {
-      unsynced.add(watcher);
-    } else {
+    boolean isNew = watcher.markStarted();
+    if (watcher.next() >= next) {
       join(watcher);
       read();
+    } else if (isNew) {
+      deferred.add(watcher);
+    } else {
+      unsynced.add(watcher);
     }
   }
 

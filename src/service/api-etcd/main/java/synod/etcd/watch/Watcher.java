@@ -33,6 +33,7 @@ final class Watcher {
   /** Whether events were sent since the last periodic progress check. */
   private boolean isActive;
 
+  private boolean hasStarted;
   private boolean isClosed;
 
   /** The group while the watch is up to date; otherwise null. */
@@ -155,6 +156,13 @@ final class Watcher {
 
   boolean isActive() {
     return isActive;
+  }
+
+  /** Returns true for the first call only. */
+  boolean markStarted() {
+    boolean isFirst = !hasStarted;
+    hasStarted = true;
+    return isFirst;
   }
 
   void close() {

@@ -1,6 +1,9 @@
 package synod.etcd.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.etcd.kv.Renewals.Urgency.AWAITED;
+import static synod.etcd.kv.Renewals.Urgency.IN_SURGE;
+import static synod.etcd.kv.Renewals.Urgency.PERIODIC;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import synod.etcd.rpc.EtcdError;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
+import synod.model.internal.Principal;
 import synod.model.internal.Result;
 
 /** Renewals share commands, but a client that waits for its renewal does not wait for a timer. */
@@ -22,6 +26,7 @@ class RenewalsTest {
   /** The lease IDs in each command that was sent. */
   private final List<List<Long>> sent = new ArrayList<>();
 
+  private final List<Principal> senders = new ArrayList<>();
   private final List<CompletableFuture<Result>> results = new ArrayList<>();
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::dueAt));
@@ -32,10 +37,15 @@ class RenewalsTest {
           (delay, task) -> tasks.add(new Task(now + delay.toNanos(), task)),
           () -> now);
 
-  private CompletionStage<Result> apply(Command command) {
+  private CompletionStage<Result> apply(Command command, Principal client) {
+    senders.add(client);
     sent.add(((Command.RenewLeases) command).ids());
     results.add(new CompletableFuture<>());
     return results.getLast();
+  }
+
+  private CompletionStage<Long> renew(long lease, Renewals.Urgency urgency) {
+    return renewals.renew(lease, Principal.NODE, urgency);
   }
 
   /** In this fake, a lease's TTL in seconds equals its ID. */
@@ -56,7 +66,7 @@ class RenewalsTest {
   @Test
   void aClientThatRenewsItsLeasesInTurnWaitsForNoTimer() {
     for (int lease = 1; lease <= 5; lease++) {
-      CompletionStage<Long> renewed = renewals.renew(lease, false);
+      CompletionStage<Long> renewed = renew(lease, AWAITED);
       pass(0);
       answer(lease - 1);
 
@@ -66,9 +76,9 @@ class RenewalsTest {
 
   @Test
   void renewalsThatArriveTogetherShareACommand() {
-    CompletionStage<Long> third = renewals.renew(3, false);
-    CompletionStage<Long> second = renewals.renew(2, false);
-    CompletionStage<Long> thirdAgain = renewals.renew(3, false);
+    CompletionStage<Long> third = renew(3, AWAITED);
+    CompletionStage<Long> second = renew(2, AWAITED);
+    CompletionStage<Long> thirdAgain = renew(3, AWAITED);
     pass(0);
     answer(0);
 
@@ -80,11 +90,11 @@ class RenewalsTest {
 
   @Test
   void renewalsGatherUntilTheCommandInFlightEnds() {
-    renewals.renew(1, false);
+    renew(1, AWAITED);
     pass(0);
-    CompletionStage<Long> again = renewals.renew(1, false);
+    CompletionStage<Long> again = renew(1, AWAITED);
     pass(0);
-    renewals.renew(2, false);
+    renew(2, AWAITED);
     pass(0);
     assertThat(sent).hasSize(1);
 
@@ -97,24 +107,24 @@ class RenewalsTest {
 
   @Test
   void aLostCommandDelaysOthersBrieflyAndAnOutageQueuesFewCommands() {
-    renewals.renew(1, false);
+    renew(1, AWAITED);
     pass(0);
-    renewals.renew(2, false);
+    renew(2, AWAITED);
     pass(1);
     assertThat(sent).containsExactly(List.of(1L), List.of(2L));
 
     for (int millis = 0; millis < 5_000; millis++) {
-      renewals.renew(millis, false);
+      renew(millis, AWAITED);
       pass(1);
     }
-    assertThat(sent).hasSizeBetween(90, 110);
+    assertThat(sent).hasSizeBetween(25, 35);
   }
 
   @Test
   void aFleetStartsTwentyCommandsInASecond() {
     List<CompletionStage<Long>> renewed = new ArrayList<>();
     for (int lease = 1; lease <= 1_000; lease++) {
-      renewed.add(renewals.renew(lease, true));
+      renewed.add(renew(lease, PERIODIC));
       pass(lease == 1 ? 0 : 1);
       answer(sent.size() - 1);
     }
@@ -126,21 +136,63 @@ class RenewalsTest {
   }
 
   @Test
-  void aWaitingClientIsNotDelayedByAFleet() {
-    renewals.renew(1, true);
+  void aReturningFleetStartsFiveCommandsInASecondHoweverOftenItRepeatsItself() {
+    for (int lease = 1; lease <= 1_000; lease++) {
+      for (int repeat = 0; repeat < 10; repeat++) {
+        renew(lease, IN_SURGE);
+      }
+      pass(lease == 1 ? 0 : 1);
+      answer(sent.size() - 1);
+    }
+    pass(1);
+
+    assertThat(sent).hasSize(6);
+    assertThat(sent.stream().flatMap(List::stream)).hasSize(1_000);
+  }
+
+  @Test
+  void theRenewalsOfUsersAreGatheredTooButFailAlone() {
+    Principal alice = new Principal("alice", 1);
+    Principal bob = new Principal("bob", 1);
+    renew(9, AWAITED);
     pass(0);
     answer(0);
-    renewals.renew(2, true);
-    renewals.renew(3, false);
+    CompletionStage<Long> allowed = renewals.renew(1, alice, IN_SURGE);
+    CompletionStage<Long> repeated = renewals.renew(1, alice, IN_SURGE);
+    CompletionStage<Long> denied = renewals.renew(1, bob, IN_SURGE);
+    pass(199);
+    assertThat(sent).hasSize(1);
+
+    pass(1);
+    assertThat(senders).containsExactly(Principal.NODE, alice, bob);
+    results.get(2).completeExceptionally(EtcdError.PERMISSION_DENIED);
+    answer(1);
+
+    assertThat(allowed).isCompletedWithValue(1_000L);
+    assertThat(repeated).isCompletedWithValue(1_000L);
+    assertThat(denied).isCompletedExceptionally();
+    renew(9, AWAITED);
+    pass(0);
+    assertThat(sent).as("nothing is in flight any more").hasSize(4);
+  }
+
+  @Test
+  void aWaitingClientIsNotDelayedByAFleet() {
+    renew(1, PERIODIC);
+    pass(0);
+    answer(0);
+    renew(4, IN_SURGE);
+    renew(2, PERIODIC);
+    renew(3, AWAITED);
     pass(0);
 
-    assertThat(sent).containsExactly(List.of(1L), List.of(2L, 3L));
+    assertThat(sent).containsExactly(List.of(1L), List.of(4L, 2L, 3L));
   }
 
   @Test
   void aFullCommandIsSentImmediately() {
     for (long lease = 1; lease <= KvLimits.MAX_RENEWALS + 1; lease++) {
-      renewals.renew(lease, true);
+      renew(lease, PERIODIC);
     }
 
     assertThat(sent).extracting(List::size).containsExactly(KvLimits.MAX_RENEWALS);
@@ -148,7 +200,7 @@ class RenewalsTest {
 
   @Test
   void aRenewalThatIsRefusedFails() {
-    CompletionStage<Long> renewed = renewals.renew(1, false);
+    CompletionStage<Long> renewed = renew(1, AWAITED);
     pass(0);
     results.getFirst().completeExceptionally(EtcdError.NO_LEADER);
 

@@ -15,8 +15,10 @@ import synod.node.health.Refusal;
 import synod.server.EventLoop;
 
 /**
- * Holds new connections, as bare sockets, until the node has time for their handshakes. Confined to
- * the event loop.
+ * Holds new connections, as bare sockets, until the node has served the ones before them. A client
+ * that waits here costs nothing, whereas one that has sent a request repeats it or gives it up.
+ * Only {@linkplain Connection#isNewcomer newcomers} and {@link UnansweredClients} hold the backlog
+ * up, so established clients cannot keep new ones out. Confined to the event loop.
  *
  * <p>A burst is served in the order of arrival, which keeps the longest wait short. But under a
  * lasting overload, such a queue grows until it holds each client for its whole timeout, and the
@@ -29,7 +31,7 @@ final class Backlog {
   /** Maximum number of connections that wait here, and again in the kernel. */
   static final int MAX_WAITING = 4096;
 
-  /** Maximum number of started connections that wait for their handshake or their first turn. */
+  /** Maximum number of newcomers that wait for their handshake or for a time slice. */
   static final int MAX_QUEUED = 64;
 
   /** In a full backlog, a connection that has waited for this long gives its place to a new one. */
@@ -45,7 +47,7 @@ final class Backlog {
 
   private final EventLoop loop;
   private final LimitUse limits;
-  private final IntSupplier queued;
+  private final IntSupplier room;
   private final IntSupplier freeDescriptors;
 
   /** Oldest first. */
@@ -61,15 +63,19 @@ final class Backlog {
   private long emptyAt;
 
   /**
-   * @param queued the number of started connections that still wait for the node
+   * @param room the number of further connections that may start now
    * @param freeDescriptors the number of file descriptors that started connections leave
    */
-  Backlog(EventLoop loop, LimitUse limits, IntSupplier queued, IntSupplier freeDescriptors) {
+  Backlog(EventLoop loop, LimitUse limits, IntSupplier room, IntSupplier freeDescriptors) {
     this.loop = loop;
     this.limits = limits;
-    this.queued = queued;
+    this.room = room;
     this.freeDescriptors = freeDescriptors;
-    limits.track(Limit.BACKLOG, () -> count, capacity());
+    limits.track(Limit.BACKLOG, this::size, capacity());
+  }
+
+  int size() {
+    return count;
   }
 
   private int capacity() {
@@ -99,7 +105,7 @@ final class Backlog {
   private void startSome() {
     boolean isOverloaded = loop.hasPassed(BURST, emptyAt);
     try {
-      for (int room = MAX_QUEUED - queued.getAsInt(); room > 0 && !waiting.isEmpty(); room--) {
+      for (int left = room.getAsInt(); left > 0 && !waiting.isEmpty(); left--) {
         Waiting next = isOverloaded ? waiting.removeLast() : waiting.removeFirst();
         next.port().start(next.socket());
       }

@@ -67,6 +67,12 @@ final class Connection extends ChannelDuplexHandler {
   /** Maximum time for a new connection to complete its handshake and begin its first message. */
   private static final Duration FIRST_MESSAGE_WITHIN = Duration.ofSeconds(10);
 
+  /** The reads and time slices that a newcomer gets. An agent needs about ten to return. */
+  static final int NEWCOMER_TURNS = 16;
+
+  /** A connection that needs fewer turns ceases to be a newcomer after this time. */
+  static final Duration NEWCOMER_FOR = Duration.ofSeconds(5);
+
   /** The version of HTTP that a connection speaks. */
   interface Protocol {
     /** The heap for input that is not a whole request yet. */
@@ -139,6 +145,9 @@ final class Connection extends ChannelDuplexHandler {
   /** The number of consecutive time slices that have left input unprocessed. */
   private int fullSlices;
 
+  /** The number of reads and time slices so far. */
+  private long turns;
+
   /** Whether the protocol wants no input. */
   private boolean isPaused;
 
@@ -185,6 +194,7 @@ final class Connection extends ChannelDuplexHandler {
       channel.pipeline().addAfter(context.name(), null, tls);
     }
     markAlive();
+    turns++;
     int length = ((ByteBuf) bytes).readableBytes();
     if (protocol == null) {
       early += length;
@@ -235,6 +245,7 @@ final class Connection extends ChannelDuplexHandler {
 
   /** Continues the postponed steps for one time slice. */
   void readNow() {
+    turns++;
     try {
       while (!postponed.isEmpty() && connections.timeSlices.hasTime(this)) {
         Runnable first = postponed.iterator().next();
@@ -285,14 +296,31 @@ final class Connection extends ChannelDuplexHandler {
     return fullSlices == BUSY_AFTER_SLICES || undecodedBytes() > SMALL_INPUT_BYTES;
   }
 
-  /** Whether the handshake or the protocol still has to be set up. */
+  /** Whether the connection is a newcomer, or its handshake or protocol has yet to be set up. */
   boolean isNew() {
-    return protocol == null;
+    return protocol == null || isNewcomer();
   }
 
-  /** Whether nothing has been read yet. */
-  boolean isUnread() {
-    return early == 0;
+  /**
+   * Whether the connection is still in its first few turns, in which a client sets up its protocol
+   * and sends its first requests. No input can prolong this state.
+   */
+  boolean isNewcomer() {
+    return turns == 0 || (turns < NEWCOMER_TURNS && !isBusy() && isYoungerThan(NEWCOMER_FOR));
+  }
+
+  boolean isYoungerThan(Duration age) {
+    return !connections.loop.hasPassed(age, acceptedAt);
+  }
+
+  /** Whether a request has no response yet, although it does not wait for other clients. */
+  boolean awaitsResponse() {
+    for (Exchange each : exchanges) {
+      if (!each.response().hasBegun() && !each.scope().isOpenEnded()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Stops or resumes reading on behalf of the protocol. */

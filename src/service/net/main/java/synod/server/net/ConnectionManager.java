@@ -39,7 +39,9 @@ final class ConnectionManager {
   final StallDetector stallDetector;
   final MemoryPools pools;
   final Http2Options http2;
+  final UnansweredClients unanswered = new UnansweredClients();
 
+  private final Runnable onAdmitted;
   private final int maxConnections;
   private final ConnectionMemoryPool open;
   private final LimitUse limits;
@@ -53,7 +55,16 @@ final class ConnectionManager {
   private boolean isDraining;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  ConnectionManager(EventLoop loop, MemoryPools pools, int maxConnections, Http2Options http2) {
+  /**
+   * @param onAdmitted runs whenever a connection is admitted
+   */
+  ConnectionManager(
+      EventLoop loop,
+      MemoryPools pools,
+      int maxConnections,
+      Http2Options http2,
+      Runnable onAdmitted) {
+    this.onAdmitted = onAdmitted;
     this.loop = loop;
     ticker = new Ticker(loop, TICK, () -> !all.isEmpty(), this::tick);
     this.pools = pools;
@@ -69,6 +80,7 @@ final class ConnectionManager {
         unauthenticated::bytes,
         Math.min(UnauthenticatedConnections.MAX_BYTES, open.size()));
     limits.track(Limit.CONNECTIONS, () -> count, maxAdmitted());
+    limits.track(Limit.UNANSWERED, unanswered::lastCount, UnansweredClients.MAX);
     limits.trackWaiting(Limit.REQUESTS, pools.requests()::waiting);
     limits.trackWaiting(
         Limit.RESPONSES, () -> pools.responses().waiting() + pools.metrics().waiting());
@@ -143,6 +155,7 @@ final class ConnectionManager {
     }
     count = all.size();
     connection.closed();
+    unanswered.closed(connection);
     unauthenticated.remove(connection);
     List.copyOf(connection.exchanges).forEach(Exchange::closed);
     if (isDraining && all.isEmpty()) {
@@ -166,6 +179,9 @@ final class ConnectionManager {
       return;
     }
     connection.add(exchange);
+    if (isClient) {
+      unanswered.asked(connection);
+    }
     exchange.scope().open(memoryFor(exchange, isClient), isClient);
     exchange.setRetryable(false);
     measure(connection);
@@ -220,6 +236,7 @@ final class ConnectionManager {
     }
     unauthenticated.remove(connection);
     connection.account.admit();
+    onAdmitted.run();
     return true;
   }
 
@@ -246,6 +263,7 @@ final class ConnectionManager {
   // Time
 
   private void tick() {
+    unanswered.recount();
     boolean lacksForClients = pools.requests().pollShortage();
     boolean lacksForUnauthenticated = pools.unauthenticatedRequests().pollShortage();
     for (Connection connection : List.copyOf(all)) {

@@ -31,6 +31,9 @@ public final class RequestScope {
   /** The memory that the request holds in the connection memory pool. */
   private long heldOpen;
 
+  /** Whether the request may wait indefinitely, for example for another client's lock. */
+  private boolean isOpenEnded;
+
   /** The total duration of the waits for memory that have ended. */
   private long waitedNanos;
 
@@ -71,7 +74,12 @@ public final class RequestScope {
   public boolean holdOpen(long bytes) {
     boolean isHeld = connections.pools.open().hold(bytes);
     heldOpen += isHeld ? bytes : 0;
+    isOpenEnded = true;
     return isHeld;
+  }
+
+  boolean isOpenEnded() {
+    return isOpenEnded;
   }
 
   /**

@@ -20,7 +20,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import synod.io.TcpKeepAlive;
+import synod.node.health.Limit;
 import synod.node.security.ClientTls;
+import synod.server.ClientSurge;
 import synod.server.EventLoop;
 import synod.server.MemoryPools;
 
@@ -35,6 +37,7 @@ public final class Server {
   private final EventLoop loop;
   private final ConnectionManager connections;
   private final Backlog backlog;
+  private final ClientSurge surge;
 
   /** The listening sockets. Confined to the event loop. */
   private final List<ListeningChannel> serverChannels = new ArrayList<>();
@@ -53,15 +56,35 @@ public final class Server {
   /**
    * @param maxConnections the maximum number of connections to all ports
    */
-  public Server(EventLoop loop, MemoryPools pools, int maxConnections, Http2Options http2) {
+  public Server(
+      EventLoop loop,
+      MemoryPools pools,
+      ClientSurge surge,
+      int maxConnections,
+      Http2Options http2) {
     this.loop = loop;
-    connections = new ConnectionManager(loop, pools, maxConnections, http2);
-    backlog =
-        new Backlog(
-            loop,
-            pools.limits(),
-            () -> connections.timeSlices.newcomers() + handshakes.queued(),
-            connections::freeDescriptors);
+    this.surge = surge;
+    connections = new ConnectionManager(loop, pools, maxConnections, http2, this::admitted);
+    backlog = new Backlog(loop, pools.limits(), this::room, connections::freeDescriptors);
+    pools.limits().track(Limit.NEWCOMERS, this::queued, Backlog.MAX_QUEUED);
+  }
+
+  /** The number of new connections that wait for CPU time. Thread-safe. */
+  private int queued() {
+    return connections.timeSlices.newcomers() + handshakes.queued();
+  }
+
+  /** The number of further connections that may start now. */
+  private int room() {
+    return Math.min(
+        Backlog.MAX_QUEUED - queued(), UnansweredClients.MAX - connections.unanswered.recount());
+  }
+
+  /** Only authenticated clients make a surge, so that strangers cannot delay the APIs' work. */
+  private void admitted() {
+    if (backlog.size() >= Backlog.MAX_QUEUED) {
+      surge.report();
+    }
   }
 
   private static Thread daemon(Runnable task, String name) {

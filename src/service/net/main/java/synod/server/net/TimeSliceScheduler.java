@@ -45,8 +45,13 @@ final class TimeSliceScheduler {
   private final FairQueue<Lane, Connection> readers = new FairQueue<>();
   private final FairQueue<Lane, Connection> writers = new FairQueue<>();
 
-  /** The queued readers that have never had a time slice. */
-  private final Set<Connection> newcomers = new HashSet<>();
+  /** The {@linkplain Connection#isNewcomer newcomers} among the queued readers. */
+  private final Set<Connection> readingNewcomers = new HashSet<>();
+
+  private final Set<Connection> writingNewcomers = new HashSet<>();
+
+  /** The sum of the sizes of these two sets, for other threads. */
+  private volatile int newcomers;
 
   /** Whether {@link #endReading} is scheduled. */
   private boolean isReading;
@@ -105,24 +110,28 @@ final class TimeSliceScheduler {
   void readLater(Connection connection) {
     Lane lane = new Lane(connection.address, connection.isBusy());
     (connection.isNew() ? newReaders : readers).add(lane, connection);
-    if (connection.isUnread()) {
-      newcomers.add(connection);
-    }
+    count(readingNewcomers, connection, connection.isNewcomer());
     if (!isReading) {
       isReading = true;
       loop.after(Duration.ZERO, this::endReading);
     }
   }
 
-  /** The number of connections whose first input waits for a time slice. */
+  /** The number of time slices that newcomers wait for. Thread-safe. */
   int newcomers() {
-    return newcomers.size();
+    return newcomers;
+  }
+
+  private void count(Set<Connection> queued, Connection connection, boolean counts) {
+    if (counts ? queued.add(connection) : queued.remove(connection)) {
+      newcomers = readingNewcomers.size() + writingNewcomers.size();
+    }
   }
 
   void closed(Connection connection) {
     newReaders.remove(connection);
     readers.remove(connection);
-    newcomers.remove(connection);
+    count(readingNewcomers, connection, false);
   }
 
   private boolean hasQueuedReaders() {
@@ -131,13 +140,8 @@ final class TimeSliceScheduler {
 
   private void endReading() {
     try {
-      serve(
-          newReaders,
-          connection -> {
-            newcomers.remove(connection);
-            connection.readNow();
-          });
-      serve(readers, Connection::readNow);
+      serve(newReaders, readingNewcomers, Connection::readNow);
+      serve(readers, readingNewcomers, Connection::readNow);
     } finally {
       isReading = hasQueuedReaders();
       if (isReading) {
@@ -154,6 +158,7 @@ final class TimeSliceScheduler {
    */
   void writeSoon(Connection connection, boolean isBusy) {
     writers.add(new Lane(connection.address, isBusy), connection);
+    count(writingNewcomers, connection, !isBusy && connection.isNewcomer());
     if (!isWriting) {
       isWriting = true;
       loop.next(this::write);
@@ -162,7 +167,7 @@ final class TimeSliceScheduler {
 
   private void write() {
     try {
-      serve(writers, Connection::writeNow);
+      serve(writers, writingNewcomers, Connection::writeNow);
       afterWriting.run();
     } finally {
       isWriting = !writers.isEmpty();
@@ -172,13 +177,15 @@ final class TimeSliceScheduler {
     }
   }
 
-  private void serve(FairQueue<Lane, Connection> queue, Consumer<Connection> service) {
+  private void serve(
+      FairQueue<Lane, Connection> queue, Set<Connection> counted, Consumer<Connection> service) {
     long now = System.nanoTime();
     long end = now + SHARE_NANOS;
     try {
       for (; now - end < 0 && !queue.isEmpty(); now = System.nanoTime()) {
         long equalSlice = CYCLE_NANOS / queue.size();
         served = requireNonNull(queue.poll());
+        count(counted, served, false);
         sliceEnd = served.isBusy() ? now + Math.min(end - now, equalSlice) : end;
         hasStepped = false;
         service.accept(served);

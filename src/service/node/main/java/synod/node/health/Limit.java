@@ -24,10 +24,30 @@ public enum Limit {
       "the memory for unauthenticated clients is used up",
       "Block the source of a flood with a firewall, or give the node a larger heap."),
 
-  /** The number of new connections that wait until the node has time for their handshakes. */
+  /** The number of new connections that wait until the node has time for them. */
   BACKLOG(
       "too many new connections are waiting for their handshakes",
       "Give the node more CPU time, spread the clients over more members, or use an ECDSA key."),
+
+  /** The number of started connections that wait for CPU time before their first requests. */
+  NEWCOMERS(
+      "many new connections are waiting for CPU time",
+      "Give the node more CPU time, or spread the clients over more members."),
+
+  /** The number of new clients whose first requests have no response yet. */
+  UNANSWERED(
+      "many new clients are waiting for their first responses",
+      "Reduce the load, or check the disks and the network of the members."),
+
+  /** The number of renewals that wait for their batch or for its result. */
+  RENEWALS(
+      "many lease renewals are waiting for the cluster",
+      "Use longer TTLs, or check the disks and the network of the members."),
+
+  /** The pause of new watches that start in the past while a fleet returns. */
+  REPLAY(
+      "new watches are waiting until a surge of clients has ended",
+      "Give the node more CPU time, or spread the clients over more members."),
 
   /** The number of connections for which the process has file descriptors. */
   CONNECTIONS(

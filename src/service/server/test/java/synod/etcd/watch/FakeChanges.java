@@ -49,6 +49,8 @@ final class FakeChanges implements ChangeSource {
   /** Whether reads of changes are blocked, as they are when no memory is available. */
   boolean holdsReads;
 
+  boolean isSurging;
+
   /** The reads that are blocked. */
   final List<CompletableFuture<Void>> held = new ArrayList<>();
 
@@ -194,6 +196,11 @@ final class FakeChanges implements ChangeSource {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     awaited.put(reached, revision);
     return reached;
+  }
+
+  @Override
+  public boolean isSurging() {
+    return isSurging;
   }
 
   @Override

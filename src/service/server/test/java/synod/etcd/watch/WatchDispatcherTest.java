@@ -899,6 +899,66 @@ class WatchDispatcherTest {
         });
   }
 
+  /** The clock stands still, so only the end of a surge can release a watch. */
+  private List<Client> returnInASurge(int agents) {
+    changes.clock = () -> 0;
+    IntStream.range(0, agents).forEach(i -> changes.put("agents/" + i, "here"));
+    changes.put("k", "1");
+    changes.isSurging = true;
+    List<Client> fleet = new ArrayList<>();
+    for (int i = agents; i > 0; i--) {
+      fleet.add(new Client());
+      fleet.getLast().watch(of("k", "").setStartRevision(i));
+      answerSome();
+    }
+    return fleet;
+  }
+
+  /** Waiting watches always have a timer pending. */
+  private void answerSome() {
+    IntStream.range(0, 20).forEach(_ -> changes.answerNext());
+  }
+
+  @Test
+  void theWatchesOfAReturningFleetCatchUpAfterItAndTogether() {
+    onLoop(
+        () -> {
+          List<Client> fleet = returnInASurge(100);
+          fleet.removeLast().cancel(0);
+          answerSome();
+          assertThat(fleet).allMatch(each -> each.received.size() == 1, "only created");
+          assertThat(dispatcher.deferred()).isEqualTo(99);
+
+          changes.reads = 0;
+          changes.isSurging = false;
+          changes.answerAll();
+
+          assertThat(fleet).allMatch(each -> each.events(0).size() == 1);
+          assertThat(changes.reads).isLessThanOrEqualTo(2);
+          assertThat(dispatcher.deferred()).isZero();
+        });
+  }
+
+  @Test
+  void aLastingSurgeStarvesNoWatchAndDelaysNoNewChange() {
+    onLoop(
+        () -> {
+          Client returned = returnInASurge(1).getFirst();
+          Client current = new Client();
+          current.watch(of("k", ""));
+          answerSome();
+          changes.put("k", "2");
+          answerSome();
+          assertThat(current.events(0)).hasSize(1);
+          assertThat(returned.events(0)).isEmpty();
+
+          changes.clock = DeferredReplays.MAX_DELAY::toNanos;
+          changes.answerAll();
+
+          assertThat(returned.events(0)).hasSize(2);
+        });
+  }
+
   @Test
   void periodicProgressWaitsForASlowClientAndReachesEveryWatch() {
     onLoop(

@@ -31,8 +31,7 @@ class BacklogIT {
 
   /** Without free file descriptors, a backlog has its smallest capacity. */
   private final Backlog backlog =
-      new Backlog(
-          network.loop, network.limits, () -> Backlog.MAX_QUEUED - room.getAndSet(0), () -> 0);
+      new Backlog(network.loop, network.limits, () -> room.getAndSet(0), () -> 0);
 
   private final ListeningChannel port = new ListeningChannel(network.loop, backlog, false);
 

@@ -107,7 +107,9 @@ class TimeSliceSchedulerIT {
     network.serve(this::handleSlowly);
     Connection newcomer = network.connect("127.0.0.1").connection();
     List<FakeNetwork.Client> fleet = connectFleet(20);
+    network.runFor(Connection.NEWCOMER_FOR.plusSeconds(1));
     fleet.forEach(client -> client.arrive(gets(1)));
+    assertThat(network.newcomers()).as("they do not hold up the backlog").isZero();
     CompletableFuture<Integer> handledBefore = new CompletableFuture<>();
 
     assertThat(newcomer.mayStep(() -> handledBefore.complete(handled.size()))).isFalse();
@@ -115,6 +117,47 @@ class TimeSliceSchedulerIT {
 
     assertThat(handledBefore.getNow(-1)).isBetween(0, 3);
     fleet.forEach(FakeNetwork.Client::close);
+  }
+
+  @Test
+  void aConnectionHoldsUpTheBacklogUntilItsFirstRequestsAreReadAndAnswered() {
+    network.freezeTime();
+    network.serve(this::handleSlowly);
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+
+    client.arrive(gets(2));
+    assertThat(network.newcomers()).isPositive();
+    client.received();
+    assertThat(network.newcomers()).isZero();
+
+    handled.forEach(exchange -> exchange.response().end());
+    assertThat(network.newcomers()).isOne();
+    client.received();
+    assertThat(network.newcomers()).isZero();
+  }
+
+  @Test
+  void aClientThatKeepsSendingCeasesToHoldUpTheBacklog() {
+    network.freezeTime();
+    network.serve(this::handleSlowly);
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+    for (int i = 0; i < Connection.NEWCOMER_TURNS; i++) {
+      client.send(frame(99, 0, 0, ""));
+    }
+
+    client.arrive(gets(2));
+
+    assertThat(client.isRead()).isFalse();
+    assertThat(network.newcomers()).isZero();
+  }
+
+  @Test
+  void aClientCountsOnceHoweverManyOfItsRequestsAreUnanswered() {
+    network.freezeTime();
+    network.serve(handled::add);
+    network.connect("127.0.0.1").send(PREFACE + gets(50));
+
+    assertThat(network.unanswered()).isOne();
   }
 
   private List<FakeNetwork.Client> connectFleet(int size) {
