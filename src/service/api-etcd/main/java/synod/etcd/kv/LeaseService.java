@@ -39,9 +39,6 @@ public final class LeaseService {
    */
   private static final int MAX_WAITING_RENEWALS = 9 * KvLimits.MAX_RENEWALS;
 
-  /** A renewal is periodic if the previous one on its stream is at least this old. */
-  private static final Duration PERIODIC_AFTER = Duration.ofMillis(250);
-
   private final SharedResources resources;
   private final KvService keys;
   private final ViewResponses views;
@@ -117,16 +114,15 @@ public final class LeaseService {
     return new CallHandler<>() {
       private CompletionStage<Void> last = DONE;
       private int waiting;
-      private boolean hasRenewed;
-      private boolean hasAnswered;
-      private long renewedAt;
+      private final RenewalPace pace = new RenewalPace();
 
       @Override
       public CompletionStage<Void> accept(LeaseKeepAliveRequest request) {
         long revision = resources.node().revision();
+        Urgency urgency = pace.next(System.nanoTime(), resources.surge().isActive());
         Principal client = answers.principal();
         Principal checked = resources.store().isUnrestricted(client) ? Principal.NODE : client;
-        CompletionStage<Long> renewal = renewals.renew(request.getID(), checked, nextUrgency());
+        CompletionStage<Long> renewal = renewals.renew(request.getID(), checked, urgency);
         waiting++;
         waitingInAll.incrementAndGet();
         // This chain of responses needs no limit: the call already limits its unread responses.
@@ -139,24 +135,13 @@ public final class LeaseService {
                     (sent, failure) -> {
                       waiting--;
                       waitingInAll.decrementAndGet();
-                      hasAnswered = true;
+                      pace.answered();
                       if (failure != null) {
                         answers.fail(failure);
                       }
                     });
         // A call may use only a fraction of the remaining capacity, to avoid starving others.
         return waiting < (MAX_WAITING_RENEWALS - waitingInAll.get()) / 8 ? DONE : last;
-      }
-
-      private Urgency nextUrgency() {
-        long now = System.nanoTime();
-        boolean isPeriodic = hasRenewed && now - renewedAt >= PERIODIC_AFTER.toNanos();
-        hasRenewed = true;
-        renewedAt = now;
-        if (!hasAnswered && resources.surge().isActive()) {
-          return Urgency.IN_SURGE;
-        }
-        return isPeriodic ? Urgency.PERIODIC : Urgency.AWAITED;
       }
 
       @Override

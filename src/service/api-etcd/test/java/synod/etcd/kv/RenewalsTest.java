@@ -190,6 +190,19 @@ class RenewalsTest {
   }
 
   @Test
+  void onlyASurgeDelaysTheFirstRenewalsOfAStream() {
+    assertThat(new RenewalPace().next(0, false)).isEqualTo(AWAITED);
+
+    RenewalPace stream = new RenewalPace();
+    long second = Duration.ofSeconds(1).toNanos();
+    assertThat(stream.next(0, true)).isEqualTo(IN_SURGE);
+    assertThat(stream.next(1, true)).isEqualTo(IN_SURGE);
+    stream.answered();
+    assertThat(stream.next(2, true)).isEqualTo(AWAITED);
+    assertThat(stream.next(second, true)).isEqualTo(PERIODIC);
+  }
+
+  @Test
   void aFullCommandIsSentImmediately() {
     for (long lease = 1; lease <= KvLimits.MAX_RENEWALS + 1; lease++) {
       renew(lease, PERIODIC);
