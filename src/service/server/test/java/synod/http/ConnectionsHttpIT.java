@@ -37,6 +37,17 @@ class ConnectionsHttpIT {
   }
 
   @Test
+  void theMetricsShowEachLimitThatMakesAFleetWait() {
+    assertThat(server.get("/metrics").text())
+        .contains(
+            "synod_client_limit_used{limit=\"backlog\"}",
+            "synod_client_limit_used{limit=\"newcomers\"}",
+            "synod_client_limit_used{limit=\"unanswered\"}",
+            "synod_client_limit_used{limit=\"renewals\"}",
+            "synod_client_limit_waiting{limit=\"replay\"}");
+  }
+
+  @Test
   void pipelinedRequestsAreAnsweredInOrder() {
     StringBuilder requests = new StringBuilder();
     for (int i = 0; i < 50; i++) {

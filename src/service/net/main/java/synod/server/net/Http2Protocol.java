@@ -90,7 +90,9 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       Http2ConnectionDecoder decoder,
       Http2ConnectionEncoder encoder,
       Http2Settings settings) {
-    super(decoder, encoder, settings);
+    // The server's preface is not flushed by itself, but with the replies to the client's preface.
+    super(
+        decoder, encoder, settings, /* decoupleCloseAndGoAway= */ false, /* flushPreface= */ false);
     this.connection = connection;
     resume = () -> connection.decodeAgain(this);
     Frames frames = new Frames();
