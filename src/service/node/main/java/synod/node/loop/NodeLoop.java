@@ -45,6 +45,8 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   private static final long NO_QUIET_PERIOD = 0;
   private static final long STOP_SECONDS = 2;
 
+  private static final ThreadLocal<@Nullable NodeLoop> CURRENT = new ThreadLocal<>();
+
   /** Connections that were written to during the current loop iteration. */
   private final Set<Channel> written = new LinkedHashSet<>();
 
@@ -82,6 +84,17 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
     this.exited = exited;
     this.watchdog = watchdog;
     this.name = name;
+  }
+
+  /** Returns the loop that runs on the calling thread, or null. */
+  public static @Nullable NodeLoop current() {
+    return CURRENT.get();
+  }
+
+  @Override
+  protected void run() {
+    CURRENT.set(this);
+    super.run();
   }
 
   /** The name of the loop's thread. */

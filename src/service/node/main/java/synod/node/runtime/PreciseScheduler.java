@@ -12,21 +12,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
+import synod.node.loop.NodeLoop;
 
 /**
  * An Akka scheduler whose thread sleeps until the next timer is due. Akka's default scheduler
  * instead wakes up every 10 ms and fires timers up to 20 ms late.
  *
+ * <p>A timer that is set on a {@link NodeLoop} belongs to that loop's work. It fires on the loop,
+ * which saves waking this scheduler's thread twice.
+ *
  * <p>Akka instantiates this class by the name given in the configuration.
  */
 public final class PreciseScheduler extends AbstractScheduler implements Closeable {
   private static final double PER_SECOND_MAX = 1_000;
+
+  /** A loop's timers may be a millisecond late, which matters for shorter delays. */
+  private static final long MIN_LOOP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final ScheduledThreadPoolExecutor timers;
 
@@ -54,7 +62,8 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
       FiniteDuration delay, Runnable action, ExecutionContext executor) {
     AtomicReference<State> state = new AtomicReference<>(State.PENDING);
     Future<?> timer =
-        timers.schedule(() -> fire(state, action, executor), delay.toNanos(), TimeUnit.NANOSECONDS);
+        threadFor(delay, action)
+            .schedule(() -> fire(state, action, executor), delay.toNanos(), TimeUnit.NANOSECONDS);
     if (action instanceof TaskRunOnClose) {
       shutdownTasks.keySet().removeIf(Future::isDone);
       shutdownTasks.put(timer, action);
@@ -62,10 +71,20 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
     return new Timer(timer, state);
   }
 
-  private static void fire(
-      AtomicReference<State> state, Runnable action, ExecutionContext executor) {
+  private ScheduledExecutorService threadFor(FiniteDuration delay, Runnable action) {
+    NodeLoop loop = NodeLoop.current();
+    return loop == null
+            || loop.isShuttingDown()
+            || timers.isShutdown()
+            || delay.toNanos() < MIN_LOOP_NANOS
+            || action instanceof TaskRunOnClose
+        ? timers
+        : loop;
+  }
+
+  private void fire(AtomicReference<State> state, Runnable action, ExecutionContext executor) {
     try {
-      if (state.compareAndSet(State.PENDING, State.FIRED)) {
+      if (!timers.isShutdown() && state.compareAndSet(State.PENDING, State.FIRED)) {
         executor.execute(action);
       }
     } catch (RuntimeException | Error e) {

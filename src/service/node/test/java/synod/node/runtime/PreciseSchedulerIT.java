@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import scala.concurrent.ExecutionContext;
+import synod.node.loop.NodeLoop;
 
 @Timeout(60)
 class PreciseSchedulerIT {
@@ -58,6 +59,20 @@ class PreciseSchedulerIT {
       assertThat(latest.values()).as("the timers after " + name).allMatch(other -> other >= due);
     }
     assertThat(fired).isEmpty();
+  }
+
+  @Test
+  void aLoopsTimerFiresOnThatLoopUnlessItIsShort() throws Exception {
+    NodeLoop loop = new NodeLoop("loop");
+    try {
+      Runnable naming = () -> fired.add(Thread.currentThread().getName());
+      loop.execute(() -> scheduler.scheduleOnce(Duration.ofMillis(30), naming, here));
+      assertThat(fired.take()).isEqualTo("loop");
+      loop.execute(() -> scheduler.scheduleOnce(Duration.ofMillis(1), naming, here));
+      assertThat(fired.take()).isEqualTo("timers");
+    } finally {
+      loop.stop();
+    }
   }
 
   @Test
