@@ -1,6 +1,7 @@
 package synod.paxos.learner;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -10,7 +11,8 @@ import synod.paxos.PaxosSettings;
 /**
  * Reports what a learner knows to the other roles: the leader to its gateway, its progress to its
  * gateway, its proposer and its peers, and its durable slot to the acceptors. Any report may be
- * lost, so all of them are repeated.
+ * lost, so all of them are repeated. While the learner has no news and a leader, the leader's
+ * notices prompt the repetitions, which then need no timer.
  */
 final class ProgressReports {
   /** How far the learner has come. {@link FetchingLearner} describes the components. */
@@ -29,6 +31,7 @@ final class ProgressReports {
   private final String node;
   private final boolean hasProposer;
   private final long interval;
+  private final long leaderTimeout;
 
   private Ballot leader = Ballot.NONE;
 
@@ -41,11 +44,18 @@ final class ProgressReports {
   private long dueAt;
   private long rounds;
 
+  /** The position of the latest round of reports; null before the first. */
+  private @Nullable Position reported;
+
+  /** The time by which the leader's next notice is expected. */
+  private long ledUntil = Long.MIN_VALUE;
+
   ProgressReports(
       String node, boolean hasProposer, PaxosSettings settings, long durable, long now) {
     this.node = node;
     this.hasProposer = hasProposer;
     this.interval = settings.retransmitInterval().toNanos();
+    this.leaderTimeout = settings.electionTimeoutMin().toNanos();
     this.durable = durable;
     this.dueAt = now;
   }
@@ -54,8 +64,19 @@ final class ProgressReports {
     return leader;
   }
 
-  long dueAt() {
-    return dueAt;
+  long dueAt(Position position) {
+    return position.equals(reported) ? Math.max(dueAt, ledUntil) : dueAt;
+  }
+
+  /** Handles a leader's notice, after the learner has applied it. */
+  void noticed(Ballot ballot, Position position, long now, List<Effect> effects) {
+    if (ballot.equals(leader)) {
+      ledUntil = now + leaderTimeout;
+      // Notices and reports often have the same interval, so a notice may come slightly too early.
+      if (position.equals(reported) && now >= dueAt - interval / 2) {
+        retransmit(position, now, effects);
+      }
+    }
   }
 
   void leaderHeard(Ballot ballot, List<Effect> effects) {
@@ -71,10 +92,14 @@ final class ProgressReports {
   }
 
   void retransmitIfDue(Position position, long now, List<Effect> effects) {
-    if (now < dueAt) {
-      return;
+    if (now >= dueAt) {
+      retransmit(position, now, effects);
     }
+  }
+
+  private void retransmit(Position position, long now, List<Effect> effects) {
     dueAt = now + interval;
+    reported = position;
     if (!leader.equals(Ballot.NONE)) {
       announceLeader(effects);
     }
@@ -83,7 +108,9 @@ final class ProgressReports {
     // Report the durable slot infrequently, because acceptors forget it only when they restart.
     if (rounds++ % PaxosSettings.MAX_BACKOFF == 0) {
       toAcceptors(position, effects);
-      toPeers(position, effects);
+      if (now >= ledUntil || position.applied < position.chosenUpTo) {
+        toPeers(position, effects);
+      }
     }
   }
 
