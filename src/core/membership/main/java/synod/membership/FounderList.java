@@ -12,7 +12,7 @@ import synod.paxos.Quorums;
  * their disks. That start has the same inputs as a first start, so nothing can prevent it then. A
  * cluster must therefore not grow to a size at which these acceptors are a minority.
  *
- * @param names empty if the node only joins a running cluster, or does not say
+ * @param names empty if the node only joins a running cluster
  * @param isFixed whether the configuration is etcd's flags, which tools such as kubeadm never
  *     update, so that the cluster grows nevertheless
  */

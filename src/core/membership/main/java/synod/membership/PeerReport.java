@@ -89,7 +89,15 @@ public record PeerReport(
     return Optional.empty();
   }
 
+  boolean equalsIgnoringHealth(PeerReport other) {
+    return with(poll, echoes, other.health).equals(other);
+  }
+
   PeerReport withPoll(long number, List<Echo> latest) {
+    return with(number, latest, health);
+  }
+
+  private PeerReport with(long number, List<Echo> latest, byte[] condition) {
     return new PeerReport(
         self,
         incarnation,
@@ -104,7 +112,7 @@ public record PeerReport(
         endorsed,
         number,
         latest,
-        health,
+        condition,
         observations,
         initialMembers,
         doubt,
@@ -157,8 +165,7 @@ public record PeerReport(
   }
 
   /**
-   * Decodes a report, and ignores any fields that a later release has appended. A report of release
-   * 3.0 ends before {@link #doubt}.
+   * Decodes a report, and ignores any fields that a later release has appended.
    *
    * @throws CodecException if the bytes do not begin with the result of {@link #encode}
    */
@@ -182,7 +189,7 @@ public record PeerReport(
         from.bytes(),
         PeerObservations.read(from),
         from.optional(Members::read),
-        from.remaining() > 0 ? MembershipCodecs.readEnum(from, DiskDoubt.values()) : DiskDoubt.NONE,
-        from.remaining() > 0 ? FounderList.read(from) : FounderList.NONE);
+        MembershipCodecs.readEnum(from, DiskDoubt.values()),
+        FounderList.read(from));
   }
 }

@@ -1,6 +1,7 @@
 package synod.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,6 +170,61 @@ class ConditionsTest {
     assertThat(core.view().durable().claim().members()).isEqualTo(PRESENT);
   }
 
+  @Test
+  void aRepeatedReportOnlyMovesItsDeadline() {
+    comeToRest();
+    PeerReport before = core.view().reports().get("n1");
+    now += SECOND.toNanos();
+
+    core.received(N2.address(), healthy(N2), () -> fail("the local state is read"), now);
+
+    assertThat(core.view().peers().get("n2").servedUntil()).isEqualTo(now + 3 * SECOND.toNanos());
+    assertThat(core.tick(local, now)).singleElement().isInstanceOf(MembershipEffect.Publish.class);
+    assertThat(core.view().reports().get("n1")).isSameAs(before);
+  }
+
+  @Test
+  void newsEndsTheRestAtOnce() {
+    comeToRest();
+    receive(report(N2, PRESENT, progress(4, SLOT + 1, true)));
+    assertThat(core.view().reports().get("n2").progress().applied()).isEqualTo(SLOT + 1);
+
+    comeToRest();
+    core.disconnected(N2.address());
+    core.tick(local, now);
+    assertThat(core.view().reports()).doesNotContainKey("n2");
+
+    comeToRest();
+    byte[] health = {1};
+    Optional<String> none = Optional.empty();
+    core.tick(new LocalState(local.epoch(), local.progress(), 0, SLOT, none, none, health), now);
+    assertThat(core.view().reports().get("n1").health()).isEqualTo(health);
+  }
+
+  @Test
+  void aNodeAtRestNoticesASilenceInTime() {
+    comeToRest();
+    exchange(2, N3, REPLICA);
+    assertThat(core.view().reports()).containsKey("n2");
+
+    exchange(1, N3, REPLICA);
+    assertThat(core.view().reports()).doesNotContainKey("n2");
+  }
+
+  private void comeToRest() {
+    start(PRESENT, PRESENT.nodes(), 4);
+    exchange(15, N2, N3, REPLICA);
+    assertThat(core.isAtRest()).isTrue();
+  }
+
+  private void exchange(int seconds, Member... peers) {
+    for (int i = 0; i < seconds; i++) {
+      now += SECOND.toNanos();
+      Stream.of(peers).map(ConditionsTest::healthy).forEach(this::receive);
+      saved(core.tick(local, now));
+    }
+  }
+
   private Optional<ChangeResult.Reason> whyRefused(List<Member> next, PeerReport... reports) {
     return whyRefused(PRESENT, new ChangeRequest(4, next, SECOND), reports);
   }
@@ -205,7 +261,7 @@ class ConditionsTest {
   }
 
   private void receive(PeerReport report) {
-    saved(core.received(report.self().address(), report, local, now));
+    saved(core.received(report.self().address(), report, () -> local, now));
   }
 
   private void saved(List<MembershipEffect> effects) {

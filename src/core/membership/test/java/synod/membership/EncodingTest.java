@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -112,25 +111,6 @@ class EncodingTest {
   }
 
   @Test
-  void aReportOfRelease30HasNeitherADoubtNorFounders() {
-    PeerReport old = PeerReport.decode(ofRelease30(REPORT));
-
-    assertThat(old.doubt()).isEqualTo(DiskDoubt.NONE);
-    assertThat(old.founders()).isEqualTo(FounderList.NONE);
-    assertThat(old)
-        .usingRecursiveComparison()
-        .ignoringFields("doubt", "founders")
-        .isEqualTo(REPORT);
-  }
-
-  private static byte[] ofRelease30(PeerReport report) {
-    ByteWriter appended = new ByteWriter().oneByte(report.doubt().ordinal());
-    report.founders().write(appended);
-    byte[] whole = report.encode();
-    return Arrays.copyOf(whole, whole.length - appended.toBytes().length);
-  }
-
-  @Test
   void aRecordIsReadAsItWasStored() {
     for (NodeRecord stored : List.of(RECORD, NodeRecord.empty("d"))) {
       assertThat(NodeRecord.decode(stored.encode())).isEqualTo(stored);
@@ -159,7 +139,7 @@ class EncodingTest {
 
   static Stream<Arguments> encodings() {
     return Stream.of(
-        encoding("report", ofRelease30(REPORT), PeerReport::decode),
+        encoding("report", REPORT.encode(), PeerReport::decode),
         encoding("record", RECORD.encode(), NodeRecord::decode),
         encoding(
             "members", LATER.toEpoch().members(), bytes -> Members.of(new Epoch(4, 17, bytes))));

@@ -157,7 +157,7 @@ class PeerEvidenceTest {
             cluster.epoch() > 0 ? MEMBERS : null,
             DiskDoubt.NONE,
             FounderList.NONE);
-    List<MembershipEffect> effects = core.received(node.address(), report, local, now);
+    List<MembershipEffect> effects = core.received(node.address(), report, () -> local, now);
     while (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
       effects = core.saved(local, now);
     }

@@ -228,7 +228,7 @@ final class Node {
       if (connections.put(other, next) == null && isCalled) {
         core.peerConnected(other.address());
       }
-      perform(core.received(other.address(), next, local(), cluster.now()));
+      perform(core.received(other.address(), next, this::local, cluster.now()));
     }
   }
 

@@ -13,7 +13,10 @@ import synod.node.state.ReplicaStats;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
-/** Derives the {@link NodeHealth} that a node reports from its status. */
+/**
+ * Derives the {@link NodeHealth} that a node reports from its status. Figures that drift by
+ * themselves are rounded, because a report that differs from the last one causes work at each peer.
+ */
 public final class NodeHealthCollector {
   private static final String RELEASE =
       requireNonNullElse(NodeHealthCollector.class.getPackage().getImplementationVersion(), "");
@@ -25,6 +28,7 @@ public final class NodeHealthCollector {
     NodeSummary view = monitor.summary();
     ReplicaStats replica = monitor.replica();
     DiskUse disk = monitor.disk().use();
+    boolean isNearlyFull = disk.low() || disk.nearlyFull();
     AccessControl access = monitor.access().control();
     boolean knowsUsers =
         config.has(Role.GATEWAY)
@@ -38,9 +42,10 @@ public final class NodeHealthCollector {
             .or(() -> monitor.hungRoles().stream().findFirst().map(NodeHealthCollector::hung))
             .orElseGet(() -> NotReadyReasons.reportedReason(view)),
         new NodeHealth.Space(
-            disk.low() || disk.nearlyFull(),
+            isNearlyFull,
             monitor.exceedsQuota(),
-            disk.freeBytes(),
+            // Only the finding of a nearly full disk shows this figure.
+            isNearlyFull ? disk.freeBytes() : Long.highestOneBit(disk.freeBytes()),
             replica.dataBytes(),
             config.limits().quotaBytes()),
         new NodeHealth.Memory(
@@ -50,11 +55,7 @@ public final class NodeHealthCollector {
         software(replica),
         replica.differing().stream().sorted().toList(),
         knowsUsers ? new NodeHealth.Users(access.revision(), access.isEnabled()) : null,
-        config
-            .security()
-            .certificateExpiry()
-            .map(end -> Duration.between(now, end).toSeconds())
-            .orElse(null),
+        config.security().certificateExpiry().map(end -> seconds(now, end)).orElse(null),
         config.housekeeping().backups().map(backups -> backup(backups, monitor, now)).orElse(null),
         monitor.akka().map(AkkaStatus::health).orElse(null),
         monitor.limits().sustained().stream()
@@ -67,6 +68,12 @@ public final class NodeHealthCollector {
                     new NodeHealth.Failing(
                         each.getKey().work(), each.getValue(), each.getKey().remedy()))
             .toList());
+  }
+
+  /** Drops the seconds from two minutes on, as the findings that show such a time do. */
+  static long seconds(Instant from, Instant to) {
+    long seconds = Duration.between(from, to).toSeconds();
+    return Math.abs(seconds) < 120 ? seconds : seconds - seconds % 60;
   }
 
   /** The part of the report that the node's status also shows. */
@@ -89,7 +96,7 @@ public final class NodeHealthCollector {
       NodeConfig.Backups backups, NodeMonitor monitor, Instant now) {
     return new NodeHealth.Backup(
         backups.interval().toSeconds(),
-        monitor.backups().last().map(last -> Duration.between(last, now).toSeconds()).orElse(null),
+        monitor.backups().last().map(last -> seconds(last, now)).orElse(null),
         monitor.backups().problem().orElse(""));
   }
 }

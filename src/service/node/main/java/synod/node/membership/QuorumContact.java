@@ -18,12 +18,15 @@ final class QuorumContact {
   /** How long a report counts, unless the election timeout makes reports rarer than that. */
   static final Duration MIN_VALIDITY = Duration.ofSeconds(10);
 
-  /** A member's latest report, and the time in nanoseconds at which it was first seen. */
+  /** A member's latest report, and the time in nanoseconds at which it was last sent. */
   private record Heard(PeerReport report, long at) {}
 
   private final String self;
   private final long validity;
   private final Map<String, Heard> latest = new HashMap<>();
+
+  /** The reports of the latest view. */
+  private List<PeerReport> current = List.of();
 
   QuorumContact(String self, Duration electionTimeoutMax) {
     this.self = self;
@@ -40,6 +43,7 @@ final class QuorumContact {
    */
   @SuppressWarnings("ReferenceEquality") // A view repeats a report until the next one arrives.
   boolean hears(Members members, List<PeerReport> reports, long now) {
+    current = reports;
     for (PeerReport report : reports) {
       Heard last = latest.get(report.name());
       if (last == null || last.report() != report || report.name().equals(self)) {
@@ -56,6 +60,15 @@ final class QuorumContact {
     return valid.stream().anyMatch(report -> report.progress().leads())
         || valid.stream().filter(report -> isVoter(members, report)).count()
             >= members.quorums().phase1();
+  }
+
+  /** Renews the report of the latest view that its sender has repeated, if there is one. */
+  void repeated(PeerReport again, long now) {
+    for (PeerReport report : current) {
+      if (report.incarnation() == again.incarnation() && report.name().equals(again.name())) {
+        latest.put(report.name(), new Heard(report, now));
+      }
+    }
   }
 
   private boolean isValid(Heard heard, long now) {

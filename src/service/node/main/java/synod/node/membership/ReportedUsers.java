@@ -52,6 +52,11 @@ final class ReportedUsers {
     quorum = new QuorumContact(config.self().name(), config.timing().electionTimeoutMax());
   }
 
+  /** Notes a report that equals its sender's last one, and so has caused no new view. */
+  void repeated(PeerReport report, long now) {
+    quorum.repeated(report, now);
+  }
+
   /** Reads the reports of a view. Call it at least once in each report interval. */
   void apply(MembershipView view, long now) {
     Members members = view.members();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
 import synod.log.Log;
@@ -65,6 +66,8 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   // The latest input of the channels. Only the membership actor changes it after the start.
   private Map<String, PeerChannels.Peer> peers = Map.of();
   private List<Address> contacts = List.of();
+  private @Nullable PeerReport published;
+  private byte[] encoded = {};
 
   /**
    * Opens the peer port and starts connecting to the other nodes.
@@ -143,7 +146,11 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public void publish(PeerReport report) {
-    reports.publish(report.encode());
+    if (!report.equals(published)) {
+      published = report;
+      encoded = report.encode();
+    }
+    reports.publish(encoded);
   }
 
   @Override
@@ -158,11 +165,11 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public void send(String to, String actor, ActorMessage message) {
-    PeerChannels.ActorMessage encoded = ActorMessageCodec.encode(actor, message);
+    PeerChannels.ActorMessage serialized = ActorMessageCodec.encode(actor, message);
     if (message.yieldsToPaxos()) {
-      channels.sendUnlessCongested(to, encoded);
+      channels.sendUnlessCongested(to, serialized);
     } else {
-      channels.send(to, encoded);
+      channels.send(to, serialized);
     }
   }
 

@@ -1,6 +1,8 @@
 package synod.node.peer;
 
 import akka.actor.typed.ActorRef;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,11 @@ import synod.node.state.NodeHealth;
  * before the actors start, so the latest events of each address wait until then. Thread-safe.
  */
 final class ReportForwarder implements ReportChannels.Listener {
+  private record Decoded(byte[] bytes, PeerReport report) {}
+
+  /** The latest report of each connection, so that a repetition need not be decoded. */
+  private final Map<Address, Decoded> decoded = new HashMap<>();
+
   private final Map<Address, MembershipMessage> waiting = new LinkedHashMap<>();
   private @Nullable ActorRef<MembershipMessage> actor;
 
@@ -25,14 +32,20 @@ final class ReportForwarder implements ReportChannels.Listener {
   }
 
   @Override
-  public void reported(Address from, byte[] bytes) {
-    PeerReport report = PeerReport.decode(bytes);
-    NodeHealth.of(report); // A malformed condition ends the connection here, and reaches no reader.
-    deliver(from, new MembershipMessage.Reported(from, report));
+  public synchronized void reported(Address from, byte[] bytes) {
+    Decoded last = decoded.get(from);
+    if (last == null || !Arrays.equals(bytes, last.bytes())) {
+      last = new Decoded(bytes, PeerReport.decode(bytes));
+      // A malformed condition ends the connection here, and reaches no reader.
+      NodeHealth.of(last.report());
+      decoded.put(from, last);
+    }
+    deliver(from, new MembershipMessage.Reported(from, last.report()));
   }
 
   @Override
   public synchronized void disconnected(Address from) {
+    decoded.remove(from);
     if (actor == null) {
       waiting.remove(from);
     } else {

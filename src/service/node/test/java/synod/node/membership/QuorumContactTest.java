@@ -73,6 +73,20 @@ class QuorumContactTest {
   }
 
   @Test
+  void aReportThatItsSenderRepeatsCountsWhileTheViewHasIt() {
+    PeerReport[] same = {voter(1), voter(2), voter(3)};
+    hears(0, same);
+    contact.repeated(voter(2), VALIDITY - 1);
+    contact.repeated(voter(3), VALIDITY - 1);
+    assertThat(hears(VALIDITY, same)).isTrue();
+
+    hears(VALIDITY, same[0], same[1]);
+    contact.repeated(voter(2), 2 * VALIDITY - 2);
+    contact.repeated(voter(3), 2 * VALIDITY - 2);
+    assertThat(hears(2 * VALIDITY, same[0], same[1])).isFalse();
+  }
+
+  @Test
   void onlyCheckedDisksWithAVoteCount() {
     assertThat(
             hears(

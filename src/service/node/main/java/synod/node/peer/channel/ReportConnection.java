@@ -4,8 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.timeout.IdleStateEvent;
-import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
@@ -114,8 +112,6 @@ final class ReportConnection {
             new InetSocketAddress(target, address.port()),
             maxBytes,
             new ReadTimeoutHandler(channels.silenceNanos, TimeUnit.NANOSECONDS),
-            new IdleStateHandler(
-                channels.silenceNanos / PROBES_PER_SILENCE, 0, 0, TimeUnit.NANOSECONDS),
             new FrameCodec(maxBytes),
             new Handler(target));
     // The channel is not registered if no socket could be created. The next round tries again.
@@ -155,6 +151,7 @@ final class ReportConnection {
 
   private final class Handler extends SimpleChannelInboundHandler<byte[]> {
     private final InetAddress target;
+    private @Nullable Future<?> probe;
 
     Handler(InetAddress target) {
       this.target = target;
@@ -162,7 +159,7 @@ final class ReportConnection {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-      context.writeAndFlush(subscription.toBytes());
+      subscribe(context);
     }
 
     @Override
@@ -170,6 +167,7 @@ final class ReportConnection {
       if (isClosed || !context.channel().isOpen()) {
         return;
       }
+      postponeProbe(context);
       ByteReader reader = new ByteReader(frame);
       int kind = reader.oneByte();
       if (kind == Frame.REPORT) {
@@ -191,11 +189,20 @@ final class ReportConnection {
      * Repeats the subscription if a report is overdue. A machine that has crashed and restarted
      * resets the connection only when it receives something. It must be reached within {@link
      * Membership#LISTEN} of its start, or a node that has lost its disk may form a new cluster.
+     * Netty's {@code IdleStateHandler} would wake the loop once for each punctual report.
      */
-    @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (event instanceof IdleStateEvent) {
+    private void postponeProbe(ChannelHandlerContext context) {
+      if (probe != null) {
+        probe.cancel(false);
+      }
+      long delay = channels.silenceNanos / PROBES_PER_SILENCE;
+      probe = context.executor().schedule(() -> subscribe(context), delay, TimeUnit.NANOSECONDS);
+    }
+
+    private void subscribe(ChannelHandlerContext context) {
+      if (context.channel().isActive()) {
         context.writeAndFlush(subscription.toBytes());
+        postponeProbe(context);
       }
     }
 
