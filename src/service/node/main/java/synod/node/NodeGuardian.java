@@ -25,6 +25,7 @@ import synod.node.maintenance.DiskMonitorActor;
 import synod.node.maintenance.HousekeepingActor;
 import synod.node.membership.LeaderTransferActor;
 import synod.node.membership.MembershipActor;
+import synod.node.message.Bundle;
 import synod.node.message.ChaosMessage;
 import synod.node.message.MembershipMessage;
 import synod.node.peer.Peers;
@@ -155,12 +156,13 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private NodeApi startServices(StartServices start) {
     AkkaTransport remoting = peers.akka();
     if (remoting != null) {
-      getContext()
-          .spawn(
-              Supervision.resuming(remoting.inbox(roles)),
-              AkkaTransport.INBOX_NAME,
-              NodeDispatchers.LOOP);
-      spawnResuming(wiring.akkaClusterActor(remoting, roles), AkkaTransport.CLUSTER_ACTOR_NAME);
+      ActorRef<Bundle> inbox =
+          getContext()
+              .spawn(
+                  Supervision.resuming(remoting.inbox(roles)),
+                  AkkaTransport.INBOX_NAME,
+                  NodeDispatchers.LOOP);
+      spawnResuming(wiring.akkaClusterActor(remoting, inbox), "akka-cluster");
     }
     ActorSystem<?> system = getContext().getSystem();
     NodeAdmin admin =
@@ -191,9 +193,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {
     if (node.config().has(role)) {
-      ActorRef<M> actor =
-          getContext()
-              .spawn(peers.checkingSenders(role, behavior), role.label(), NodeDispatchers.LOOP);
+      ActorRef<M> actor = getContext().spawn(behavior, role.label(), NodeDispatchers.LOOP);
       getContext().watch(actor);
       roleOf.put(actor, role);
       address.bind(actor);

@@ -1,5 +1,6 @@
 package synod.node;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Arrays;
@@ -26,6 +27,7 @@ import synod.node.maintenance.HousekeepingActor;
 import synod.node.membership.MembershipActor;
 import synod.node.membership.MembershipPublishers;
 import synod.node.message.AcceptorMessage;
+import synod.node.message.Bundle;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembershipMessage;
@@ -298,8 +300,8 @@ public final class NodeWiring {
     return DiskMonitorActor.create(env.node(), env.roles().acceptor(), disk);
   }
 
-  Behavior<?> akkaClusterActor(AkkaTransport remoting, LocalRoles local) {
-    return remoting.clusterActor(local, akka, this::summary);
+  Behavior<?> akkaClusterActor(AkkaTransport remoting, ActorRef<Bundle> inbox) {
+    return remoting.clusterActor(inbox, akka, this::summary);
   }
 
   /** See the constructor of {@link RequestService} for the parameters. */

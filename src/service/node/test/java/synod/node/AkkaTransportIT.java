@@ -23,7 +23,6 @@ import synod.node.config.FreePorts;
 import synod.node.health.AkkaStatus;
 import synod.node.health.NodeMonitor;
 import synod.node.message.Bundle;
-import synod.node.message.FromAkka;
 import synod.node.message.MalformedMessage;
 import synod.node.peer.channel.PeerTraffic;
 import synod.paxos.Ballot;
@@ -37,7 +36,8 @@ class AkkaTransportIT {
   @TempDir Path directory;
 
   @Test
-  void nineInTenSmallMessagesTravelThroughAkkaAndLargeOnesTakeTheChannel() throws Exception {
+  void nineInTenSmallMessagesTravelThroughAkkaAndLargeOnesAndHeartbeatsTakeTheChannel()
+      throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, TestCluster.AKKA)) {
       awaitRoutes(cluster.startAll(), NODES);
       long throughAkka = 0;
@@ -53,8 +53,8 @@ class AkkaTransportIT {
         throughChannel += sent(cluster, PeerTraffic::channelMessages);
       }
       assertThat(throughAkka).isGreaterThan(200).isGreaterThan(9 * throughChannel);
-      assertThat(route(cluster, "n1", "n2").acceptor())
-          .isEqualTo(address(cluster, "n2") + "/user/acceptor");
+      assertThat(route(cluster, "n1", "n2").inbox())
+          .isEqualTo(address(cluster, "n2") + "/user/inbox");
       assertThat(status(cluster, "n3").akka().orElseThrow().joinedThrough()).containsExactly("n1");
 
       long channel = sent(cluster, PeerTraffic::channelMessages);
@@ -62,26 +62,8 @@ class AkkaTransportIT {
       cluster.put("n1", "key", large);
       assertThat(cluster.get("n2", "key")).isEqualTo(large);
       assertThat(sent(cluster, PeerTraffic::channelMessages)).isGreaterThan(channel);
-    }
-  }
 
-  @Test
-  void aRoleIgnoresMessagesWithoutTheTicketOfAChannel() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
-      awaitRoutes(cluster, List.of("n1", "n2"));
-      ActorRef<FromAkka> acceptor =
-          ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
-              .resolveActorRef(route(cluster, "n1", "n2").acceptor());
-      long ticket = status(cluster, "n1").peers().get("n2").ticket();
-      long epoch = cluster.members("n2").epoch();
-
-      acceptor.<Object>unsafeUpcast().tell("a message of another type");
-      acceptor.tell(new FromAkka(ticket + 1, prepare(epoch, 2_000_000)));
-      acceptor.tell(new FromAkka(ticket, prepare(epoch, 1_000_000)));
-
-      await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
-      assertThat(cluster.status("n2").promised().round()).isLessThan(2_000_000);
-      assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();
+      await(() -> isQuietForTenHeartbeats(cluster), "an idle cluster sends nothing through Akka");
     }
   }
 
@@ -89,39 +71,19 @@ class AkkaTransportIT {
   void eachPartOfABundleIsCheckedAndDeliveredOnItsOwn() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
       awaitRoutes(cluster, List.of("n1", "n2"));
-      ActorRef<Bundle> inbox =
-          ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
-              .resolveActorRef(address(cluster, "n2") + "/user/inbox");
+      ActorRef<Object> inbox = inboxOfN2(cluster);
       long ticket = status(cluster, "n1").peers().get("n2").ticket();
       long epoch = cluster.members("n2").epoch();
       var forged = new Bundle.Part(Role.ACCEPTOR, prepare(epoch, 2_000_000));
       var misrouted = new Bundle.Part(Role.ACCEPTOR, new Message.ProgressQuery());
       var valid = new Bundle.Part(Role.ACCEPTOR, prepare(epoch, 1_000_000));
 
-      inbox.<Object>unsafeUpcast().tell("a message of another type");
-      inbox.tell(new Bundle(ticket + 1, List.of(forged)));
-      inbox.tell(new Bundle(ticket, List.of(misrouted, valid)));
+      inbox.tell("a message of another type");
+      inbox.tell(new Bundle(ticket + 1, 1, 0, false, List.of(forged)));
+      inbox.tell(new Bundle(ticket, 1, 0, false, List.of(misrouted, valid)));
 
       await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
       assertThat(cluster.status("n2").promised().round()).isLessThan(2_000_000);
-      assertThat(status(cluster, "n2").peers().get("n1").misroutedMessages()).isOne();
-      assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();
-    }
-  }
-
-  @Test
-  void aMisroutedMessageIsCountedAndRestartsNoRole() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
-      awaitRoutes(cluster, List.of("n1", "n2"));
-      ActorRef<FromAkka> acceptor =
-          ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
-              .resolveActorRef(route(cluster, "n1", "n2").acceptor());
-      long ticket = status(cluster, "n1").peers().get("n2").ticket();
-
-      acceptor.tell(new FromAkka(ticket, new Message.ProgressQuery()));
-      acceptor.tell(new FromAkka(ticket, prepare(cluster.members("n2").epoch(), 1_000_000)));
-
-      await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
       assertThat(status(cluster, "n2").peers().get("n1").misroutedMessages()).isOne();
       assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();
     }
@@ -142,12 +104,12 @@ class AkkaTransportIT {
       assertThat(status(cluster, "n1").reachability().up()).containsExactlyElementsOf(NODES);
 
       cluster.quarantine("n2", "n3");
-      await(() -> !route(cluster, "n2", "n3").usesAkka(), "n2 falls back to the channel");
       cluster.stop("n1");
       await(
           () -> status(cluster, "n2").reachability().unreachable().equals(Set.of("n1")),
           "n2 misses n1");
       assertServes(cluster, List.of("n2", "n3"));
+      await(() -> !route(cluster, "n2", "n3").usesAkka(), "n2 falls back to the channel");
     }
   }
 
@@ -156,14 +118,13 @@ class AkkaTransportIT {
     try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA)) {
       cluster.configure("n1", MalformedMessage.SENDER_SETTINGS);
       awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
-      ActorRef<Object> acceptor =
-          ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
-              .resolveActorRef(route(cluster, "n1", "n2").acceptor());
+      ActorRef<Object> inbox = inboxOfN2(cluster);
       long ticket = status(cluster, "n1").peers().get("n2").ticket();
       long epoch = cluster.members("n2").epoch();
 
-      MalformedMessage.all().forEach(acceptor::tell);
-      acceptor.tell(new FromAkka(ticket, prepare(epoch, 1_000_000)));
+      MalformedMessage.all().forEach(inbox::tell);
+      var valid = new Bundle.Part(Role.ACCEPTOR, prepare(epoch, 1_000_000));
+      inbox.tell(new Bundle(ticket, 1, 0, false, List.of(valid)));
 
       await(() -> cluster.status("n2").promised().round() >= 1_000_000, "n2 promises");
       assertThat(cluster.status("n2").role(Role.ACCEPTOR).failures()).isZero();
@@ -189,7 +150,7 @@ class AkkaTransportIT {
       ActorSystem<?> first = TestFacts.actors(cluster.start("n1").api()).system();
       String second = address(cluster, "n1").replaceFirst("[0-9]+$", "" + port);
       try (ServerSocket early = new ServerSocket(port, 9, InetAddress.getLoopbackAddress())) {
-        ActorRefResolver.get(first).resolveActorRef(second + "/user/acceptor").tell("early");
+        ActorRefResolver.get(first).resolveActorRef(second + "/user/inbox").tell("early");
         // Akka opens a connection for control messages, and one for ordinary messages.
         for (int i = 0; i < 2; i++) {
           try (Socket connection = early.accept()) {
@@ -298,9 +259,21 @@ class AkkaTransportIT {
       cluster.spellHosts("n2", "localhost");
       awaitRoutes(cluster.startAll(), List.of("n1", "n2"));
 
-      assertThat(route(cluster, "n1", "n2").acceptor()).contains("@localhost:");
-      assertThat(route(cluster, "n2", "n1").acceptor()).contains("@127.0.0.1:");
+      assertThat(route(cluster, "n1", "n2").inbox()).contains("@localhost:");
+      assertThat(route(cluster, "n2", "n1").inbox()).contains("@127.0.0.1:");
     }
+  }
+
+  private static boolean isQuietForTenHeartbeats(TestCluster cluster) {
+    long before = sent(cluster, PeerTraffic::akkaMessages);
+    long goal = sent(cluster, PeerTraffic::receivedHeartbeats) + 10;
+    await(() -> sent(cluster, PeerTraffic::receivedHeartbeats) >= goal, "heartbeats arrive");
+    return sent(cluster, PeerTraffic::akkaMessages) == before;
+  }
+
+  private static ActorRef<Object> inboxOfN2(TestCluster cluster) {
+    return ActorRefResolver.get(TestFacts.actors(cluster.node("n1").api()).system())
+        .resolveActorRef(address(cluster, "n2") + "/user/inbox");
   }
 
   private static Message prepare(long epoch, long round) {

@@ -72,7 +72,7 @@ public final class TestCluster implements AutoCloseable {
   public static final String AKKA =
       """
       synod.transport = akka
-      # A route is used only if it answers within two thirds of the election timeout.
+      # A route is used only if it answers within an eighth of the election timeout.
       synod.timing { election-timeout-min = 3 s, election-timeout-max = 4 s }
       akka.cluster {
         gossip-interval = 200 ms, leader-actions-interval = 200 ms, retry-unsuccessful-join-after = 1 s

@@ -67,7 +67,7 @@ final class AkkaStory {
     this.stage = stage;
   }
 
-  /** Waits until every node has found the role actors of all other nodes. */
+  /** Waits until every node has found the inboxes of all other nodes. */
   void join() throws IOException {
     Map<String, StatusJson.Transport> transports = new TreeMap<>();
     for (LocalNode node : nodes) {
@@ -98,8 +98,8 @@ final class AkkaStory {
     Map<String, AkkaStatus.Route> routes = requireNonNull(transports.get("n1")).routes();
     stage.say(
         Tone.PLAIN,
-        "The nodes find each other's roles through the Receptionist: n2's acceptor is the actor "
-            + requireNonNull(routes.get("n2")).acceptor());
+        "The nodes find each other through the Receptionist: n2's messages go to the actor "
+            + requireNonNull(routes.get("n2")).inbox());
     atStart = sent();
   }
 

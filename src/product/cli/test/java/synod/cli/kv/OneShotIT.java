@@ -628,7 +628,7 @@ class OneShotIT {
 
   private static JsonNode route(String via) {
     return JsonOutput.tree(
-        via.equals("akka") ? AkkaStatus.Route.akka(null) : AkkaStatus.Route.channel("no route"));
+        via.equals("akka") ? AkkaStatus.Route.akka("inbox") : AkkaStatus.Route.channel("no route"));
   }
 
   @Test

@@ -96,7 +96,7 @@ final class TrafficMetrics {
         routed);
     scrape.counter(
         "synod_peer_messages",
-        "Paxos messages sent to each peer, by route (akka or channel)",
+        "Paxos messages sent to each peer, by route (akka or channel), without heartbeats and progress reports",
         sent);
   }
 

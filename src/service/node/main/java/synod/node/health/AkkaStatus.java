@@ -33,16 +33,21 @@ public record AkkaStatus(
    * How small Paxos messages reach a peer.
    *
    * @param via {@code akka} or {@code channel}
-   * @param acceptor the path of the peer's acceptor actor; null on the channel, or if it has none
+   * @param inbox the path of the actor that receives the peer's messages; null on the channel
    * @param reason why the channel is used; null if it is not
    */
-  public record Route(String via, @Nullable String acceptor, @Nullable String reason) {
-    public static Route akka(@Nullable String acceptor) {
-      return new Route("akka", acceptor, null);
+  public record Route(String via, @Nullable String inbox, @Nullable String reason) {
+    public static Route akka(String inbox) {
+      return new Route("akka", inbox, null);
     }
 
     public static Route channel(String reason) {
       return new Route("channel", null, reason);
+    }
+
+    /** The route to a peer that answers, but whose transport or release has no inbox for it. */
+    public static Route unoffered(String peer) {
+      return channel(peer + " offers no route through Akka");
     }
 
     /** Whether the messages travel through Akka. */

@@ -153,15 +153,13 @@ public interface NodeMonitor {
     Set<String> answering = reachability().up();
     for (Member member : members().nodes()) {
       String name = member.name();
-      String reason =
+      AkkaStatus.Route otherwise =
           known.isEmpty()
-              ? summary().node() + " has the transport direct"
-              : name
-                  + (answering.contains(name)
-                      ? " offers no route through Akka"
-                      : " does not answer");
-      routes.put(
-          name, known.map(now -> now.routes().get(name)).orElse(AkkaStatus.Route.channel(reason)));
+              ? AkkaStatus.Route.channel(summary().node() + " has the transport direct")
+              : answering.contains(name)
+                  ? AkkaStatus.Route.unoffered(name)
+                  : AkkaStatus.Route.channel(name + " does not answer");
+      routes.put(name, known.map(now -> now.routes().get(name)).orElse(otherwise));
     }
     routes.remove(summary().node());
     return routes;

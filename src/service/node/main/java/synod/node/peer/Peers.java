@@ -1,10 +1,10 @@
 package synod.node.peer;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 import synod.node.message.PaxosEnvelope;
 import synod.node.peer.akka.AkkaTransport;
+import synod.node.peer.channel.PeerTraffic;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Effect;
@@ -14,9 +14,10 @@ import synod.paxos.Role;
 /**
  * Sends messages from this node's roles to the roles of all nodes. Thread-safe.
  *
- * <p>Only messages of up to 64 KiB go through Akka. Akka's queues are on the heap, and they limit
- * the number of messages but not their size. While any member has less than about 1 GiB of heap,
- * that limit therefore falls to between 2.5 and 8 KiB.
+ * <p>Heartbeats and other {@linkplain PeerTraffic#isRoutine routine} messages always take the peer
+ * channel. Of the rest, only messages of up to 64 KiB go through Akka. Akka's queues are on the
+ * heap, and they limit the number of messages but not their size. While any member has less than
+ * about 1 GiB of heap, that limit therefore falls to between 2.5 and 8 KiB.
  */
 public final class Peers {
   private final NodeContext node;
@@ -49,11 +50,6 @@ public final class Peers {
   /** The transport through Akka; null if the node does not use it. */
   public @Nullable AkkaTransport akka() {
     return akka;
-  }
-
-  /** Wraps a role's behavior, so that the role can receive messages through Akka. */
-  public <M> Behavior<M> checkingSenders(Role role, Behavior<M> behavior) {
-    return akka == null ? behavior : akka.checkingSenders(role, behavior);
   }
 
   public void injectFaults(NetworkFaults chosen) {

@@ -51,6 +51,7 @@ public record NodeHealth(
    *
    * @param nearlyFull whether the free space is so low that puts are refused
    * @param overQuota whether the data has exceeded the quota, and not yet dropped to 10% below it
+   * @param freeBytes rounded down to a power of two, unless the disk is nearly full
    * @param dataBytes the size that counts against the quota
    * @param quotaBytes 0 for no quota
    */
@@ -139,19 +140,17 @@ public record NodeHealth(
                 out.varint(each.intervalSeconds)
                     .optional(each.ageSeconds, ByteWriter::varint)
                     .string(each.problem))
-        .optional(
-            akka,
-            (out, each) ->
-                out.varint(each.port)
-                    .bool(each.isPortFixed)
-                    .bool(each.hasJoined)
-                    .string(each.fallback)
-                    .optional(
-                        each.nomination, (end, own) -> end.varint(own.rank).string(own.founder)))
+        .optional(null, NodeHealth::writeAkka)
         .list(refusing, (out, each) -> out.string(each.limit).string(each.remedy))
         .list(hangingFiles, ByteWriter::string)
         .list(failing, (out, each) -> out.string(each.work).string(each.reason).string(each.remedy))
+        .optional(akka, NodeHealth::writeAkka)
         .toBytes();
+  }
+
+  private static void writeAkka(ByteWriter to, Akka akka) {
+    to.varint(akka.port).bool(akka.isPortFixed).bool(akka.hasJoined).string(akka.fallback);
+    to.optional(akka.nomination, (out, own) -> out.varint(own.rank).string(own.founder));
   }
 
   /**
@@ -171,12 +170,13 @@ public record NodeHealth(
     Long certificate = from.optional(ByteReader::varint);
     Backup backup =
         from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string()));
-    Akka akka =
-        from.optional(
-            in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string(), nomination(in)));
+    // Release 3.1 offers its routes here, and ends before the last field. Its messages through Akka
+    // differ, so each release takes the other for a node with the transport direct.
+    from.optional(NodeHealth::readAkka);
     List<Refusing> refusing = from.list(in -> new Refusing(in.string(), in.string()));
     List<String> hangingFiles = from.list(ByteReader::string);
     List<Failing> failing = from.list(in -> new Failing(in.string(), in.string(), in.string()));
+    Akka akka = from.remaining() > 0 ? from.optional(NodeHealth::readAkka) : null;
     return new NodeHealth(
         failure,
         notReadyReason,
@@ -193,7 +193,12 @@ public record NodeHealth(
         failing);
   }
 
-  private static @Nullable Nomination nomination(ByteReader from) {
-    return from.optional(in -> new Nomination(in.intVarint(), in.string()));
+  private static Akka readAkka(ByteReader from) {
+    return new Akka(
+        from.intVarint(),
+        from.bool(),
+        from.bool(),
+        from.string(),
+        from.optional(in -> new Nomination(in.intVarint(), in.string())));
   }
 }

@@ -7,7 +7,7 @@ import akka.serialization.jackson.JacksonSerializer;
 import java.util.List;
 import synod.node.peer.akka.workaround.BoundedJacksonSerializer;
 
-/** Bytes that claim to be a {@link FromAkka} in CBOR, and that a node must drop. */
+/** Bytes that claim to be a {@link Bundle} in CBOR, and that a node must drop. */
 public record MalformedMessage(String fault, byte[] bytes) {
   /** Lets a node send these bytes. Its Jackson serializer is replaced by a {@link Forger}. */
   public static final String SENDER_SETTINGS =
@@ -18,8 +18,9 @@ public record MalformedMessage(String fault, byte[] bytes) {
           .formatted(Forger.class.getName(), MalformedMessage.class.getName());
 
   // In CBOR, \237 opens an array, \377 closes it, \201 and \202 begin arrays of one and two
-  // elements, and \366 is null. A letter before a name is its length: "a" is 1, and "k" is 11.
-  private static final String START = "\237\1";
+  // elements, \364 is false, and \366 is null. A letter before a name is its length: "a" is 1, and
+  // "k" is 11.
+  private static final String START = "\237\1\1\1\364\201\202gLEARNER";
   private static final String FETCH = START + "\202kFetchChosen\237";
   private static final String VALUES = START + "\202lChosenValues\237\1";
   private static final String END = "\377\377";
@@ -50,13 +51,6 @@ public record MalformedMessage(String fault, byte[] bytes) {
         (VALUES + "\201Aa\1" + END).getBytes(ISO_8859_1));
   }
 
-  /** Turns the bytes of a {@link FromAkka} into those of a {@link Bundle} with one part. */
-  static byte[] bundled(byte[] single) {
-    return new String(single, ISO_8859_1)
-        .replace(START + "\202", START + "\201\202gLEARNER\202")
-        .getBytes(ISO_8859_1);
-  }
-
   private static MalformedMessage of(String fault, String bytes) {
     return new MalformedMessage(fault, bytes.getBytes(ISO_8859_1));
   }
@@ -77,9 +71,7 @@ public record MalformedMessage(String fault, byte[] bytes) {
 
     @Override
     public String manifest(Object message) {
-      return message instanceof MalformedMessage
-          ? FromAkka.class.getName()
-          : usual.manifest(message);
+      return message instanceof MalformedMessage ? "B" : usual.manifest(message);
     }
 
     @Override

@@ -66,20 +66,11 @@ class MessageSerializationTest {
   }
 
   @Test
-  void aFieldThatALaterReleaseHasAddedIsIgnored() throws Exception {
-    Class<?> type = Class.forName("synod.node.peer.akka.RoleDirectory$Roles");
-    byte[] message =
-        CBOR.writeValueAsBytes(Map.of("ticket", 7, "askedAt", 1, "roles", Map.of(), "later", 1));
-
-    assertThat(SERIALIZATION.deserialize(message, type).get().toString()).contains("ticket=7");
-  }
-
-  @Test
   void aFieldThatALaterReleaseHasAppendedToAPaxosMessageIsIgnored() throws IOException {
     for (PinnedMessage pinned : PinnedMessage.all()) {
-      FromAkka sent = new FromAkka(7, pinned.message());
+      Bundle sent = bundle(pinned.message());
       ArrayNode whole = (ArrayNode) CBOR.readTree(written(sent));
-      JsonNode fields = whole.at("/1/1");
+      JsonNode fields = whole.at("/4/0/1/1");
       ArrayNode later =
           fields instanceof ArrayNode array
               ? array.addArray()
@@ -98,29 +89,22 @@ class MessageSerializationTest {
   @ParameterizedTest
   @MethodSource("messages")
   void aPaxosMessageArrivesAsItWasSent(Message message) {
-    FromAkka sent = new FromAkka(Long.MAX_VALUE, message);
+    Bundle sent = bundle(message);
 
     assertThat(SERIALIZATION.findSerializerFor(sent)).isInstanceOf(JacksonSerializer.class);
     assertThat(read(written(sent))).usingRecursiveComparison().isEqualTo(sent);
   }
 
   @Test
-  void everyPaxosMessageKeepsItsEncoding() throws IOException {
-    for (PinnedMessage pinned : PinnedMessage.all()) {
-      assertThat(
-              CBOR.readTree(written(new FromAkka(7, pinned.message())))
-                  .toString()
-                  .replace('"', '\''))
-          .isEqualTo("[7," + pinned.json() + "]");
-    }
-  }
-
-  @Test
-  void aBundleKeepsItsEncodingAndTheOrderOfItsParts() throws IOException {
+  void aBundleKeepsTheEncodingAndTheOrderOfAllMessages() throws IOException {
     List<PinnedMessage> all = PinnedMessage.all();
     Bundle sent =
         new Bundle(
-            7, all.stream().map(pin -> new Bundle.Part(Role.LEARNER, pin.message())).toList());
+            7,
+            8,
+            9,
+            true,
+            all.stream().map(pin -> new Bundle.Part(Role.LEARNER, pin.message())).toList());
     byte[] bytes = SERIALIZATION.serialize(sent).get();
     Serializer serializer = SERIALIZATION.findSerializerFor(sent);
 
@@ -130,8 +114,8 @@ class MessageSerializationTest {
         .isEqualTo(
             all.stream()
                 .map(pin -> "['LEARNER'," + pin.json() + "]")
-                .collect(Collectors.joining(",", "[7,[", "]]")));
-    assertThat(readBundle(bytes)).usingRecursiveComparison().isEqualTo(sent);
+                .collect(Collectors.joining(",", "[7,8,9,true,[", "]]")));
+    assertThat(read(bytes)).usingRecursiveComparison().isEqualTo(sent);
   }
 
   @ParameterizedTest
@@ -139,18 +123,19 @@ class MessageSerializationTest {
       strings = {
         "null",
         "[7]",
-        "[7,null]",
-        "[7,[null]]",
-        "[7,[['LEARNER']]]",
-        "[7,[['LEARNER',null]]]",
-        "[7,[[null,['FetchChosen',[7]]]]]",
-        "[7,[['JUDGE',['FetchChosen',[7]]]]]",
-        "[7,[['LEARNER',['FetchChosen',[]]]]]"
+        "[7,8,9,[]]",
+        "[7,8,9,true,null]",
+        "[7,8,9,true,[null]]",
+        "[7,8,9,true,[['LEARNER']]]",
+        "[7,8,9,true,[['LEARNER',null]]]",
+        "[7,8,9,true,[[null,['FetchChosen',[7]]]]]",
+        "[7,8,9,true,[['JUDGE',['FetchChosen',[7]]]]]",
+        "[7,8,9,true,[['LEARNER',['FetchChosen',[]]]]]"
       })
   void anIncompleteBundleIsAnError(String json) throws IOException {
     byte[] bytes = CBOR.writeValueAsBytes(new ObjectMapper().readTree(json.replace('\'', '"')));
 
-    assertRefused(json, bytes, BUNDLE);
+    assertRefused(json, bytes);
   }
 
   /** Akka carries messages of up to 64 KiB, by an estimate that knows nothing of field names. */
@@ -161,7 +146,7 @@ class MessageSerializationTest {
     Message promise = new Message.Promise(ballot, 1, Collections.nCopies(512, noOp), 0, 1);
 
     assertThat(MessageCodec.sizeOf(promise)).isGreaterThan(64 << 10);
-    assertThat((long) written(new FromAkka(7, promise)).length)
+    assertThat((long) written(bundle(promise)).length)
         .isLessThan(CONFIG.getBytes("akka.remote.artery.advanced.maximum-frame-size") * 3 / 4);
   }
 
@@ -170,14 +155,14 @@ class MessageSerializationTest {
     List<String> nodes = List.of("n1");
     Configuration configuration = Configuration.first(Quorums.majority(nodes), nodes, nodes);
 
-    assertThat(read(written(new FromAkka(7, new Message.Progress(2, 1, configuration)))))
-        .isEqualTo(new FromAkka(7, new Message.Progress(2, 1)));
+    assertThat(read(written(bundle(new Message.Progress(2, 1, configuration)))))
+        .isEqualTo(bundle(new Message.Progress(2, 1)));
   }
 
   @Test
   void aMissingOrNullFieldIsAnError() throws IOException {
     for (PinnedMessage pinned : PinnedMessage.all()) {
-      JsonNode whole = CBOR.readTree(written(new FromAkka(7, pinned.message())));
+      JsonNode whole = CBOR.readTree(written(bundle(pinned.message())));
       assertEveryFieldIsRequired(whole, whole);
     }
   }
@@ -207,52 +192,50 @@ class MessageSerializationTest {
     }
   }
 
-  /** A list may be empty. Each list in a pinned message holds a single value, name or entry. */
+  /**
+   * A list may be empty. Each list in a pinned message holds a single value, name, entry or part.
+   */
   private static boolean isListElement(JsonNode removed, ArrayNode rest) {
-    return rest.isEmpty() && (removed.isBinary() || removed.isTextual() || removed.has("value"));
+    return rest.isEmpty()
+        && (removed.path(0).asText().equals("LEARNER")
+            || removed.isBinary()
+            || removed.isTextual()
+            || removed.has("value"));
   }
 
   @Test
   void theMalformedMessagesAreDerivedFromValidOnes() {
     assertThat(MalformedMessage.originals()).map(bytes -> read(bytes).ticket()).containsOnly(1L);
-    assertThat(MalformedMessage.originals())
-        .map(bytes -> readBundle(MalformedMessage.bundled(bytes)).ticket())
-        .containsOnly(1L);
   }
 
   @Test
   void malformedBytesAreRefusedByEveryJacksonSerializer() {
     for (MalformedMessage malformed : MalformedMessage.all()) {
       assertRefused(malformed.fault(), malformed.bytes());
-      assertRefused(malformed.fault(), MalformedMessage.bundled(malformed.bytes()), BUNDLE);
     }
   }
 
-  private static void assertRefused(String description, byte[] bytes) {
-    assertRefused(description, bytes, FromAkka.class.getName());
-  }
-
   /** Akka logs and drops a message after an exception, but ends the process after an error. */
-  private static void assertRefused(String description, byte[] bytes, String manifest) {
+  private static void assertRefused(String description, byte[] bytes) {
     Config identifiers = CONFIG.getConfig("akka.actor.serialization-identifiers");
     for (String name : List.of("jackson-cbor", "jackson-cbor-264", "jackson-json")) {
       int serializer = identifiers.getInt(name);
-      assertThat(SERIALIZATION.deserialize(bytes, serializer, manifest).isFailure())
+      assertThat(SERIALIZATION.deserialize(bytes, serializer, BUNDLE).isFailure())
           .as("%s refuses %s", name, description)
           .isTrue();
     }
   }
 
-  private static byte[] written(FromAkka message) {
+  private static Bundle bundle(Message message) {
+    return new Bundle(7, 8, 9, true, List.of(new Bundle.Part(Role.LEARNER, message)));
+  }
+
+  private static byte[] written(Bundle message) {
     return SERIALIZATION.serialize(message).get();
   }
 
-  private static Bundle readBundle(byte[] bytes) {
+  private static Bundle read(byte[] bytes) {
     int serializer = CONFIG.getInt("akka.actor.serialization-identifiers.jackson-cbor");
     return (Bundle) SERIALIZATION.deserialize(bytes, serializer, BUNDLE).get();
-  }
-
-  private static FromAkka read(byte[] bytes) {
-    return SERIALIZATION.deserialize(bytes, FromAkka.class).get();
   }
 }

@@ -1,11 +1,13 @@
 package synod.node.message;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.membership.DiskDoubt;
 import synod.membership.FounderList;
@@ -72,11 +74,24 @@ class NodeHealthTest {
 
   @Test
   void aTruncatedConditionIsRefused() {
-    byte[] whole = FULL.encode();
-    for (int length = 0; length < whole.length; length++) {
+    byte[] whole = BARE.encode();
+    // A condition of release 3.1 ends before the last byte.
+    for (int length = 0; length < whole.length - 1; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);
     }
+  }
+
+  /** That release's field for Akka comes before the three lists with which its condition ends. */
+  @Test
+  void release31AndThisReleaseOfferEachOtherNoRoute() {
+    byte[] whole = BARE.encode();
+    ByteWriter old = new ByteWriter().raw(Arrays.copyOf(whole, whole.length - 5));
+    old.bool(true).varint(11).bool(false).bool(true).string("").bool(false).raw(new byte[3]);
+    assertThat(decode(old.toBytes())).isEqualTo(BARE);
+
+    // After the backup, the field of release 3.1 is absent, and the list of limits begins.
+    assertThat(new String(FULL.encode(), ISO_8859_1)).contains("problem\0\1\5limit");
   }
 
   private static NodeHealth decode(byte[] condition) {

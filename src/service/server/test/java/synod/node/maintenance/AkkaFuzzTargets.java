@@ -4,20 +4,13 @@ import akka.actor.ActorSystem;
 import akka.serialization.SerializationExtension;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import synod.node.config.ConfigFiles;
 import synod.node.message.Bundle;
-import synod.node.message.FromAkka;
 import synod.testsupport.FuzzTarget;
 
 /** The fuzz target for the CBOR messages between nodes. */
 public final class AkkaFuzzTargets implements AutoCloseable {
-  /** The message types. The first byte of an input selects one of them. */
-  private static final List<Class<?>> MESSAGES =
-      List.of(
-          directoryMessage("Roles"), directoryMessage("GetRoles"), FromAkka.class, Bundle.class);
-
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;
 
@@ -47,21 +40,8 @@ public final class AkkaFuzzTargets implements AutoCloseable {
 
   /** Akka logs and drops a message whose serializer fails, unless the error is fatal. */
   private void message(byte[] input) throws IOException {
-    if (input.length == 0) {
-      return;
-    }
-    Class<?> type = MESSAGES.get((input[0] & 0xff) % MESSAGES.size());
-    byte[] cbor = Arrays.copyOfRange(input, 1, input.length);
-    if (SerializationExtension.get(system()).deserialize(cbor, type).isFailure()) {
+    if (SerializationExtension.get(system()).deserialize(input, Bundle.class).isFailure()) {
       throw new IOException("dropped");
-    }
-  }
-
-  private static Class<?> directoryMessage(String name) {
-    try {
-      return Class.forName("synod.node.peer.akka.RoleDirectory$" + name);
-    } catch (ClassNotFoundException e) {
-      throw new AssertionError(e);
     }
   }
 

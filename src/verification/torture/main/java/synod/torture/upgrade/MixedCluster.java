@@ -196,6 +196,16 @@ final class MixedCluster {
     }
   }
 
+  /** Whether a node and the named peer are running the same build. */
+  boolean sharesBuild(Node node, String peer) {
+    return running.entrySet().stream()
+            .filter(each -> each.getKey().equals(node) || each.getKey().name.equals(peer))
+            .map(each -> each.getValue().build)
+            .distinct()
+            .count()
+        == 1;
+  }
+
   /** Describes the build and the latest warnings of each node, in several lines. */
   String describe() {
     List<String> text = new ArrayList<>();

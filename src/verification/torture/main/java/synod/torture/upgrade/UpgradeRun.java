@@ -230,7 +230,7 @@ final class UpgradeRun {
       Map<String, AkkaStatus.Route> routes = status.transport().routes();
       if (health.voting() < nodes.size()) {
         return Optional.of("not all members vote, according to " + node.name());
-      } else if (launcher == NodeStart.NODE && !allUseAkka(routes)) {
+      } else if (launcher == NodeStart.NODE && !allUseAkka(node, routes)) {
         return Optional.of(node.name() + " has unexpected routes: " + routes);
       }
     }
@@ -239,10 +239,17 @@ final class UpgradeRun {
 
   /**
    * Two nodes must use Akka, because the fallback to the peer channel would hide an incompatible
-   * change of Akka's messages.
+   * change of Akka's messages. A build that makes such a change offers no route to the other one.
    */
-  private static boolean allUseAkka(Map<String, AkkaStatus.Route> routes) {
-    return routes.values().stream().allMatch(AkkaStatus.Route::usesAkka);
+  private boolean allUseAkka(Node node, Map<String, AkkaStatus.Route> routes) {
+    return routes.keySet().stream()
+        .allMatch(
+            peer -> {
+              AkkaStatus.Route unoffered = AkkaStatus.Route.unoffered(peer);
+              AkkaStatus.Route route = routes.getOrDefault(peer, unoffered);
+              return route.usesAkka()
+                  || (route.equals(unoffered) && !cluster.sharesBuild(node, peer));
+            });
   }
 
   private Optional<String> countSnapshot(Node node) throws IOException {

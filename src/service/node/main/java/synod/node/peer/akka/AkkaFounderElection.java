@@ -12,7 +12,7 @@ import synod.node.state.NodeHealth.Nomination;
  * that each contain a quorum share a member, which nominates one node at a time.
  *
  * <p>A delayed report can still cause a second cluster. That is harmless, because the {@link
- * RoleDirectory} also reaches nodes outside its cluster. All maps contain the members that answer
+ * InboxDirectory} also reaches nodes outside its cluster. All maps contain the members that answer
  * and use Akka, including this node.
  *
  * <p>Akka's own way to found a cluster is not used, because it needs its first seed to be up.

@@ -29,8 +29,13 @@ record AkkaPeer(String name, Address address, String channelHost, boolean hasJoi
 
   /** Returns the peers that Akka may try to reach, sorted by name. */
   static List<AkkaPeer> addressable(NodeContext node, PeerChannels channels) {
+    return addressable(node, all(node, channels));
+  }
+
+  /** Returns those of the given peers that Akka may try to reach. */
+  static List<AkkaPeer> addressable(NodeContext node, List<AkkaPeer> peers) {
     Member self = node.config().self();
-    return all(node, channels).stream()
+    return peers.stream()
         .filter(peer -> peer.whyUnaddressable(self.name(), self.host()).isEmpty())
         .toList();
   }

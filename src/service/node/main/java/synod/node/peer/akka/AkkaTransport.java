@@ -1,6 +1,7 @@
 package synod.node.peer.akka;
 
 import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import com.typesafe.config.Config;
@@ -29,9 +30,6 @@ import synod.paxos.Role;
  * no instance. Thread-safe.
  */
 public final class AkkaTransport {
-  /** The name of the {@link #clusterActor}, which is part of a path that other nodes look up. */
-  public static final String CLUSTER_ACTOR_NAME = AkkaClusterActor.NAME;
-
   /** The name of the {@link #inbox}, which is part of a path that other nodes look up. */
   public static final String INBOX_NAME = AkkaRoutes.INBOX_NAME;
 
@@ -60,20 +58,20 @@ public final class AkkaTransport {
         : TlsEngines.addTo(withExecutors, tls);
   }
 
-  /** Returns the actor that joins the Akka cluster and finds the role actors of other nodes. */
+  /**
+   * Returns the actor that joins the Akka cluster, registers the inbox, and finds the other
+   * inboxes.
+   */
   public Behavior<?> clusterActor(
-      LocalRoles roles, Publisher<Optional<AkkaStatus>> published, Supplier<NodeSummary> summary) {
-    return AkkaClusterActor.create(node, roles, routes, published, summary);
+      ActorRef<Bundle> inbox,
+      Publisher<Optional<AkkaStatus>> published,
+      Supplier<NodeSummary> summary) {
+    return AkkaClusterActor.create(node, inbox, routes, published, summary);
   }
 
   /** Returns the actor that receives the bundles of verified peers. It belongs on the loop. */
   public Behavior<Bundle> inbox(LocalRoles roles) {
     return routes.inbox(roles);
-  }
-
-  /** Wraps a role's behavior, so that it accepts messages through Akka only from verified peers. */
-  public <M> Behavior<M> checkingSenders(Role role, Behavior<M> behavior) {
-    return routes.checkingSenders(role, behavior);
   }
 
   /** Sends a message, which may be lost. Returns false if it must take the channel instead. */

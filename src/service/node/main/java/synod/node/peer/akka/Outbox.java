@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import synod.node.message.Bundle;
 
 /**
@@ -19,49 +18,56 @@ final class Outbox {
   /** A message's size is an estimate, so many small ones could exceed Akka's frame. */
   static final int MAX_PARTS = 64;
 
+  /** Sends the parts of one bundle to a peer. */
+  interface Receiver {
+    void send(List<Bundle.Part> parts);
+  }
+
   private static final class Open {
-    final Consumer<Bundle> receiver;
     final List<Bundle.Part> parts = new ArrayList<>();
     long bytes;
-
-    Open(Consumer<Bundle> receiver) {
-      this.receiver = receiver;
-    }
-
-    void send(long ticket) {
-      receiver.accept(new Bundle(ticket, parts));
-    }
   }
 
   private final Executor loop;
 
-  /** The unsent bundles, by the ticket that their receiver has issued. */
-  private final Map<Long, Open> open = new HashMap<>();
+  /** The unsent bundles. */
+  private final Map<Receiver, Open> open = new HashMap<>();
+
+  private boolean isFlushQueued;
 
   Outbox(Executor loop) {
     this.loop = loop;
   }
 
   /**
-   * Adds a message to the bundle for the issuer of a ticket. A bundle without room is sent at once.
+   * Adds a message to the bundle for a receiver. A bundle without room is sent at once.
    *
    * @param maxBytes the limit for the sum of a bundle's {@code bytes}
    */
-  synchronized void add(
-      long ticket, Consumer<Bundle> receiver, Bundle.Part part, long bytes, long maxBytes) {
-    boolean isFirst = open.isEmpty();
-    Open bundle = open.get(ticket);
+  synchronized void add(Receiver to, Bundle.Part part, long bytes, long maxBytes) {
+    Open bundle = open.get(to);
     if (bundle != null && (bundle.bytes + bytes > maxBytes || bundle.parts.size() == MAX_PARTS)) {
-      bundle.send(ticket);
+      to.send(bundle.parts);
       bundle = null;
     }
     if (bundle == null) {
-      bundle = new Open(receiver);
-      open.put(ticket, bundle);
+      bundle = new Open();
+      open.put(to, bundle);
     }
     bundle.parts.add(part);
     bundle.bytes += bytes;
-    if (isFirst) {
+    queueFlush();
+  }
+
+  /** Makes sure that a receiver gets a bundle, even if no message is added. */
+  synchronized void open(Receiver to) {
+    open.putIfAbsent(to, new Open());
+    queueFlush();
+  }
+
+  private void queueFlush() {
+    if (!isFlushQueued) {
+      isFlushQueued = true;
       try {
         loop.execute(this::flush);
       } catch (RejectedExecutionException stopped) {
@@ -71,8 +77,9 @@ final class Outbox {
   }
 
   private synchronized void flush() {
+    isFlushQueued = false;
     try {
-      open.forEach((ticket, bundle) -> bundle.send(ticket));
+      open.forEach((to, bundle) -> to.send(bundle.parts));
     } finally {
       open.clear();
     }

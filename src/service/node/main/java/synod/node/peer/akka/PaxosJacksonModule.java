@@ -10,7 +10,6 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.util.List;
 import synod.node.message.Bundle;
-import synod.node.message.FromAkka;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 
@@ -53,7 +52,6 @@ public final class PaxosJacksonModule extends SimpleModule {
     context.configOverride(Ballot.class).setFormat(array);
     context.configOverride(Bundle.class).setFormat(array);
     context.configOverride(Bundle.Part.class).setFormat(array);
-    context.configOverride(FromAkka.class).setFormat(array);
     context.configOverride(List.class).setSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL));
   }
 }

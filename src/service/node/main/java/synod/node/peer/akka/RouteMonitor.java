@@ -1,7 +1,6 @@
 package synod.node.peer.akka;
 
 import akka.actor.Address;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,11 +13,9 @@ import java.util.stream.Collectors;
 import synod.log.Log;
 import synod.node.config.AkkaSettings;
 import synod.node.health.AkkaStatus;
-import synod.node.message.FromAkka;
 import synod.node.runtime.NodeContext;
 import synod.node.state.NodeHealth;
 import synod.node.state.Publisher;
-import synod.paxos.Role;
 
 /**
  * Publishes each peer's route in the node's status, and reports a fallback to the channel once it
@@ -55,17 +52,17 @@ final class RouteMonitor {
   }
 
   void publish(
-      AkkaClusterActor.Stage stage, List<String> joinedThrough, NodeHealth.Nomination nomination) {
+      List<AkkaPeer> peers,
+      AkkaClusterActor.Stage stage,
+      List<String> joinedThrough,
+      NodeHealth.Nomination nomination) {
     SortedMap<String, AkkaStatus.Route> shown = new TreeMap<>();
     SortedMap<String, String> sustained = new TreeMap<>();
     Map<Long, Long> since = new HashMap<>();
-    for (AkkaPeer peer : AkkaPeer.all(node, routes.channels())) {
-      AkkaRoutes.Route route = routes.routeTo(peer.name());
+    for (AkkaPeer peer : peers) {
+      Route route = routes.routeTo(peer.name());
       if (route != null) {
-        ActorRef<FromAkka> acceptor = route.roles().get(Role.ACCEPTOR);
-        shown.put(
-            peer.name(),
-            AkkaStatus.Route.akka(acceptor == null ? null : acceptor.path().toString()));
+        shown.put(peer.name(), AkkaStatus.Route.akka(route.inbox().path().toString()));
         continue;
       }
       long began = fallbackSince.getOrDefault(peer.ticket(), node.now());
@@ -91,7 +88,8 @@ final class RouteMonitor {
     var health =
         new NodeHealth.Akka(
             self.getPort().orElseThrow(), isPortFixed, hasJoined, fallback, nomination);
-    published.publish(Optional.of(new AkkaStatus(self.toString(), joinedThrough, shown, health)));
+    published.publishIfChanged(
+        Optional.of(new AkkaStatus(self.toString(), joinedThrough, shown, health)));
   }
 
   private static String describe(SortedMap<String, String> reasons) {
@@ -102,7 +100,7 @@ final class RouteMonitor {
   }
 
   private String whyNoRoute(AkkaClusterActor.Stage stage, AkkaPeer peer, long nanos) {
-    boolean needsCluster = nanos < RoleDirectory.LISTING_TIMEOUT.toNanos();
+    boolean needsCluster = nanos < InboxDirectory.LISTING_TIMEOUT.toNanos();
     if (stage == AkkaClusterActor.Stage.REMOVED) {
       return node.name() + " has been removed from the Akka cluster";
     } else if (needsCluster && stage == AkkaClusterActor.Stage.JOINING) {

@@ -7,9 +7,9 @@
  *
  * <ol>
  *   <li>{@code AkkaClusterActor} joins the Akka cluster through the seed nodes.
- *   <li>{@code RoleDirectory} finds the other nodes' directories through the Receptionist, and
- *       keeps asking them for their role actors. Each answer confirms a route. A directory that the
- *       Receptionist does not list within 10 s is asked at its address.
+ *   <li>Each node registers its inbox actor with the Receptionist. {@code InboxDirectory} makes a
+ *       {@code Route} of each reference that it finds there. An inbox that the Receptionist does
+ *       not list within 10 s is addressed by its path.
  *   <li>{@code AkkaRoutes.tell} adds the message to the peer's bundle in the {@code Outbox}. When
  *       the loop has done its queued work, the bundle is sent to the peer's inbox actor, and {@code
  *       akka-serialization-jackson} encodes it as CBOR. {@code PaxosJacksonModule} describes the
@@ -18,10 +18,9 @@
  *   <li>On the other node, {@code AkkaRoutes.inbox} identifies the sender by the ticket in the
  *       bundle, and passes each message to its role. A ticket is a number that the two nodes have
  *       exchanged when they opened their peer channel.
+ *   <li>The next bundle in the other direction confirms the {@code Route}. While a confirmation is
+ *       overdue, messages take the peer channel.
  * </ol>
- *
- * <p>Version 11 of the peer protocol has no bundles. With such a peer, each message goes straight
- * to its role's actor, where {@code AkkaRoutes.checkingSenders} checks the ticket.
  *
  * <p>The subpackage {@code workaround} holds four workarounds, which you can skip on a first
  * reading.

@@ -29,9 +29,9 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
    */
   private static final long READ_TIMEOUT_SECONDS = 30;
 
-  /** Minimum interval between two pongs. It is shorter than the peer's ping interval. */
+  /** The time without an answer after which a pong is due: the peer's ping must be overdue. */
   private static final long PONG_NANOS =
-      TimeUnit.MILLISECONDS.toNanos(OutboundConnection.PING_MILLIS / 2);
+      TimeUnit.MILLISECONDS.toNanos(OutboundConnection.PING_MILLIS * 3 / 2);
 
   /** Maximum age of a heartbeat that is redelivered. */
   private static final long REDELIVERY_SECONDS = 3;
@@ -47,7 +47,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private boolean isForReports;
 
   private boolean isRefused;
-  private long pongAt = System.nanoTime();
+  private long answeredAt = System.nanoTime();
 
   /** The last heartbeat received for this node's proposer, or null. */
   private Message.@Nullable Heartbeat heartbeat;
@@ -81,6 +81,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     } else if (kind == Frame.MESSAGE) {
       onMessage(from, traffic, reader, frame.length);
     } else if (kind == Frame.PING && context.channel().isWritable()) {
+      answeredAt = System.nanoTime();
       channels.loop().write(context.channel(), Frame.of(Frame.ECHO, reader.varint()));
 
     } else if (kind == Frame.ACTOR_MESSAGE
@@ -101,8 +102,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
    */
   private void confirmProgress(Channel channel) {
     long now = System.nanoTime();
-    if (from != null && now - pongAt >= PONG_NANOS && channel.isWritable()) {
-      pongAt = now;
+    if (from != null && now - answeredAt >= PONG_NANOS && channel.isWritable()) {
+      answeredAt = now;
       channels.loop().write(channel, Frame.of(Frame.PONG));
     }
   }

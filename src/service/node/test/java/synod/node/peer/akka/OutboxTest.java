@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ class OutboxTest {
 
   private final Queue<Runnable> loop = new ArrayDeque<>();
   private final List<Bundle> sent = new ArrayList<>();
+  private final Map<Long, Outbox.Receiver> peers = Map.of(7L, peer(7), 8L, peer(8));
   private final Outbox outbox = new Outbox(loop::add);
 
   @Test
@@ -72,17 +74,35 @@ class OutboxTest {
               throw new RejectedExecutionException();
             });
 
-    late.add(7, sent::add, part(1), 10, MAX_BYTES);
+    late.add(peer(7), part(1), 10, MAX_BYTES);
 
     assertThat(sent).containsExactly(bundle(7, 1));
   }
 
+  @Test
+  void anAnswerNeedsNoBundleOfItsOwnIfThereAreMessages() {
+    outbox.open(peers.get(7L));
+    outbox.open(peers.get(8L));
+    add(7, 1, 10);
+    outbox.open(peers.get(7L));
+
+    loop.remove().run();
+
+    assertThat(sent).containsExactlyInAnyOrder(bundle(7, 1), bundle(8));
+    assertThat(loop).isEmpty();
+  }
+
+  private Outbox.Receiver peer(long ticket) {
+    return parts -> sent.add(new Bundle(ticket, 1, 0, false, parts));
+  }
+
   private void add(long ticket, long slot, long bytes) {
-    outbox.add(ticket, sent::add, part(slot), bytes, MAX_BYTES);
+    outbox.add(peers.get(ticket), part(slot), bytes, MAX_BYTES);
   }
 
   private static Bundle bundle(long ticket, long... slots) {
-    return new Bundle(ticket, Arrays.stream(slots).mapToObj(OutboxTest::part).toList());
+    return new Bundle(
+        ticket, 1, 0, false, Arrays.stream(slots).mapToObj(OutboxTest::part).toList());
   }
 
   private static Bundle.Part part(long slot) {

@@ -43,7 +43,6 @@ public final class Messages {
         new Message.PreCampaignReply(Long.MAX_VALUE, true, LARGE),
         new Message.Handover(LARGE),
         new Message.Chosen(LARGE, Long.MAX_VALUE - 1, Long.MAX_VALUE),
-        new Message.LeaderVoted(LARGE, Long.MAX_VALUE),
         new Message.FetchAccepted(Long.MAX_VALUE),
         new Message.AcceptedEntries(List.of(noOp, largest)),
         new Message.ChosenHere(Long.MAX_VALUE, Ballot.NONE, value),

@@ -57,10 +57,6 @@ public record PinnedMessage(Message message, String channelHex, String json) {
             "['PreCampaignReply',[7,true,$ballot]]"),
         pin(new Message.Handover(BALLOT, 7), "0b 0102026e3103 07", "['Handover',[$ballot,7]]"),
         pin(new Message.Chosen(BALLOT, 7, 8), "0c 0102026e3103 07 08", "['Chosen',[$ballot,7,8]]"),
-        pin(
-            new Message.LeaderVoted(BALLOT, 7),
-            "2a 0102026e3103 07",
-            "['LeaderVoted',[$ballot,7]]"),
         pin(new Message.FetchAccepted(7), "0d 07", "['FetchAccepted',[7]]"),
         pin(
             new Message.AcceptedEntries(ENTRIES),
