@@ -67,7 +67,7 @@ final class Connection extends ChannelDuplexHandler {
   /** Maximum time for a new connection to complete its handshake and begin its first message. */
   private static final Duration FIRST_MESSAGE_WITHIN = Duration.ofSeconds(10);
 
-  /** The reads and time slices that a newcomer gets. An agent needs about ten to return. */
+  /** The reads and time slices after which a connection ceases to be a newcomer. */
   static final int NEWCOMER_TURNS = 16;
 
   /** A connection that needs fewer turns ceases to be a newcomer after this time. */
