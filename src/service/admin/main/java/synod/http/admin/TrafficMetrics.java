@@ -42,7 +42,7 @@ final class TrafficMetrics {
     }
     scrape.gauge(
         "synod_client_limit_used",
-        "Use of each limit on clients: a count for connections and gateway, and otherwise bytes",
+        "Use of each limit on clients: bytes for the limits on memory, and otherwise a count",
         used);
     scrape.gauge("synod_client_limit_size", "Size of each limit on clients", sizes);
     Map<Labels, Long> waiting = new HashMap<>();
@@ -50,7 +50,7 @@ final class TrafficMetrics {
         .queues()
         .forEach(
             (limit, queue) -> waiting.put(Labels.of("limit", limit.label()), queue.getAsLong()));
-    scrape.gauge("synod_client_limit_waiting", "Requests that wait for memory, by limit", waiting);
+    scrape.gauge("synod_client_limit_waiting", "Requests or watches that wait, by limit", waiting);
     scrape.counter(
         "synod_client_refusals",
         "Refusals and evictions of clients, by limit and reason",
