@@ -86,8 +86,8 @@ final class CandidateState implements ProposerState {
   }
 
   /** An acceptor wants this node to catch up first, which its learner may have done already. */
-  void declined(Message.Trimmed reply, List<Effect> effects) {
-    if (phase1.declined(reply)) {
+  void declined(String acceptor, Message.Trimmed reply, List<Effect> effects) {
+    if (phase1.declined(acceptor, reply)) {
       effects.add(new Effect.ToLearner(context.node, new Message.ProgressQuery()));
     }
   }

@@ -108,6 +108,22 @@ class WitnessedPhase1Test {
   }
 
   @Test
+  void aWitnessThatKeepsDecliningIsNeverAbandoned() {
+    promise("a", 5);
+    promise("b", 5);
+
+    for (long now = 1_000; now < 2_000; now += 50) {
+      phase1.expireWitnesses(now);
+      phase1.declined("c", new Message.Trimmed(MINE, 5, 6));
+      assertThat(phase1.isComplete()).isFalse();
+    }
+
+    phase1.expireWitnesses(2_000);
+    phase1.expireWitnesses(2_100);
+    assertThat(phase1.isComplete()).as("once it is silent").isTrue();
+  }
+
+  @Test
   void theNextBallotWaitsAgainOnlyAfterAPauseOrAnAnswer() {
     WitnessWait first = new WitnessWait(needs::get, TIMEOUT);
     first.expire(Set.of("c"), 1_000);
