@@ -90,19 +90,19 @@ public record PeerReport(
   }
 
   boolean equalsIgnoringHealth(PeerReport other) {
-    return with(poll, echoes, other.health).equals(other);
+    return with(disk, poll, echoes, other.health).equals(other);
   }
 
   PeerReport withPoll(long number, List<Echo> latest) {
-    return with(number, latest, health);
+    return with(disk, number, latest, health);
   }
 
-  private PeerReport with(long number, List<Echo> latest, byte[] condition) {
+  private PeerReport with(String id, long number, List<Echo> latest, byte[] condition) {
     return new PeerReport(
         self,
         incarnation,
         stage,
-        disk,
+        id,
         members,
         restoredFrom,
         initialQuorumsText,
@@ -142,10 +142,15 @@ public record PeerReport(
         founders);
   }
 
+  /**
+   * Encodes this report. Release 3.1 knows no {@link DiskLineage}, so it reads the ID under which
+   * the disk votes, and ignores the whole ID at the end.
+   */
   public byte[] encode() {
     ByteWriter to = new ByteWriter();
     self.write(to);
-    to.varint(incarnation).oneByte(stage.ordinal()).string(disk);
+    to.varint(incarnation).oneByte(stage.ordinal());
+    to.string(members == null ? disk : members.votingId(name(), disk));
     to.optional(members, (out, each) -> each.write(out))
         .string(restoredFrom)
         .string(initialQuorumsText);
@@ -161,7 +166,7 @@ public record PeerReport(
     observations.write(to.bytes(health));
     to.optional(initialMembers, (out, each) -> each.write(out));
     founders.write(to.oneByte(doubt.ordinal()));
-    return to.toBytes();
+    return to.string(disk).toBytes();
   }
 
   /**
@@ -171,6 +176,13 @@ public record PeerReport(
    */
   public static PeerReport decode(byte[] bytes) {
     ByteReader from = new ByteReader(bytes, MAX_ELEMENTS);
+    PeerReport report = read(from);
+    return from.remaining() > 0
+        ? report.with(from.string(), report.poll, report.echoes, report.health)
+        : report;
+  }
+
+  private static PeerReport read(ByteReader from) {
     return new PeerReport(
         Member.read(from),
         from.varint(),

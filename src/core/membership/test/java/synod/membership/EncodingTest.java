@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -111,6 +112,24 @@ class EncodingTest {
   }
 
   @Test
+  void release31ReadsTheIdUnderWhichAConfirmedCopyVotes() {
+    byte[] ofRelease31 = reportOfRelease31();
+    byte[] ofCopy = new ByteWriter().raw(ofRelease31).string("d1+d3").toBytes();
+
+    assertThat(PeerReport.decode(ofRelease31).disk()).isEqualTo("d1");
+    assertThat(PeerReport.decode(ofCopy).disk()).isEqualTo("d1+d3");
+    assertThat(PeerReport.decode(ofCopy).encode()).isEqualTo(ofCopy);
+    assertThatThrownBy(() -> PeerReport.decode(Arrays.copyOf(ofCopy, ofCopy.length - 1)))
+        .isInstanceOf(CodecException.class);
+  }
+
+  /** The shortest valid report, which lacks the whole ID of the disk. */
+  private static byte[] reportOfRelease31() {
+    byte[] whole = REPORT.encode();
+    return Arrays.copyOf(whole, whole.length - 1 - REPORT.disk().length());
+  }
+
+  @Test
   void aRecordIsReadAsItWasStored() {
     for (NodeRecord stored : List.of(RECORD, NodeRecord.empty("d"))) {
       assertThat(NodeRecord.decode(stored.encode())).isEqualTo(stored);
@@ -139,7 +158,7 @@ class EncodingTest {
 
   static Stream<Arguments> encodings() {
     return Stream.of(
-        encoding("report", REPORT.encode(), PeerReport::decode),
+        encoding("report", reportOfRelease31(), PeerReport::decode),
         encoding("record", RECORD.encode(), NodeRecord::decode),
         encoding(
             "members", LATER.toEpoch().members(), bytes -> Members.of(new Epoch(4, 17, bytes))));

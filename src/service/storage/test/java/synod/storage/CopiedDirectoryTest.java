@@ -5,12 +5,15 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
 import java.util.List;
+import java.util.Properties;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,5 +171,19 @@ class CopiedDirectoryTest {
 
     assertThat(generations()).hasSize(1);
     assertThat(isCopy(data)).isTrue();
+  }
+
+  @Test
+  void release31FindsTheIdUnderWhichAConfirmedCopyVotes() throws IOException {
+    String original = TestRecords.DISK;
+
+    save(data, stored -> stored.withDisk(original + "+copy"));
+
+    assertThat(Identity.read(data).membership().disk()).isEqualTo(original + "+copy");
+    Properties fields = new Properties();
+    fields.load(new StringReader(Files.readString(data.resolve(Identity.FILE))));
+    assertThat(
+            NodeRecord.decode(Base64.getDecoder().decode(fields.getProperty("membership"))).disk())
+        .isEqualTo(original);
   }
 }
