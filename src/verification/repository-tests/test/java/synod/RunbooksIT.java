@@ -29,7 +29,7 @@ class RunbooksIT {
   private static final List<String> GUIDES =
       List.of("deployment.md", "operations.md", "recovery.md", "security.md");
   private static final Pattern HEADING_OR_BLOCK =
-      Pattern.compile("(?ms)^```sh\n(.*?)^```$|^#+ ([^\n]*)$");
+      Pattern.compile("(?ms)^ *```sh\n(.*?)^ *```$|^#+ ([^\n]*)$");
 
   @TempDir private Path directory;
 
@@ -84,6 +84,11 @@ class RunbooksIT {
   @Test
   void aLocalClusterStartsWithoutABrokenNodeAndReplacesIt() throws Exception {
     run("local.sh", "short");
+  }
+
+  @Test
+  void aClusterWithFullDisksRecoversWhenItsDirectoriesAreMoved() throws Exception {
+    run("full-disks.sh", "short");
   }
 
   @Test
