@@ -31,6 +31,7 @@ class CopiedDirectoryTest {
   void formACluster() {
     data = root.resolve("data");
     save(data, stored -> TestRecords.formed(stored, "cluster"));
+    run();
   }
 
   private static void save(Path directory, UnaryOperator<NodeRecord> change) {
