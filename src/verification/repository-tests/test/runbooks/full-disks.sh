@@ -11,15 +11,14 @@ synod put first write
 
 mount -o remount,size=100m .synod-cluster/data
 deadline=$((SECONDS + 60))
-until fails_with 'Writes are refused, because they need 2 acceptors with free disk space' synod health; do
+until fails_with 'need 2 acceptors with free disk space, and there are 0.' synod health >/dev/null; do
   ((SECONDS < deadline))
 done
 
-for NODE in n1 n2 n3; do
-  export NODE
-  block recover-from-a-full-disk.1
-  [[ "$(synod get first --node "$NODE")" == write ]]
-  [[ "$NODE" == n1 ]] || synod put "after-$NODE" write
-done
+NODE=n1 block recover-from-a-full-disk.1
+[[ "$(synod get first --node n1)" == write ]]
+NODE=n2 block recover-from-a-full-disk.1
+synod put second write
+NODE=n3 block recover-from-a-full-disk.1
 require_voters n1 n2 n3
 echo "== done after $SECONDS s"

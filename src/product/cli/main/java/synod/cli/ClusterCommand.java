@@ -380,7 +380,12 @@ final class ClusterCommand {
             say("%s did not stop in time and was killed", node.name());
           }
           cluster.start(node, START_TIMEOUT, this::say);
-          say("restarted %s", node.name());
+          say(
+              "restarted %s%s",
+              node.name(),
+              node.awaitsSpaceOfOthers()
+                  ? ", but writes are refused until a quorum has free disk space"
+                  : "");
           reportChaos(cluster, List.of(node));
         });
     reportOlderCode(cluster);

@@ -276,14 +276,19 @@ public final class LocalCluster {
   }
 
   /**
-   * Starts one node unless it is running, and waits until it serves.
+   * Starts one node unless it is running, and waits until it serves, or only {@linkplain
+   * LocalNode#awaitsSpaceOfOthers awaits space} that the operator must make on other nodes.
    *
    * @throws CommandFailedException if a port is taken, and as for {@link #awaitServing}
    */
   public void start(LocalNode node, Duration timeout, Consumer<String> progress) {
     requireFreePorts(node);
     node.start();
-    await(List.of(node), timeout, progress, LocalNode::whyNotServingItself);
+    await(
+        List.of(node),
+        timeout,
+        progress,
+        _ -> node.whyNotServingItself().filter(_ -> !node.awaitsSpaceOfOthers()));
   }
 
   private void requireFreePorts(LocalNode node) {

@@ -67,6 +67,7 @@ public final class LocalNode implements HttpNode {
       "its disk has less than synod.limits.low-space-bytes free; free space, or lower that setting";
   private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
   private static final int GONE = 410;
+  private static final int INSUFFICIENT_STORAGE = 507;
 
   /**
    * Precedes the error of a probe. The first requests to a new JVM often time out, so progress
@@ -76,6 +77,8 @@ public final class LocalNode implements HttpNode {
 
   /** A session ID that is never assigned to a real session. */
   private static final String NO_SESSION = Long.MAX_VALUE + "-0";
+
+  private static final String WRITE_PROBE = "/v1/sessions/" + NO_SESSION + "?timeout=1s";
 
   private final Member config;
 
@@ -329,10 +332,14 @@ public final class LocalNode implements HttpNode {
     }
     return whyNotReady()
         .map(why -> knowsNoObstacle() ? NOT_SERVING_YET + why : why)
-        .or(
-            () ->
-                whyNot("DELETE", "/v1/sessions/" + NO_SESSION + "?timeout=1s", GONE)
-                    .map(why -> NOT_SERVING_YET + why));
+        .or(() -> whyNot("DELETE", WRITE_PROBE, GONE).map(why -> NOT_SERVING_YET + why));
+  }
+
+  /** Whether the node is ready and has disk space, but refuses writes because a quorum has none. */
+  public boolean awaitsSpaceOfOthers() {
+    return whyNotReady().isEmpty()
+        && !isLowOnSpace()
+        && whyNot("DELETE", WRITE_PROBE, INSUFFICIENT_STORAGE).isEmpty();
   }
 
   /** Returns why the node's readiness probe fails, or empty if it passes. */
