@@ -108,7 +108,9 @@ final class ProgressReports {
     // Report the durable slot infrequently, because acceptors forget it only when they restart.
     if (rounds++ % PaxosSettings.MAX_BACKOFF == 0) {
       toAcceptors(position, effects);
-      if (now >= ledUntil || position.applied < position.chosenUpTo) {
+      // A follower learns from the notices how far the log goes, but the leader's own node cannot.
+      boolean follows = now < ledUntil && !leader.proposer().equals(node);
+      if (!follows || position.applied < position.chosenUpTo) {
         toPeers(position, effects);
       }
     }

@@ -93,9 +93,11 @@ final class LearnerSnapshots {
    */
   boolean isRetryDue(long now) {
     long delay = RETRY_TIMEOUTS * node.config().timing().electionTimeoutMax().toNanos();
-    return failures.hasFailed(MaintenanceTask.SNAPSHOT)
-        && !store.isTaking()
-        && now - attemptedAt >= delay;
+    return hasFailed() && !store.isTaking() && now - attemptedAt >= delay;
+  }
+
+  boolean hasFailed() {
+    return failures.hasFailed(MaintenanceTask.SNAPSHOT);
   }
 
   /**

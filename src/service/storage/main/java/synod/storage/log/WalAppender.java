@@ -240,7 +240,8 @@ public final class WalAppender implements ChosenLog {
   }
 
   /**
-   * Writes the records that have been pending since the previous call. Must be called periodically.
+   * Writes the records that have been pending since the previous call. Must be called periodically
+   * while the log {@link #hasPending}.
    */
   public synchronized void tick() {
     if (queued < upToAtTick) {
@@ -249,9 +250,14 @@ public final class WalAppender implements ChosenLog {
     upToAtTick = range.upTo();
   }
 
+  /** Whether records of chosen slots wait for a write. */
+  public synchronized boolean hasPending() {
+    return queued < range.upTo();
+  }
+
   /** Passes the pending records to the writer immediately. */
   public synchronized void flush() {
-    if (queued < range.upTo()) {
+    if (hasPending()) {
       write(List.of(), () -> {});
     }
   }
