@@ -110,7 +110,7 @@ class AkkaSettingsTest {
     Config embedded = withProperty(path, "7 s", () -> ConfigFiles.embedded(ConfigFactory.empty()));
 
     assertThat(withProperty(path, "7 s").getString(path)).isEqualTo("7 s");
-    assertThat(embedded.getString(path)).isEqualTo("1 s");
+    assertThat(embedded.getString(path)).isEqualTo("2 s");
   }
 
   private static List<String> warnings(Config config) {

@@ -203,13 +203,15 @@ final class ReadMutants {
       }
       return haveVoted.contains(node.instance(role))
           ? effects
-          : effects.stream().map(ReportsOnlyNewVotes::withoutVotes).toList();
+          : effects.stream().map(effect -> withoutVotes(node, effect)).toList();
     }
 
-    private static Effect withoutVotes(Effect effect) {
+    private static Effect withoutVotes(SimNode node, Effect effect) {
+      long recorded = node.disk().acceptorLog().chosenUpTo();
       return effect instanceof Effect.Send send && send.message() instanceof Message.LastVote vote
           ? new Effect.ToGateway(
-              send.node(), new Message.LastVote(vote.nonce(), vote.epoch(), 0, vote.promised()))
+              send.node(),
+              new Message.LastVote(vote.nonce(), vote.epoch(), recorded, vote.promised()))
           : effect;
     }
   }
