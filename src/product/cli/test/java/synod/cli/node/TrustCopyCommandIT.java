@@ -25,6 +25,7 @@ class TrustCopyCommandIT {
   @Test
   void aCopyIsTrustedFromThenOn() {
     try (DataDirectory data = DataDirectory.open(directory.resolve("n1"), "synod", "n1")) {
+      data.openAcceptor().close();
       data.identity().save(TestRecords.formed(data.identity().membership(), "cluster"));
     }
     Path copy = Directories.copy(directory.resolve("n1"), directory.resolve("copy"));
