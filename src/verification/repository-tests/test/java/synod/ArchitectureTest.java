@@ -419,6 +419,8 @@ class ArchitectureTest {
           entry("DiskStatus", "DiskMonitorActor"),
           entry("BackupStatus", "ScheduledBackups"),
           entry("ReadConfirmation", "RequestService"),
+          // The slot at which the replica has stalled.
+          entry("OptionalLong", "HousekeepingActor"),
           // Whether the quota is exceeded.
           entry("Boolean", "HousekeepingActor|SpaceMaintenance"));
 
