@@ -45,7 +45,9 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
+        773,
         1092,
+        1134,
         1581,
         1920,
         1006146,

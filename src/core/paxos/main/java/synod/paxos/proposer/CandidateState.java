@@ -87,13 +87,17 @@ final class CandidateState implements ProposerState {
 
   /** An acceptor wants this node to catch up first, which its learner may have done already. */
   void declined(String acceptor, Message.Trimmed reply, List<Effect> effects) {
-    if (phase1.declined(acceptor, reply)) {
+    if (phase1.declined(reply)) {
       effects.add(new Effect.ToLearner(context.node, new Message.ProgressQuery()));
+      if (!acceptor.equals(context.node)) {
+        effects.add(new Effect.ToLearner(acceptor, new Message.ProgressQuery()));
+      }
     }
   }
 
   /** Asks again once the local learner has the slots for which an acceptor has declined. */
-  void askAgainIfCaughtUp(List<Effect> effects) {
+  void reported(Message.Progress progress, List<Effect> effects) {
+    phase1.learnerReported(progress.firstUnchosenSlot());
     if (phase1.skipApplied(context.firstUnchosen())) {
       effects.addAll(phase1.prepares());
     }

@@ -52,12 +52,6 @@ final class WitnessWait {
     missedSince.remove(witness);
   }
 
-  /** A witness that declines has slots that the candidate must fetch, however long that takes. */
-  void declined(String witness) {
-    answered(witness);
-    abandonedAt.remove(witness);
-  }
-
   /**
    * Returns the witnesses that a promise still waits for, given the acceptors that have reported.
    */

@@ -108,19 +108,31 @@ class WitnessedPhase1Test {
   }
 
   @Test
-  void aWitnessThatKeepsDecliningIsNeverAbandoned() {
+  void aWitnessThatDeclinesIsNotAbandonedWhileALearnerHasItsSlots() {
     promise("a", 5);
     promise("b", 5);
+    phase1.declined(new Message.Trimmed(MINE, 5, 7));
 
-    for (long now = 1_000; now < 2_000; now += 50) {
-      phase1.expireWitnesses(now);
-      phase1.declined("c", new Message.Trimmed(MINE, 5, 6));
-      assertThat(phase1.isComplete()).isFalse();
-    }
+    phase1.learnerReported(6);
+    assertThat(phase1.awaitsOptionalWitnesses()).isTrue();
+    phase1.learnerReported(7);
+    assertThat(phase1.awaitsOptionalWitnesses()).isFalse();
+    assertThat(phase1.isComplete()).isFalse();
+  }
 
-    phase1.expireWitnesses(2_000);
-    phase1.expireWitnesses(2_100);
-    assertThat(phase1.isComplete()).as("once it is silent").isTrue();
+  @Test
+  void theLaterVotesOfAWitnessThatDeclinesCountWhenItIsAbandoned() {
+    promise("a", 5, entry(5, 1, "learned"));
+    promise("b", 5);
+    phase1.declined(new Message.Trimmed(MINE, 5, 6));
+    show(6, 0, entry(6, 2, "paid"));
+    assertThat(phase1.isComplete()).isFalse();
+
+    phase1.expireWitnesses(1_000);
+    phase1.expireWitnesses(1_100);
+
+    assertThat(phase1.take().entries().values())
+        .containsExactly(entry(5, 1, "learned"), entry(6, 2, "paid"));
   }
 
   @Test

@@ -21,18 +21,13 @@ import synod.sim.node.Watcher;
 /**
  * Checks that a candidate counts the promise of a disk that may be an older copy only after it has
  * read the logs of that disk's witnesses. It may do without an optional witness that has stopped
- * answering, or for which it has waited long enough, if need be in its previous campaign. A witness
- * that declines still answers.
+ * answering, or for which it has waited long enough, if need be in its previous campaign.
  */
 public final class PromisesAreWitnessed implements Watcher {
   private final Epochs epochs;
   private final long timeoutNanos;
   private final Map<Ballot, Campaign> campaigns = new HashMap<>();
   private final Map<SimRole, Campaign> latest = new HashMap<>();
-
-  /** When each acceptor has last declined a request of each ballot. */
-  private final Map<Ballot, Map<String, Long>> declinedAt = new HashMap<>();
-
   private final Set<Ballot> elected = new HashSet<>();
 
   /**
@@ -54,8 +49,6 @@ public final class PromisesAreWitnessed implements Watcher {
       campaign.read().add(from);
     } else if (message instanceof Message.LogExcerpt excerpt) {
       campaign(node, excerpt.ballot()).read().add(from);
-    } else if (message instanceof Message.Trimmed declined) {
-      declinedAt.computeIfAbsent(declined.ballot(), _ -> new HashMap<>()).put(from, node.now());
     }
   }
 
@@ -99,7 +92,7 @@ public final class PromisesAreWitnessed implements Watcher {
   private void check(SimNode node, Ballot ballot) {
     Campaign campaign = campaign(node, ballot);
     Set<String> counting = new HashSet<>(campaign.promises().keySet());
-    counting.removeIf(acceptor -> lacksWitness(node, ballot, acceptor));
+    counting.removeIf(acceptor -> lacksWitness(node, campaign, acceptor));
     // Another rule reports a lack of promises.
     Quorums quorums = epochs.of(ballot).quorums();
     if (quorums.isPhase1(campaign.promises().keySet()) && !quorums.isPhase1(counting)) {
@@ -113,8 +106,7 @@ public final class PromisesAreWitnessed implements Watcher {
     }
   }
 
-  private boolean lacksWitness(SimNode node, Ballot ballot, String acceptor) {
-    Campaign campaign = campaign(node, ballot);
+  private boolean lacksWitness(SimNode node, Campaign campaign, String acceptor) {
     Witnesses needed = campaign.promises().getOrDefault(acceptor, Witnesses.NONE);
     Set<String> missing = new HashSet<>(needed.acceptors());
     missing.removeAll(campaign.read());
@@ -122,9 +114,6 @@ public final class PromisesAreWitnessed implements Watcher {
       return !missing.isEmpty();
     }
     missing.retainAll(node.view().witnesses(acceptor).acceptors());
-    Map<String, Long> declined = declinedAt.getOrDefault(ballot, Map.of());
-    return missing.stream()
-        .anyMatch(
-            each -> node.now() - declined.getOrDefault(each, campaign.since()) < timeoutNanos);
+    return !missing.isEmpty() && node.now() - campaign.since() < timeoutNanos;
   }
 }
