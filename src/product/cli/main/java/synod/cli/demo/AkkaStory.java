@@ -53,7 +53,9 @@ final class AkkaStory {
       if (2 * throughAkka <= all) {
         throw new CommandFailedException("only " + text + CancellableWaits.overloadRemark());
       }
-      return text + (throughAkka < all ? ", and the rest over plain TCP." : ".");
+      return text
+          + (throughAkka < all ? ", and the rest over plain TCP." : ".")
+          + " Heartbeats and progress reports always use plain TCP, and are not counted.";
     }
   }
 
