@@ -50,7 +50,9 @@ import synod.node.message.PaxosEnvelope;
 /** Checks the dependencies between packages that Maven's modules cannot express. */
 @AnalyzeClasses(packages = "synod", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-  private static final String[] MODEL = {"synod.bytes..", "synod.model.."};
+  private static final String[] SERVER = {
+    "synod.access..", "synod.net..", "synod.api..", "synod.admin..", "synod.server.."
+  };
 
   /** The shared types that "Paxos Made Simple" has too. */
   private static final String PAPERS_TYPES =
@@ -67,7 +69,7 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "synod.node.message", "synod.node.peer..", "synod.actorkit..", "synod.sim..")
+              "synod.node.message", "synod.node.peer..", "synod.actorkit..", "synod.simulation..")
           .should()
           .callCodeUnitWhere(
               DescribedPredicate.describe(
@@ -111,20 +113,27 @@ class ArchitectureTest {
                       DescribedPredicate.describe(
                           "an extension's field is read", ArchitectureTest::readsExtension))));
 
-  @ArchTest static final ArchRule theModelUsesOnlyTheJdk = usesOnly("synod.model..", MODEL);
+  @ArchTest static final ArchRule theModelUsesOnlyTheJdk = usesOnly("synod.model..");
 
   /** The state machine must not depend on the consensus algorithm that orders its log. */
-  @ArchTest static final ArchRule theStoreDoesNotUsePaxos = usesOnly("synod.store..", MODEL);
+  @ArchTest
+  static final ArchRule theStoreDoesNotUsePaxos =
+      noClasses()
+          .that()
+          .resideInAPackage("synod.store..")
+          .and()
+          .resideOutsideOfPackage("synod.store.gateway..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("synod.paxos..", "synod.store.gateway..");
 
   @ArchTest
-  static final ArchRule theGatewayUsesOnlyTheOtherCores =
-      usesOnly(
-          "synod.gateway..", "synod.paxos..", "synod.store..", "synod.bytes..", "synod.model..");
+  static final ArchRule theStoreUsesOnlyTheOtherCores =
+      usesOnly("synod.store..", "synod.paxos..", "synod.model..");
 
   @ArchTest
   static final ArchRule membershipUsesOnlyTheOtherCores =
-      usesOnly(
-          "synod.membership..", "synod.paxos..", "synod.store..", "synod.bytes..", "synod.model..");
+      usesOnly("synod.membership..", "synod.paxos..", "synod.store..", "synod.model..");
 
   /** The checker verifies histories of any store, so it must not share code with Synod. */
   @ArchTest
@@ -140,12 +149,7 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideInAnyPackage(
-              "synod.paxos..",
-              "synod.bytes..",
-              "synod.model..",
-              "synod.store..",
-              "synod.gateway..",
-              "synod.membership..")
+              "synod.paxos..", "synod.model..", "synod.store..", "synod.membership..")
           .should()
           .callMethod(System.class, "currentTimeMillis")
           .orShould()
@@ -178,7 +182,7 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "synod.cli..", "synod.torture..", "synod.bench..", "synod.testsupport..")
+              "synod.cli..", "synod.torture..", "synod.benchmarks..", "synod.testsupport..")
           .should()
           .callMethod(String.class, "format", String.class, Object[].class)
           .orShould()
@@ -220,11 +224,12 @@ class ArchitectureTest {
   static final ArchRule timeoutsDoNotUseTheTimerOfTheJdk =
       noClasses()
           .that()
-          .resideOutsideOfPackages("synod.cli..", "synod.bench..", "synod.torture..", "synod.log")
+          .resideOutsideOfPackages(
+              "synod.cli..", "synod.benchmarks..", "synod.torture..", "synod.logging")
           .should()
           .accessTargetWhere(
               DescribedPredicate.<JavaAccess<?>>describe(
-                  "a timeout is not one of synod.concurrent.Timers",
+                  "a timeout is not one of synod.platform.concurrent.Timers",
                   access ->
                       access
                               .getTargetOwner()
@@ -258,37 +263,35 @@ class ArchitectureTest {
           "synod.storage..",
           "synod.paxos..",
           "synod.store..",
-          "synod.bytes..",
           "synod.model..",
           "synod.membership..",
-          "synod.concurrent..",
+          "synod.platform.concurrent..",
           "com.sun.management",
           "org.rocksdb..",
           "com.google.protobuf..",
           "synod.etcd.messages..",
-          "synod.log..");
+          "synod.logging..");
 
   @ArchTest
   static final ArchRule theChannelUsesNoActor =
       usesOnly(
           "synod.node.peer.channel..",
           "javax.net.ssl..",
-          "synod.io..",
+          "synod.platform.io..",
           "synod.membership..",
-          "synod.concurrent..",
+          "synod.platform.concurrent..",
           "synod.paxos..",
           "synod.store..",
-          "synod.bytes..",
           "synod.model..",
           "synod.node.loop",
           "synod.node.metrics",
           "io.prometheus..",
           "io.netty..",
-          "synod.log..");
+          "synod.logging..");
 
   @ArchTest
   static final ArchRule theLoopsUseNoActor =
-      usesOnly("synod.node.loop", "io.netty..", "synod.concurrent..", "synod.log..");
+      usesOnly("synod.node.loop", "io.netty..", "synod.platform.concurrent..", "synod.logging..");
 
   /**
    * The rest of a node must also work with the transport {@code direct}, which has only local
@@ -457,7 +460,7 @@ class ArchitectureTest {
   static final ArchRule theServerUsesNoActor =
       noClasses()
           .that()
-          .resideInAnyPackage("synod.endpoint..", "synod.etcd..", "synod.http..", "synod.server..")
+          .resideInAnyPackage(SERVER)
           .should()
           .dependOnClassesThat()
           .haveNameMatching(
@@ -477,21 +480,19 @@ class ArchitectureTest {
                       access.getTargetOwner().getName().equals("synod.node.request.RequestQueue")
                           && access.getName().equals("offer")));
 
-  /** An appender may block, so nodes and clients log only through {@code synod.log}. */
+  /** An appender may block, so nodes and clients log only through {@code synod.logging}. */
   @ArchTest
   static final ArchRule aNodeNeverCallsAnAppender =
       noClasses()
           .that()
           .resideInAnyPackage(
               "synod.node..",
-              "synod.endpoint..",
-              "synod.etcd..",
-              "synod.http..",
-              "synod.server..",
               "synod.client..",
               "synod.akka..",
               "synod.embedded..",
               "synod.spring.leader..")
+          .or()
+          .resideInAnyPackage(SERVER)
           .should()
           .dependOnClassesThat()
           .haveFullyQualifiedName("org.slf4j.Logger");
@@ -501,17 +502,20 @@ class ArchitectureTest {
   static final ArchRule theHttpServerDoesNotUseTheClient =
       noClasses()
           .that()
-          .resideInAnyPackage("synod.endpoint..", "synod.http..", "synod.server..")
+          .resideInAnyPackage(SERVER)
           .should()
           .dependOnClassesThat()
           .resideInAPackage("synod.client..");
 
   /** The module admin serves both APIs, so Maven does not keep their packages apart there. */
   @ArchTest
-  static final ArchRule theHttpApiDoesNotUseTheEtcdApi = doesNotUse("synod.http..", "synod.etcd..");
+  static final ArchRule theHttpApiDoesNotUseTheEtcdApi =
+      doesNotUse(
+          "synod.admin.http..", "synod.api.etcd..", "synod.admin.etcd..", "synod.etcd.messages..");
 
   @ArchTest
-  static final ArchRule theEtcdApiDoesNotUseTheHttpApi = doesNotUse("synod.etcd..", "synod.http..");
+  static final ArchRule theEtcdApiDoesNotUseTheHttpApi =
+      doesNotUse("synod.admin.etcd..", "synod.api.http..", "synod.admin.http..");
 
   private static boolean usesActorInHandler(JavaAccess<?> access) {
     boolean setsUp =

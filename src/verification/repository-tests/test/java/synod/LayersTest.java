@@ -2,11 +2,14 @@ package synod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
 import org.junit.jupiter.api.Test;
 import synod.testsupport.Repository;
@@ -17,6 +20,12 @@ class LayersTest {
       List.of("core", "service", "libraries", "product", "verification");
 
   private static final String ARTIFACT = "/*/*[name()='artifactId']";
+
+  private static final String MODULE_NAME = "//*[name()='module.name']";
+
+  /** The modules whose package is part of the supported API, and has another name. */
+  private static final Map<String, String> SUPPORTED_NAMES =
+      Map.of("actor-testkit", "actorkit", "client-akka", "akka");
 
   /** Includes the dependencies in profiles, but not the managed versions that the BOM lists. */
   private static final String DEPENDENCIES_OUTSIDE_TESTS =
@@ -46,6 +55,29 @@ class LayersTest {
         .filteredOn(Dependency::pointsUpwards)
         .as("dependencies on a higher layer")
         .isEmpty();
+  }
+
+  /** A reader who sees an import then knows its module, and no package is split between two. */
+  @Test
+  void everyModuleHasOneRootPackageWithItsName() throws IOException, XPathExpressionException {
+    for (Path module : Repository.modules()) {
+      String name = module.getFileName().toString();
+      for (Path sources : sourceDirectories(module)) {
+        String root = Poms.select(module.resolve("pom.xml"), MODULE_NAME).getFirst();
+        assertThat(root.replace(".", ""))
+            .isEqualTo("synod" + SUPPORTED_NAMES.getOrDefault(name, name.replace("-", "")));
+        try (Stream<Path> files = Files.walk(sources)) {
+          assertThat(files.filter(Files::isRegularFile))
+              .filteredOn(file -> !file.startsWith(sources.resolve(root.replace('.', '/'))))
+              .as("files outside %s", root)
+              .isEmpty();
+        }
+      }
+    }
+  }
+
+  private static List<Path> sourceDirectories(Path module) {
+    return Stream.of("main/java").map(module::resolve).filter(Files::isDirectory).toList();
   }
 
   private static String group(Path module) {

@@ -206,7 +206,6 @@ class SupportedApiTest {
 
   private static List<Path> roots() {
     return Repository.modules().stream()
-        .filter(module -> !module.endsWith("simulation"))
         .map(module -> module.resolve("main/java"))
         .filter(Files::isDirectory)
         .toList();

@@ -1,7 +1,7 @@
 package synod.membership;
 
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /** The host and peer port of a node. Addresses are compared as they are written. */
 public record Address(String host, int port) {

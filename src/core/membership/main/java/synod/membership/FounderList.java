@@ -3,8 +3,8 @@ package synod.membership;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.paxos.Quorums;
 
 /**

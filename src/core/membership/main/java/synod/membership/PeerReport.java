@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.bytes.CodecException;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
+import synod.model.bytes.CodecException;
 
 /**
  * The only message of the membership protocol. A node sends its report to every node that connects

@@ -2,8 +2,8 @@ package synod.membership;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.paxos.Ballot;
 import synod.store.LeaderHistory;
 

@@ -1,8 +1,8 @@
 package synod.store;
 
 import java.util.Objects;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.model.internal.Command;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;

@@ -1,7 +1,7 @@
 package synod.store;
 
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.model.internal.Command;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;

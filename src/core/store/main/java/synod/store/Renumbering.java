@@ -2,8 +2,8 @@ package synod.store;
 
 import java.util.List;
 import java.util.OptionalLong;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.Scrub;

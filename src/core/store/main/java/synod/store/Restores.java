@@ -2,8 +2,8 @@ package synod.store;
 
 import java.util.ArrayList;
 import java.util.List;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 

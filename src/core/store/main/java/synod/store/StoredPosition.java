@@ -1,6 +1,6 @@
 package synod.store;
 
-import synod.bytes.CodecException;
+import synod.model.bytes.CodecException;
 import synod.model.internal.FormatVersion;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StateRecord;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
-import synod.bytes.CodecException;
+import synod.model.bytes.CodecException;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Result;

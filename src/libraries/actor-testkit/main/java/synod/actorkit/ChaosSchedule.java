@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import synod.actorkit.PaxosTestKit.Role;
 import synod.node.config.NodeConfig;
-import synod.text.Durations;
+import synod.platform.text.Durations;
 
 /**
  * What the chaos schedulers stop, and how often, as under {@code synod.chaos} in a node's settings.

@@ -13,7 +13,7 @@ import synod.node.health.NodeEvent;
 import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
 import synod.paxos.Role;
-import synod.text.Durations;
+import synod.platform.text.Durations;
 
 /**
  * Stops and restarts roles for a test, and traces what chaos and the supervisors do. A stop makes

@@ -45,8 +45,8 @@ import synod.node.config.ConfigReader;
 import synod.node.health.NodeEvent;
 import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
+import synod.platform.text.Durations;
 import synod.store.ReadView;
-import synod.text.Durations;
 
 /**
  * A cluster of Synod's production role actors in one {@link ActorTestKit}. The nodes are named n1,

@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import synod.client.thread.Scheduler;
-import synod.concurrent.Worker;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.paxos.Role;
+import synod.platform.concurrent.Worker;
 import synod.store.log.Descriptions;
 
 /**

@@ -10,6 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import synod.access.LocalApi;
+import synod.access.ThreadlessLoop;
+import synod.access.read.Slices;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
@@ -20,9 +23,6 @@ import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.runtime.ReaderThreads;
-import synod.server.LocalApi;
-import synod.server.ThreadlessLoop;
-import synod.server.read.Slices;
 
 /** Tests the API of callers in this JVM with the kit's clock, which can stop a read halfway. */
 class LocalApiTest {

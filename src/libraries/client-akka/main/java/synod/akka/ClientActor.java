@@ -27,9 +27,9 @@ import synod.client.SynodClient;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.concurrent.Causes;
 import synod.model.Reason;
-import synod.text.Durations;
+import synod.platform.concurrent.Causes;
+import synod.platform.text.Durations;
 
 /**
  * The client as an actor. It runs in any actor system and needs neither remoting nor a cluster. Its

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.log.Log;
+import synod.logging.Log;
 
 /** The clients shared by an actor system's leases: one client per Synod cluster. */
 final class LeaseClients implements Extension {

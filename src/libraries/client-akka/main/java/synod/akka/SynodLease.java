@@ -19,10 +19,10 @@ import synod.client.Pending;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.thread.SystemScheduler;
-import synod.concurrent.Causes;
 import synod.model.KeyValue;
 import synod.model.internal.Command;
 import synod.model.request.Operation;
+import synod.platform.concurrent.Causes;
 
 /**
  * An implementation of Akka's coordination lease that is backed by Synod, for Cluster Singleton,

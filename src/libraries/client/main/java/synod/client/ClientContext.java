@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 import synod.client.internal.Operations;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
-import synod.concurrent.Worker;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.LossReason;
 import synod.model.internal.Command;
 import synod.model.request.Outcome;
+import synod.platform.concurrent.Worker;
 
 /** The connections, clock, threads and leases of a {@link SynodClient}. Thread-safe. */
 final class ClientContext {

@@ -8,7 +8,6 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 import synod.client.internal.ClientErrorMapper;
 import synod.client.thread.Scheduler;
-import synod.concurrent.Worker;
 import synod.model.ClusterMember;
 import synod.model.HealthReport;
 import synod.model.KeyChange;
@@ -19,6 +18,7 @@ import synod.model.internal.Query.KeyAnswer;
 import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 import synod.model.request.Operation;
+import synod.platform.concurrent.Worker;
 
 /** Translates the calls of a {@link SynodClient} into operations. Thread-safe. */
 final class DefaultClient implements SynodClient {

@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import synod.client.thread.Cleanup;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.KeyValue;
 import synod.model.internal.LeaseBudget;
+import synod.platform.concurrent.Causes;
 
 /**
  * A key that exists as long as this process is alive and can reach the store, as for the

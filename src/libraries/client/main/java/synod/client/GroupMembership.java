@@ -18,12 +18,12 @@ import synod.client.exception.RefusedException;
 import synod.client.thread.Cleanup;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SerialListener;
-import synod.concurrent.Causes;
 import synod.model.KeyValue;
 import synod.model.LossReason;
 import synod.model.Reason;
 import synod.model.internal.LeaseBudget;
 import synod.model.recipe.RecipeKind;
+import synod.platform.concurrent.Causes;
 
 /**
  * Shows which processes of a group are alive, and optionally makes this process one of them.

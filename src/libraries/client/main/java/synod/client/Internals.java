@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import synod.client.internal.ClientAccess;
 import synod.client.internal.Operations;
 import synod.client.thread.Scheduler;
-import synod.concurrent.Worker;
 import synod.model.internal.Query;
+import synod.model.recipe.QueueRule;
+import synod.platform.concurrent.Worker;
 
 /**
  * Gives the recipes and, through {@link ClientAccess}, Synod's other packages access to the
@@ -110,6 +111,14 @@ final class Internals {
     @Override
     public SynodClient create(Worker worker, Scheduler scheduler) {
       return new DefaultClient(worker, scheduler);
+    }
+
+    @Override
+    public Waiter<Ownership> waiter(
+        SynodClient client, String name, String prefix, Duration ttl, QueueRule rule, long nanos) {
+      LockQueue queue = new LockQueue(client, name, prefix, ttl, rule);
+      LockRequest request = LockRequest.start(queue, queue.value(), nanos);
+      return new Waiter<>(request.granted(), request::withdraw);
     }
 
     @Override

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
 import synod.model.KeyValue;
+import synod.platform.concurrent.Causes;
 
 /**
  * Executes the read-modify-write updates of a client. The updates of one key that arrive during a

@@ -16,9 +16,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
-import synod.concurrent.Causes;
 import synod.model.KeyRange;
 import synod.model.Reason;
+import synod.platform.concurrent.Causes;
 
 /**
  * One request in a {@link LockQueue}. A waiting request that loses its place in the queue, as in an

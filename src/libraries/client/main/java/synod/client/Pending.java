@@ -31,7 +31,7 @@ import synod.client.exception.StoreReplacedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.thread.CallerTimeouts;
 import synod.client.thread.SystemScheduler;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * The future result of an operation. Block on it with {@link #block}, or chain callbacks with the

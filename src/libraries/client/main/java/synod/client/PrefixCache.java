@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.StoreReplacedException;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.Reason;
+import synod.platform.concurrent.Causes;
 
 /**
  * An in-memory copy of all keys with a prefix, kept up to date by a watch. It always reflects one

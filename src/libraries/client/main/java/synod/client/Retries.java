@@ -8,8 +8,8 @@ import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.thread.Scheduler;
-import synod.concurrent.Causes;
 import synod.model.Reason;
+import synod.platform.concurrent.Causes;
 
 /** How the recipes recover from failed operations. */
 final class Retries {

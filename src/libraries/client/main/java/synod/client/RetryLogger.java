@@ -2,9 +2,9 @@ package synod.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.request.Outcome;
+import synod.platform.concurrent.Causes;
 
 /**
  * Logs the failures of work that keeps retrying, because no caller sees them. The first failure

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.BadValueException;
 import synod.client.exception.RefusedException;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.KeyChange;
 
 /**

@@ -13,7 +13,7 @@ import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.StoreReplacedException;
 import synod.client.internal.ClientErrorMapper;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.KeyChange;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;

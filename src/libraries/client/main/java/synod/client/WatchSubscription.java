@@ -8,7 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.KeyChange;
 
 /**

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;

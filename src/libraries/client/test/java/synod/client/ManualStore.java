@@ -9,9 +9,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import synod.client.thread.Scheduler;
-import synod.concurrent.Worker;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.platform.concurrent.Worker;
 
 /** Lets the test answer each operation, and runs callbacks on the test's thread. */
 final class ManualStore implements Worker, Scheduler {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
-import synod.log.LogQueue;
+import synod.logging.LogQueue;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.internal.Result;

@@ -19,13 +19,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.concurrent.Poll;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.platform.concurrent.Poll;
 
 /**
  * A cluster in the test JVM, with temporary data and free loopback ports. This class does not

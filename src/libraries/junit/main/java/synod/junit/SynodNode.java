@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.client.thread.Cleanup;
-import synod.concurrent.Timers;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
+import synod.platform.concurrent.Timers;
 
 /**
  * A node in the cluster of a {@link SynodCluster}, with fault injection for its peer connections.

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.client.RangeQuery;
-import synod.concurrent.Poll;
 import synod.junit.SynodExtension;
 import synod.model.KeyValue;
+import synod.platform.concurrent.Poll;
 
 /** Tests the setup that docs/develop/akka.md recommends for a singleton under a lease. */
 class SingletonLeaseIT {

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import synod.concurrent.Poll;
 import synod.junit.SynodExtension;
 import synod.junit.SynodNode;
+import synod.platform.concurrent.Poll;
 
 /** This test is in the junit module, not beside {@link SynodLease}, because it needs a cluster. */
 class SynodLeaseIT {

@@ -20,14 +20,14 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.cli.node.EtcdCommand;
-import synod.concurrent.Causes;
-import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.node.health.AkkaStatus;
 import synod.node.health.NodeMonitor;
+import synod.platform.concurrent.Causes;
+import synod.server.ClientEndpoint;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -34,9 +34,9 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeList;
 import synod.cli.local.NodePorts;
-import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.paxos.Role;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
 /**

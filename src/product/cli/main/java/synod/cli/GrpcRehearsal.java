@@ -18,15 +18,15 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
+import synod.api.etcd.rpc.GrpcFormat;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
 import synod.etcd.messages.LeaseGrantRequest;
 import synod.etcd.messages.LeaseKeepAliveRequest;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
-import synod.etcd.rpc.GrpcFormat;
+import synod.platform.concurrent.Causes;
 
 /**
  * Makes the gRPC calls with which etcd's clients return to a restarted node, so that the AOT cache

@@ -36,8 +36,8 @@ import org.slf4j.Marker;
 import synod.cli.io.ProgramName;
 import synod.cli.io.Timestamps;
 import synod.cli.logs.LogRotation;
-import synod.log.Log;
-import synod.log.LogQueue;
+import synod.logging.Log;
+import synod.logging.LogQueue;
 import synod.storage.file.ExternalFiles;
 
 /**

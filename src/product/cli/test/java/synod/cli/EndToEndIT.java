@@ -19,12 +19,12 @@ import synod.cli.io.CancellableWaits;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
-import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.TestCluster;
 import synod.node.health.AkkaStatus;
 import synod.node.health.NodeMonitor;
 import synod.paxos.Role;
+import synod.server.ClientEndpoint;
 
 /**
  * Uses three real nodes, whose messages travel through Akka, while an acceptor is down. {@code

@@ -12,10 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.Streams;
-import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.TestCluster;
 import synod.paxos.Role;
+import synod.server.ClientEndpoint;
 import synod.testsupport.Repository;
 
 /** Runs {@code examples/failure.txt} on five real nodes. */

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.cli.io.ProgramName;
-import synod.log.Log;
-import synod.log.LogQueue;
+import synod.logging.Log;
+import synod.logging.LogQueue;
 
 class LoggingTest {
   private static String line(Level level, Throwable failure) {

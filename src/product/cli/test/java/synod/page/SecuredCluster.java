@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
-import synod.concurrent.Poll;
 import synod.node.config.Ports;
 import synod.node.security.Tls;
+import synod.platform.concurrent.Poll;
 import synod.testsupport.Certificates;
 import synod.testsupport.PackagedNodes;
 

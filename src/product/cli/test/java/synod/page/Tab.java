@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.remote.RemoteWebDriver;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 
 /** What a test can do in the tab of any browser. */
 public abstract class Tab implements AutoCloseable {

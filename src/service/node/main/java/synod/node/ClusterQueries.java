@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.concurrent.Timers;
 import synod.membership.Members;
 import synod.membership.PollResult;
 import synod.model.ClusterMember;
@@ -20,6 +19,7 @@ import synod.node.health.ClusterHealth;
 import synod.node.health.NodeMonitor;
 import synod.node.message.MembershipMessage;
 import synod.node.request.RequestService;
+import synod.platform.concurrent.Timers;
 
 /**
  * Answers the Java client's queries about the cluster itself, which need no quorum. Thread-safe.

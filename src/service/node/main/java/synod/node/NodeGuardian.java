@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.Membership;
 import synod.node.admin.NodeAdmin;
 import synod.node.loop.NodeLoops;
@@ -47,20 +47,20 @@ import synod.paxos.Role;
  * not restarted. If the learner stops permanently, the proposer is stopped too. A violated
  * invariant, or a failure of the membership actor, stops the whole node.
  */
-final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
+public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private static final Log LOG = Log.of(NodeGuardian.class);
 
-  interface Command {}
+  public interface Command {}
 
   /** Stable storage failed, or refused a record that violates an invariant. */
-  record StorageFailed(RuntimeException cause) implements Command {}
+  public record StorageFailed(RuntimeException cause) implements Command {}
 
   /** Spawns the actors that need the real network. */
   record StartServices(NodeLoops loops, CompletableFuture<NodeApi> api) implements Command {}
 
   /** The objects that the guardian creates for use by non-actor code. */
-  record Started(
+  public record Started(
       RequestService requests,
       ActorRef<MembershipMessage> membership,
       ActorRef<ChaosMessage> chaos,
@@ -109,7 +109,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    * @param started completes when the actors have been spawned, or fails with the reason why they
    *     could not be
    */
-  static Behavior<Command> create(
+  public static Behavior<Command> create(
       NodeWiring wiring,
       NodeContext node,
       LocalRoles roles,
@@ -260,7 +260,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private void stopNode(String reason) {
     LOG.error("{} stops, because {}", node.name(), reason);
-    wiring.membership.stopReasons().fail(reason);
+    wiring.stopReasons().fail(reason);
     getContext().getSystem().terminate();
   }
 

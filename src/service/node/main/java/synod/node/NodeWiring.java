@@ -59,6 +59,7 @@ import synod.node.state.ReadConfirmation;
 import synod.node.state.ReportTrigger;
 import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
+import synod.node.state.StopReasons;
 import synod.paxos.Role;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.NodeStorage;
@@ -154,6 +155,14 @@ public final class NodeWiring {
     return roles.get().getOrDefault(Role.GATEWAY, RoleStatus.INITIAL).state() == RoleState.UP;
   }
 
+  public StopReasons stopReasons() {
+    return membership.stopReasons();
+  }
+
+  public AppliedLogStatus logStatus() {
+    return learner.logStatus().get();
+  }
+
   public NodeMonitor monitor() {
     return monitor;
   }
@@ -245,7 +254,7 @@ public final class NodeWiring {
   }
 
   /** Publishes what the disk holds, on behalf of the owners, which have not started yet. */
-  void publishStorage(NodeStorage storage) {
+  public void publishStorage(NodeStorage storage) {
     // The first response needs the use of the disk.
     disk.publish(new DiskStatus(storage.diskUse(), false, storage.whyNoRepair()));
     learner.publishStored(storage.state());
@@ -261,7 +270,7 @@ public final class NodeWiring {
   }
 
   /** The acceptor keeps voting: it fails as soon as it needs a write that it can no longer read. */
-  void onDamage(LocalRoles local, String reason) {
+  public void onDamage(LocalRoles local, String reason) {
     views.closePermanently();
     local.replicaLost(StorageFailure.damage("this replica must not serve: " + reason));
     storageDamage.publish(Optional.of(reason));

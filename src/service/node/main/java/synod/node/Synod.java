@@ -12,8 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -24,6 +23,7 @@ import synod.node.config.StartException;
 import synod.node.health.NodeMonitor;
 import synod.node.peer.NetworkFaults;
 import synod.paxos.Role;
+import synod.platform.concurrent.Causes;
 import synod.storage.DataDirectory;
 import synod.storage.file.NetworkFileSystems;
 

@@ -131,12 +131,12 @@ record WiredMonitor(NodeConfig config, NodeWiring wiring, LimitUse limits) imple
 
   @Override
   public Optional<String> damage() {
-    return wiring.learner.logStatus().get().damage().or(wiring.storageDamage::get);
+    return wiring.logStatus().damage().or(wiring.storageDamage::get);
   }
 
   @Override
   public boolean isDiscarding() {
-    return wiring.membership.stopReasons().whenDiscarded().toCompletableFuture().isDone();
+    return wiring.stopReasons().whenDiscarded().toCompletableFuture().isDone();
   }
 
   @Override

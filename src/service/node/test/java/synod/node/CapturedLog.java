@@ -7,7 +7,7 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
-import synod.log.LogQueue;
+import synod.logging.LogQueue;
 
 /**
  * Captures the messages that a logger and its children log at WARN or above, and keeps them off the

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
-import synod.log.LogQueue;
+import synod.logging.LogQueue;
 import synod.model.request.Outcome;
 
 /** Tests a node whose logging is configured by an embedding application. */

@@ -16,7 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteWriter;
 import synod.testsupport.Programs;
 
 /**

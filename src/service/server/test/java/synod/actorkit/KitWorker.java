@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Worker;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.platform.concurrent.Worker;
 
 /**
  * Lets a Java client use the way on which the test kit sends its own requests. The kit's cluster

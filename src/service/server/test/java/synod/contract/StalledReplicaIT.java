@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.access.LocalWorker;
+import synod.api.http.OneNode;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
-import synod.endpoint.ClientEndpoint;
-import synod.http.OneNode;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -31,7 +31,7 @@ import synod.model.request.Outcome;
 import synod.node.Synod;
 import synod.node.TestCluster;
 import synod.paxos.Role;
-import synod.server.LocalWorker;
+import synod.server.ClientEndpoint;
 
 /**
  * Clients of every interface leave a member whose replica has stalled. All of them share one stall,

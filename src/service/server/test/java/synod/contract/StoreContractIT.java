@@ -33,11 +33,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import synod.actorkit.KitWorker;
 import synod.actorkit.PaxosTestKit;
+import synod.api.http.OneNode;
+import synod.api.http.ServerFixture;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
-import synod.http.OneNode;
-import synod.http.ServerFixture;
 import synod.node.health.Limit;
 
 /**

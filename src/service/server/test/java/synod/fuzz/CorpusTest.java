@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.concurrent.Causes;
 import synod.node.maintenance.AkkaFuzzTargets;
+import synod.platform.concurrent.Causes;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testsupport.FuzzTarget;
 

@@ -24,7 +24,7 @@ import synod.cli.workload.Availability;
 import synod.cli.workload.NodeStatuses;
 import synod.cli.workload.OperationTally;
 import synod.cli.workload.RunReport;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 import synod.torture.etcd.EtcdWorkload;
 import synod.torture.fault.Fault;
 import synod.torture.fault.Faults;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import synod.cli.io.Failures;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 import synod.testsupport.PackagedNodes;
 import synod.torture.machine.FaultKind;
 import synod.torture.machine.Lab;

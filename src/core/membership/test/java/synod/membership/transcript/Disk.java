@@ -3,9 +3,9 @@ package synod.membership.transcript;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
 import synod.membership.NodeRecord;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.store.Epoch;
 import synod.store.LeaderHistory;
 

@@ -11,7 +11,7 @@ import synod.membership.NodeRecord;
 import synod.paxos.script.CommandLine;
 import synod.paxos.script.Output;
 import synod.paxos.script.Script;
-import synod.text.Durations;
+import synod.platform.text.Durations;
 
 /**
  * Runs the commands of a {@link Script} against real membership cores. Time passes only in {@code

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
 import synod.model.KeyRange;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * The users, the roles and their permissions on keys. This is part of the replicated state, and

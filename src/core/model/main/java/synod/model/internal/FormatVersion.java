@@ -1,6 +1,6 @@
 package synod.model.internal;
 
-import synod.bytes.CodecException;
+import synod.model.bytes.CodecException;
 
 /**
  * The cluster's format version, which determines the commands that the log may contain, their

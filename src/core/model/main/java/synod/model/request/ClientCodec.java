@@ -2,11 +2,11 @@ package synod.model.request;
 
 import java.util.List;
 import java.util.function.Function;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.bytes.CodecException;
 import synod.model.KeyRange;
 import synod.model.Reason;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
+import synod.model.bytes.CodecException;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.ReadPart;

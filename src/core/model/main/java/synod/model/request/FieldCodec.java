@@ -2,11 +2,11 @@ package synod.model.request;
 
 import java.util.Arrays;
 import java.util.List;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.bytes.CodecException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
+import synod.model.bytes.CodecException;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Selection;
 import synod.model.internal.SessionId;

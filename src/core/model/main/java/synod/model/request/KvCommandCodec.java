@@ -1,8 +1,8 @@
 package synod.model.request;
 
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.bytes.CodecException;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
+import synod.model.bytes.CodecException;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;

@@ -2,13 +2,13 @@ package synod.model.request;
 
 import java.util.List;
 import java.util.Optional;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.bytes.CodecException;
 import synod.model.ClusterMember;
 import synod.model.HealthReport;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
+import synod.model.bytes.CodecException;
 import synod.model.internal.Query;
 
 /**

@@ -5,9 +5,9 @@ import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import java.util.Map;
 import java.util.Objects;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.bytes.CodecException;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
+import synod.model.bytes.CodecException;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Result;
 

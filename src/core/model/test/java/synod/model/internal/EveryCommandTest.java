@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.model.request.KvCommandCodec;
 
 /**

@@ -1,7 +1,7 @@
 package synod.store.expiry;
 
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * An open lease.

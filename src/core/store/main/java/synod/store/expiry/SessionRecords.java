@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.CodecException;
+import synod.model.bytes.CodecException;
 import synod.model.internal.KvLimits;
 import synod.model.internal.SessionId;
 import synod.store.backend.OrderedStore;

@@ -1,8 +1,8 @@
 package synod.store.mvcc;
 
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * A put or delete as stored in the history. It references the old and new values but does not

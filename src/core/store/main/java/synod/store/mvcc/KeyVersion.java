@@ -1,8 +1,8 @@
 package synod.store.mvcc;
 
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
 import synod.model.KeyValue;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.store.backend.RecordHash;
 import synod.store.backend.StoreKeys;
 

@@ -2,8 +2,8 @@ package synod.store.mvcc;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * Links from a version of a key to some of the key's earlier changes, so that any past version is

@@ -1,5 +1,6 @@
 package synod.client.access;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import synod.client.LeaderElection;
@@ -14,8 +15,9 @@ import synod.client.internal.ClientAccess;
 import synod.client.internal.Operations;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
-import synod.concurrent.Worker;
 import synod.model.internal.Query;
+import synod.model.recipe.QueueRule;
+import synod.platform.concurrent.Worker;
 
 /** Gives Synod's other packages access to the internals of a {@link SynodClient}. Thread-safe. */
 public final class InternalClient {
@@ -80,6 +82,16 @@ public final class InternalClient {
    */
   public static Optional<Ownership> place(LeaderElection candidate) {
     return ACCESS.place(candidate);
+  }
+
+  /**
+   * Joins the queue of a lock or a semaphore for a simulation, whose single thread cannot block.
+   *
+   * @param nanos how long to wait for other holders and for an unavailable store
+   */
+  public static ClientAccess.Waiter<Ownership> waiter(
+      SynodClient client, String name, String prefix, Duration ttl, QueueRule rule, long nanos) {
+    return ACCESS.waiter(client, name, prefix, ttl, rule, nanos);
   }
 
   /** Completes when a key is no longer attached to a lease that is alive. */

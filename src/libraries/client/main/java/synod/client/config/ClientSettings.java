@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
-import synod.io.SslContexts;
+import synod.platform.concurrent.Causes;
+import synod.platform.io.SslContexts;
 
 /**
  * Immutable client settings. Use {@link #builder} to start from the defaults. An invalid setting

@@ -3,7 +3,7 @@ package synod.client.internal;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import synod.client.thread.SystemScheduler;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * The latest value of the application's token supplier. The supplier may block, so the I/O thread

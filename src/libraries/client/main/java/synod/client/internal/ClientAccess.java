@@ -1,13 +1,15 @@
 package synod.client.internal;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.client.thread.Scheduler;
-import synod.concurrent.Worker;
 import synod.model.internal.Query;
+import synod.model.recipe.QueueRule;
+import synod.platform.concurrent.Worker;
 
 /**
  * The package-private operations of {@code synod.client} that other packages need. That package
@@ -58,4 +60,10 @@ public abstract class ClientAccess<C, W, T, O, E, P> {
   public abstract long lostLeases(C client);
 
   public abstract Optional<P> place(E candidate);
+
+  public abstract Waiter<P> waiter(
+      C client, String name, String prefix, Duration ttl, QueueRule rule, long nanos);
+
+  /** The request on which a lock or a semaphore blocks, and the action that gives it up. */
+  public record Waiter<P>(CompletionStage<Optional<P>> granted, Runnable withdrawal) {}
 }

@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.CodecException;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.Reason;
+import synod.model.bytes.CodecException;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -161,7 +161,7 @@ public final class ClientCore {
     return targets.connectionFailures();
   }
 
-  /** See {@link synod.concurrent.Worker#useOnly}. */
+  /** See {@link synod.platform.concurrent.Worker#useOnly}. */
   void useOnly(@Nullable Node node) {
     targets.useOnly(node);
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
 import synod.client.config.ClientSettings.Node;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * Selects the node to use: the leader while it responds, otherwise any responsive node. Reports

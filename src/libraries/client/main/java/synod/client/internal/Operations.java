@@ -11,12 +11,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.concurrent.Worker;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.platform.concurrent.Worker;
 
 /**
  * Submits operations to a {@link Worker}, and guarantees that each gets exactly one outcome, even

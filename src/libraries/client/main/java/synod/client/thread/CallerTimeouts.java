@@ -3,7 +3,7 @@ package synod.client.thread;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import synod.concurrent.Timers;
+import synod.platform.concurrent.Timers;
 
 /**
  * Runs the timeouts that an application sets on results. They belong to no client, so they keep

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * Passes events to an application's listener in order, one at a time, on callback threads. An

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
 import synod.client.config.ClientSettings.Node;
-import synod.log.Log;
+import synod.logging.Log;
 
 /** Tests the client's choice of a node when the members change. */
 class NodeSelectorTest {

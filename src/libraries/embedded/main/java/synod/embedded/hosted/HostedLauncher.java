@@ -12,13 +12,13 @@ import synod.embedded.ReplicaStartException;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
 import synod.embedded.internal.ReplicaLauncher;
-import synod.endpoint.ClientEndpoint;
-import synod.log.LogQueue;
+import synod.logging.LogQueue;
 import synod.node.Synod;
 import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigurationException;
 import synod.node.config.FreePorts;
 import synod.node.config.StartException;
+import synod.server.ClientEndpoint;
 import synod.storage.file.StorageRefusedException;
 
 /** Translates a {@link NodeSpec} into a node's configuration, and starts the node. */

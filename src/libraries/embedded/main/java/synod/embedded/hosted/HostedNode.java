@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import synod.access.LocalWorker;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
 import synod.client.exception.RefusedException;
@@ -21,7 +22,6 @@ import synod.node.Synod;
 import synod.node.health.NotReadyReasons;
 import synod.node.state.NodeSummary;
 import synod.paxos.Ballot;
-import synod.server.LocalWorker;
 
 /** Exposes a node to the classes outside the private class loader. */
 final class HostedNode implements NodeHandle {

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.client.SynodClient;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.KeyValue;
+import synod.platform.concurrent.Causes;
 
 /** Creates the private class loader once, and provides the launcher loaded by it. Thread-safe. */
 public final class Launchers {

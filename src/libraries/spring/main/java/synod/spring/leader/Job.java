@@ -12,7 +12,7 @@ import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.TriggerContext;
 import synod.client.Ownership;
 import synod.client.exception.SynodException;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.spring.SynodLeadership;
 import synod.spring.leader.JobStore.Progress;
 

@@ -17,9 +17,9 @@ import synod.client.Pending;
 import synod.client.PrefixCache;
 import synod.client.SynodClient;
 import synod.client.thread.SystemScheduler;
-import synod.concurrent.Timers;
 import synod.model.KeyValue;
 import synod.model.recipe.RecipeKind;
+import synod.platform.concurrent.Timers;
 import synod.spring.key.KeyNames;
 
 /**

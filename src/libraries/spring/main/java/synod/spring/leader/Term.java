@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import synod.client.Ownership;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * One period of leadership and the tasks that run in it. Thread-safe.

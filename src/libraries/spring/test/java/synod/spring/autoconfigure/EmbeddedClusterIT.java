@@ -38,10 +38,10 @@ import synod.client.SynodClient;
 import synod.client.Watch;
 import synod.client.WatchQuery;
 import synod.client.exception.RefusedException;
-import synod.concurrent.Poll;
 import synod.embedded.SynodReplica;
 import synod.model.ClusterMember;
 import synod.node.config.FreePorts;
+import synod.platform.concurrent.Poll;
 import synod.spring.SynodLeadership;
 
 /** Runs several instances of an application, each with an embedded replica, in this JVM. */

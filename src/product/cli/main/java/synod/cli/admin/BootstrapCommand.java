@@ -1,9 +1,9 @@
 package synod.cli.admin;
 
 import picocli.CommandLine.Command;
+import synod.admin.http.MembersHandler.Formed;
 import synod.cli.http.HttpAnswer;
 import synod.cli.remote.StoreCommand;
-import synod.http.admin.MembersHandler.Formed;
 
 /** {@code bootstrap}: forms a new cluster although some of its acceptors are absent. */
 @Command(

@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import synod.admin.http.ChaosRequest.Schedule;
+import synod.admin.http.LocalChaos;
+import synod.admin.live.StatusJson;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.JsonOutput;
@@ -17,10 +20,7 @@ import synod.cli.remote.CurrentMembers.Target;
 import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
-import synod.concurrent.Poll;
-import synod.http.admin.ChaosRequest.Schedule;
-import synod.http.admin.LocalChaos;
-import synod.http.live.StatusJson;
+import synod.platform.concurrent.Poll;
 
 /** {@code chaos}: controls the nodes' chaos schedulers, and stops individual roles. */
 @Command(

@@ -11,9 +11,9 @@ import picocli.CommandLine.TypeConversionException;
 import synod.cli.io.DurationConverter;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.UsageException;
-import synod.concurrent.Causes;
 import synod.paxos.Role;
-import synod.text.Durations;
+import synod.platform.concurrent.Causes;
+import synod.platform.text.Durations;
 
 /**
  * Parses the arguments of the chaos commands into request bodies: {@code acceptors every 5s},

@@ -1,9 +1,9 @@
 package synod.cli.admin;
 
 import picocli.CommandLine.Command;
+import synod.admin.http.FinalizeHandler.Finalized;
 import synod.cli.http.HttpAnswer;
 import synod.cli.remote.StoreCommand;
-import synod.http.admin.FinalizeHandler.Finalized;
 
 /** {@code finalize}: raises the cluster's format version after an upgrade. */
 @Command(

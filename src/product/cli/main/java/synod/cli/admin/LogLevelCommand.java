@@ -7,12 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import synod.admin.http.LogLevelHandler.Levels;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
-import synod.http.admin.LogLevelHandler.Levels;
 
 /** {@code log-level}: changes the log levels of running nodes. */
 @Command(

@@ -2,10 +2,10 @@ package synod.cli.admin;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import synod.admin.http.LeaderHandler;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.Text;
 import synod.cli.remote.StoreCommand;
-import synod.http.admin.LeaderHandler;
 
 /** {@code move-leader}: transfers leadership to another node. */
 @Command(

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.api.http.kv.SessionHandler;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.remote.StoreCommand;
-import synod.http.kv.SessionHandler;
 
 /** {@code sessions}: lists and closes client sessions. */
 @Command(

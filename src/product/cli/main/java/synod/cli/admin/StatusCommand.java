@@ -12,6 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import synod.admin.live.StatusJson;
+import synod.admin.live.StatusJson.NodeJson;
+import synod.admin.live.StatusJson.QuorumsJson;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;
@@ -20,12 +23,9 @@ import synod.cli.remote.AnsweringClusters;
 import synod.cli.remote.CurrentMembers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.StoreCommand;
-import synod.http.live.StatusJson;
-import synod.http.live.StatusJson.NodeJson;
-import synod.http.live.StatusJson.QuorumsJson;
 import synod.membership.MemberState.Kind;
 import synod.node.health.ClusterHealth;
-import synod.text.Durations;
+import synod.platform.text.Durations;
 
 /** {@code status}: shows the status of each node. */
 @Command(

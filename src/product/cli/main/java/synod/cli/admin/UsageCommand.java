@@ -9,14 +9,14 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.api.http.kv.UsageHandler.GroupJson;
+import synod.api.http.kv.UsageHandler.UsageJson;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.io.Wildcards;
 import synod.cli.remote.StoreCommand;
-import synod.http.kv.UsageHandler.GroupJson;
-import synod.http.kv.UsageHandler.UsageJson;
 import synod.model.internal.KvLimits;
 import synod.store.mvcc.PrefixUsage.Amount;
 

@@ -17,11 +17,11 @@ import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
 import synod.client.internal.ConnectionException;
 import synod.client.internal.Operations;
-import synod.concurrent.Causes;
-import synod.concurrent.Worker;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Worker;
 
 /**
  * Forwards the console's operations to a {@link ClientActor}. The actor system is started in the

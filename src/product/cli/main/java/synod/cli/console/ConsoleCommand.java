@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.admin.live.HealthJson;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ErrorText;
 import synod.cli.io.ExitCodes;
@@ -37,8 +38,7 @@ import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
 import synod.client.exception.RefusedException;
-import synod.concurrent.Causes;
-import synod.http.live.HealthJson;
+import synod.platform.concurrent.Causes;
 
 /** {@code console}: reads and runs commands from a terminal, a file or a pipe. */
 @Command(

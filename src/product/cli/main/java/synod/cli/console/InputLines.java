@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.util.Optional;
-import synod.text.ByteOrderMark;
+import synod.platform.text.ByteOrderMark;
 
 /** Reads the statements of a file or a pipe. A line break within a cell stays as it was saved. */
 final class InputLines {

@@ -12,17 +12,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jline.reader.Candidate;
 import org.jspecify.annotations.Nullable;
+import synod.api.http.io.PercentEncoding;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.Text;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
-import synod.concurrent.Causes;
-import synod.http.io.PercentEncoding;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.Selection;
+import synod.platform.concurrent.Causes;
 
 /**
  * Completes keys from the store. The read has its own thread, and at most one is pending, so the

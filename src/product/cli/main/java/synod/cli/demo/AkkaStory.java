@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import synod.admin.live.StatusJson;
 import synod.cli.demo.Screen.Tone;
 import synod.cli.http.Http;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
-import synod.http.live.StatusJson;
 import synod.node.health.AkkaStatus;
 
 /** Shows how the demo's nodes form an Akka cluster, and checks that their messages use it. */

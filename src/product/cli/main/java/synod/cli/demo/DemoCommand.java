@@ -23,9 +23,9 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
-import synod.concurrent.Causes;
 import synod.node.config.Ports;
 import synod.paxos.Quorums;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
 /**

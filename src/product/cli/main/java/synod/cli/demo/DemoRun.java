@@ -34,8 +34,8 @@ import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.StoreClient;
-import synod.concurrent.Poll;
 import synod.paxos.Quorums;
+import synod.platform.concurrent.Poll;
 
 /**
  * Runs concurrent clients against a cluster while fault injection stops roles. Records every

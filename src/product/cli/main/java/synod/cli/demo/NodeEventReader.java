@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /** Reads the journals that the {@link DemoNode} processes are writing. Not thread-safe. */
 final class NodeEventReader {

@@ -17,9 +17,9 @@ import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
-import synod.concurrent.Causes;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.platform.concurrent.Causes;
 
 /**
  * The running cluster as the story sees it. This class gives orders to the nodes' chaos schedulers,

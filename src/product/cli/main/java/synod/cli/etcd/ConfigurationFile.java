@@ -21,8 +21,8 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import synod.cli.etcd.FlagTable.Flag;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
-import synod.text.ByteOrderMark;
+import synod.platform.concurrent.Causes;
+import synod.platform.text.ByteOrderMark;
 
 /**
  * Reads etcd's configuration file, in YAML or JSON, as flags. Only the syntax tree is built, so

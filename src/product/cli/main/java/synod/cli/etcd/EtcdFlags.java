@@ -17,7 +17,7 @@ import synod.cli.etcd.FlagTable.Flag;
 import synod.cli.etcd.FlagTable.Support;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Spelling;
-import synod.text.Durations;
+import synod.platform.text.Durations;
 
 /**
  * The flags that were given to {@code etcd}, keyed by name without the leading dashes. The command

@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
 import synod.membership.Hosts;
 import synod.node.maintenance.CredentialRenewal;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
-import synod.io.SecretFile;
-import synod.server.net.Listener;
-import synod.server.net.Listener.Service;
+import synod.net.Listener;
+import synod.net.Listener.Service;
+import synod.platform.io.SecretFile;
 
 /** Translates etcd's TLS flags into the settings under {@code synod.security}. */
 public final class TlsFlags {

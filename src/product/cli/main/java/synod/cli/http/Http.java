@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.io.CancelledException;
 import synod.cli.io.JsonOutput;
 import synod.client.internal.ConnectionFailure;
-import synod.concurrent.Causes;
-import synod.io.AddressRotation;
-import synod.io.HostLookups;
 import synod.membership.Hosts;
 import synod.model.request.HttpRefusals;
+import synod.platform.concurrent.Causes;
+import synod.platform.io.AddressRotation;
+import synod.platform.io.HostLookups;
 
 /**
  * The HTTP/1.1 client used by all commands, tests and benchmarks. Supports TLS and bearer tokens.

@@ -7,13 +7,13 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpHeaders;
+import synod.api.http.io.ProblemJson;
 import synod.cli.io.JsonOutput;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.concurrent.Causes;
-import synod.http.io.ProblemJson;
 import synod.model.Reason;
 import synod.model.request.HttpRefusals;
+import synod.platform.concurrent.Causes;
 
 /** A complete HTTP response, with any status. */
 public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) {

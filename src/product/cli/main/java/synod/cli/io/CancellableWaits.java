@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 
 /**
  * Blocking calls that the user can cancel. If the thread is interrupted, these methods throw a

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
-import synod.text.Durations;
+import synod.platform.text.Durations;
 
 /** Accepts a positive whole number with one unit, such as {@code 500ms} or {@code 5m}. */
 public final class DurationConverter implements ITypeConverter<Duration> {

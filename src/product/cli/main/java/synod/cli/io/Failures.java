@@ -7,9 +7,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
-import synod.concurrent.Causes;
 import synod.node.config.ConfigurationException;
 import synod.node.config.StartException;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.snapshot.SnapshotException;
 

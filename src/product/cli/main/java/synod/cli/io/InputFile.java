@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /** Opens an argument that is a path, or {@code -} for standard input. */
 public final class InputFile {

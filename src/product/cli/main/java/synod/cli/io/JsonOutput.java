@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import synod.http.io.PercentEncoding;
+import synod.api.http.io.PercentEncoding;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * Asks for a password on the terminal, without showing what is typed. Java has no {@link Console}

@@ -3,7 +3,7 @@ package synod.cli.io;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
-import synod.text.EditDistance;
+import synod.platform.text.EditDistance;
 
 /** Suggests corrections for misspelled words. */
 public final class Spelling {

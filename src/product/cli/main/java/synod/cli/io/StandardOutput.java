@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * A standard output that ends the process when it cannot be written. The JVM ignores SIGPIPE, and

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.http.io.PercentEncoding;
+import synod.api.http.io.PercentEncoding;
 
 /** Converts between bytes and readable text. */
 public final class Text {

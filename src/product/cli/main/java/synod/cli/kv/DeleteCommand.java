@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.api.http.kv.ListHandler;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.ExitCodes;
@@ -12,7 +13,6 @@ import synod.cli.io.UsageException;
 import synod.cli.io.Wildcards;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
-import synod.http.kv.ListHandler;
 
 /** {@code delete}: deletes a key. */
 @Command(

@@ -27,9 +27,9 @@ import synod.client.Watch;
 import synod.client.WatchQuery;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.concurrent.Causes;
 import synod.model.KeyChange;
 import synod.model.Reason;
+import synod.platform.concurrent.Causes;
 
 /**
  * {@code watch}: prints each change once, in revision order. If the connected node fails, the watch

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import synod.admin.live.StatusJson;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.cli.io.WordWrap;
-import synod.http.live.StatusJson;
 
 /** Renders the output of {@code cluster status}: each node's process state and reported status. */
 public final class ClusterStatus {

@@ -18,19 +18,19 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
+import synod.admin.live.HealthJson;
+import synod.admin.live.StatusJson;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.http.HttpNode;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Installation;
-import synod.concurrent.Causes;
-import synod.http.live.HealthJson;
-import synod.http.live.StatusJson;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
 import synod.node.state.RoleState;
 import synod.paxos.Role;
+import synod.platform.concurrent.Causes;
 
 /**
  * One node of a local cluster, consisting of its files and its process, which is identified by a

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
-import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.config.Addresses;
 import synod.node.config.FreePorts;
 import synod.node.config.Ports;
+import synod.platform.concurrent.Causes;
 
 /**
  * Options for creating a local cluster. The ports that it chooses stay claimed until it is closed,

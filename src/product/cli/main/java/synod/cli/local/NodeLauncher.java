@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 import synod.cli.logs.LogRotation;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * Starts node processes. They use the Java runtime and the class path of this program, and the JVM

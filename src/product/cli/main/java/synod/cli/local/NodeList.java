@@ -14,8 +14,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
 import synod.node.config.ConfigReader;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.ExternalFiles;
 
 /**

@@ -9,9 +9,9 @@ import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.node.security.LocalAccess;
+import synod.platform.concurrent.Causes;
 import synod.store.log.Descriptions;
 
 /**

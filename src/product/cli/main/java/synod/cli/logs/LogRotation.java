@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import synod.log.StoryEvent;
+import synod.logging.StoryEvent;
 
 /** An event that has been read back from a log, with the arguments of its format. */
 record LoggedEvent(StoryEvent kind, List<String> arguments) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import synod.http.io.HttpResponse;
+import synod.api.http.io.HttpResponse;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;

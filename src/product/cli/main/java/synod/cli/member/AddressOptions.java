@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import synod.http.admin.MembersHandler.MemberJson;
+import synod.admin.http.MembersHandler.MemberJson;
 
 /** Options for the address of a new or moved member. */
 final class AddressOptions {

@@ -3,12 +3,12 @@ package synod.cli.member;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import synod.admin.live.HealthJson;
 import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.cli.remote.CurrentMembers;
 import synod.cli.remote.HttpNodes;
 import synod.cli.remote.StoreCommand;
-import synod.http.live.HealthJson;
 
 @Command(
     name = "list",

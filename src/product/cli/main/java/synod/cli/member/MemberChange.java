@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import synod.admin.http.MembersHandler.MembersJson;
+import synod.admin.live.StatusJson.QuorumsJson;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CancellableWaits;
@@ -15,8 +17,6 @@ import synod.cli.remote.CurrentMembers;
 import synod.cli.remote.HttpNodes;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
-import synod.http.admin.MembersHandler.MembersJson;
-import synod.http.live.StatusJson.QuorumsJson;
 import synod.model.Reason;
 
 /** Base class of the commands that change the cluster's membership. */

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import synod.admin.http.MembersHandler.MemberJson;
+import synod.admin.http.MembersHandler.StateJson;
 import synod.cli.io.ProgramName;
 import synod.cli.io.StateNames;
 import synod.cli.io.Text;
-import synod.http.admin.MembersHandler.MemberJson;
-import synod.http.admin.MembersHandler.StateJson;
 import synod.membership.DiskLineage;
 import synod.membership.Member;
 

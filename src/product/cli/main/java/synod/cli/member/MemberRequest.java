@@ -2,7 +2,7 @@ package synod.cli.member;
 
 import java.util.ArrayList;
 import java.util.List;
-import synod.http.admin.MembersHandler.MemberJson;
+import synod.admin.http.MembersHandler.MemberJson;
 
 /**
  * The list of members that a command asks for. It names no disk except through {@link #withDisk},

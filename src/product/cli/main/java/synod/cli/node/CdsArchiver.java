@@ -6,8 +6,8 @@ import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import synod.cli.logs.LogRotation;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
+import synod.platform.concurrent.Causes;
 
 /**
  * Runs {@code scripts/archive} for a node that started without an AOT cache. The script ends with

@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CancellableWaits;
-import synod.concurrent.Causes;
 import synod.node.config.ConfigReader;
 import synod.node.security.LocalAccess;
+import synod.platform.concurrent.Causes;
 
 /** Queries a node's readiness probe for {@code scripts/service}, whose machine may lack curl. */
 @Command(name = "check-ready", hidden = true, description = "Ask a running node whether it serves.")

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
+import synod.admin.etcd.EtcdOptions;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.etcd.FlagNames;
 import synod.cli.etcd.FlagTable;
@@ -19,12 +20,11 @@ import synod.cli.etcd.LogFlags;
 import synod.cli.io.Failures;
 import synod.cli.io.ProgramName;
 import synod.cli.io.Version;
-import synod.endpoint.ClientEndpoint;
-import synod.etcd.admin.EtcdOptions;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
+import synod.server.ClientEndpoint;
 
 /**
  * {@code synod etcd}: runs a node that is configured with etcd's flags, until the node is stopped.

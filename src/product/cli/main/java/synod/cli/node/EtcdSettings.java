@@ -20,22 +20,22 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import synod.admin.etcd.EtcdOptions;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.etcd.RetentionFlags;
 import synod.cli.etcd.TlsFlags;
 import synod.cli.io.CommandFailedException;
-import synod.etcd.admin.EtcdOptions;
 import synod.membership.Hosts;
 import synod.model.internal.RequestLimits;
+import synod.net.Http2Options;
+import synod.net.Listener;
+import synod.net.Listener.Service;
 import synod.node.config.Addresses;
 import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigReader;
 import synod.node.config.Exposure;
 import synod.node.config.FreePorts;
 import synod.node.config.NodeConfig;
-import synod.server.net.Http2Options;
-import synod.server.net.Listener;
-import synod.server.net.Listener.Service;
 import synod.storage.backup.EtcdDirectory;
 
 /** Translates etcd's flags into the settings of a node. */

@@ -19,13 +19,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import synod.concurrent.Causes;
-import synod.endpoint.ClientEndpoint;
-import synod.log.Log;
-import synod.log.StoryEvent;
+import synod.logging.Log;
+import synod.logging.StoryEvent;
 import synod.node.Endpoint;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
+import synod.platform.concurrent.Causes;
+import synod.server.ClientEndpoint;
 
 /**
  * {@code synod node}: runs a node in this process until the node is stopped. Apart from log

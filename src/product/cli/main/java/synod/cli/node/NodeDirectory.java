@@ -9,7 +9,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.local.ClusterSearch;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.OwnNodes;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.Identity;
 
 /** Finds the data of a stopped node, for the commands that take it as an argument. */

@@ -11,14 +11,14 @@ import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.ClusterSearch;
 import synod.cli.local.PidFile;
-import synod.endpoint.ClientEndpoint;
-import synod.log.Log;
-import synod.log.LogQueue;
-import synod.log.StoryEvent;
+import synod.logging.Log;
+import synod.logging.LogQueue;
+import synod.logging.StoryEvent;
 import synod.node.Endpoint;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
 import synod.node.config.StartException;
+import synod.server.ClientEndpoint;
 
 /**
  * Runs a node as this process's only task, until Ctrl-C or SIGTERM. Like etcd, a node also stops

@@ -1,7 +1,7 @@
 package synod.cli.node;
 
 import org.jline.utils.Signals;
-import synod.log.LogQueue;
+import synod.logging.LogQueue;
 
 /** Handles SIGTERM and Ctrl-C in the process of a node. */
 public final class StopSignals {

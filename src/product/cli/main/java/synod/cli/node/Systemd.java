@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * Reports readiness to systemd, for units with {@code Type=notify}. By default systemd ignores

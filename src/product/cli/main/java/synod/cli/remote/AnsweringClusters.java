@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import synod.admin.live.StatusJson;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
-import synod.http.live.StatusJson;
 import synod.membership.MemberState;
 
 /**

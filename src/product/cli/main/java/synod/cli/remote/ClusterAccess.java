@@ -19,9 +19,9 @@ import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.client.internal.ConnectionException;
 import synod.client.internal.ConnectionFailure;
-import synod.concurrent.Causes;
-import synod.concurrent.Worker;
 import synod.model.Reason;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Worker;
 
 /**
  * The connections to the nodes that a command's options select. They are opened on first use. The

@@ -12,9 +12,9 @@ import synod.cli.io.PasswordPrompt;
 import synod.cli.io.UsageException;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Login;
-import synod.concurrent.Causes;
-import synod.io.SecretFile;
-import synod.io.SslContexts;
+import synod.platform.concurrent.Causes;
+import synod.platform.io.SecretFile;
+import synod.platform.io.SslContexts;
 
 /**
  * The options with which a command proves its identity, and verifies that of the nodes. The methods

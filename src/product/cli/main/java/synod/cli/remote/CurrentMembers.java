@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import synod.admin.live.StatusJson;
+import synod.admin.live.StatusJson.NodeJson;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.client.exception.RefusedException;
-import synod.http.live.StatusJson;
-import synod.http.live.StatusJson.NodeJson;
 import synod.model.Reason;
 
 /**

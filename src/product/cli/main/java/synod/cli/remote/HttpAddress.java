@@ -17,8 +17,8 @@ import synod.cli.http.Http;
 import synod.cli.http.HttpNode;
 import synod.cli.io.UsageException;
 import synod.client.config.ClientSettings;
-import synod.io.HostLookups;
 import synod.membership.Hosts;
+import synod.platform.io.HostLookups;
 
 /**
  * Address of a node's HTTP interface.

@@ -27,9 +27,9 @@ import synod.client.internal.ConnectionException;
 import synod.client.internal.ConnectionFailure;
 import synod.client.internal.NodeRotation;
 import synod.client.internal.NodeRotation.Trouble;
-import synod.concurrent.Causes;
 import synod.model.Reason;
-import synod.text.Durations;
+import synod.platform.concurrent.Causes;
+import synod.platform.text.Durations;
 
 /**
  * Client for the nodes' HTTP API, with failover. Each request is sent to the nodes in turn,

@@ -17,8 +17,8 @@ import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CancellableWaits;
 import synod.client.exception.RefusedException;
-import synod.concurrent.Causes;
 import synod.model.Reason;
+import synod.platform.concurrent.Causes;
 
 /** Sends a request to several nodes in parallel. */
 public final class NodeAnswers {

@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.concurrent.Causes;
-import synod.server.QueryString;
+import synod.access.QueryString;
+import synod.platform.concurrent.Causes;
 
 /**
  * Serves the live page's scripts and styles and one {@code /data} resource on a free loopback port.

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
-import synod.text.ByteOrderMark;
+import synod.platform.text.ByteOrderMark;
 
 /** {@code synod playback}: serves the live page with data from a recording instead of a cluster. */
 @Command(

@@ -26,11 +26,11 @@ import synod.cli.transfer.format.Row;
 import synod.cli.transfer.format.RowWriter;
 import synod.client.ReadOptions;
 import synod.client.exception.CompactedException;
-import synod.concurrent.Causes;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.Selection.Content;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -18,7 +18,7 @@ import java.util.NoSuchElementException;
 import synod.cli.io.CancelledException;
 import synod.cli.io.CommandFailedException;
 import synod.cli.transfer.format.Row;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * A list of rows in a temporary file that only its owner can read. What is read from it is exactly

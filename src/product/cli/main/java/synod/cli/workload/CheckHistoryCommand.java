@@ -13,7 +13,7 @@ import synod.checker.HistoryFiles;
 import synod.checker.Verdict;
 import synod.checker.history.HistoryFormatException;
 import synod.cli.io.AddedCommand;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /** {@code synod check-history}: checks recorded histories. */
 @Command(

@@ -16,17 +16,17 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import synod.admin.live.StatusJson;
+import synod.admin.live.StatusJson.QuorumsJson;
+import synod.admin.live.StatusJson.RoleJson;
 import synod.cli.http.Http;
 import synod.cli.http.HttpNode;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
-import synod.concurrent.Poll;
-import synod.http.live.StatusJson;
-import synod.http.live.StatusJson.QuorumsJson;
-import synod.http.live.StatusJson.RoleJson;
 import synod.node.health.AkkaStatus;
 import synod.node.state.RoleState;
 import synod.paxos.Quorums;
+import synod.platform.concurrent.Poll;
 
 /** A snapshot of the status of all nodes. Nodes that do not respond are omitted. */
 public record NodeStatuses(Map<String, StatusJson> nodes) {

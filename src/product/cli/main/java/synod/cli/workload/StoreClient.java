@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import synod.api.http.io.ProblemJson;
+import synod.api.http.kv.SessionHandler;
 import synod.checker.history.Bytes;
 import synod.checker.history.HistoryWriter;
 import synod.checker.history.Invocation;
@@ -17,8 +19,6 @@ import synod.cli.http.HttpAnswer;
 import synod.cli.http.HttpNode;
 import synod.cli.io.CommandFailedException;
 import synod.cli.workload.FailoverSender.Timeouts;
-import synod.http.io.ProblemJson;
-import synod.http.kv.SessionHandler;
 
 /**
  * A client that sends operations to random nodes, records and counts their outcomes, and retries on

@@ -3,10 +3,10 @@ package synod.cli.workload;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
+import synod.api.http.io.PercentEncoding;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
 import synod.cli.http.HttpNode;
-import synod.http.io.PercentEncoding;
 
 /** Translates the operations of a history into requests to Synod's HTTP API. */
 record StoreRequests(FailoverSender.Timeouts timeouts) {

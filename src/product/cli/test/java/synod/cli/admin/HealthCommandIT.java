@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.admin.live.HealthJson;
 import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.kv.FakeNode.Reply;
-import synod.http.live.HealthJson;
 
 class HealthCommandIT {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.admin.http.MembersHandler.MembersJson;
+import synod.admin.live.HealthJson;
+import synod.admin.live.StatusJson;
 import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.kv.FakeNode.Reply;
-import synod.http.admin.MembersHandler.MembersJson;
-import synod.http.live.HealthJson;
-import synod.http.live.StatusJson;
 
 /**
  * Tests the commands after a recovery from n1, when n2 has returned with the data of the replaced

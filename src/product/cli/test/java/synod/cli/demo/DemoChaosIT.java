@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.admin.live.StatusJson;
 import synod.cli.http.Http;
 import synod.cli.http.HttpNode;
 import synod.cli.http.Samples;
 import synod.cli.workload.NodeStatuses;
-import synod.http.live.StatusJson;
 import synod.paxos.Quorums;
 
 class DemoChaosIT {

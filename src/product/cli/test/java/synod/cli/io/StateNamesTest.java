@@ -3,9 +3,9 @@ package synod.cli.io;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import synod.admin.live.HealthJson;
+import synod.admin.live.StatusJson;
 import synod.cli.http.Samples;
-import synod.http.live.HealthJson;
-import synod.http.live.StatusJson;
 
 class StateNamesTest {
   @Test

@@ -35,7 +35,6 @@ import synod.cli.io.Streams;
 import synod.client.Lease;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.endpoint.ClientEndpoint;
 import synod.membership.Member;
 import synod.node.Synod;
 import synod.node.TestCluster;
@@ -43,6 +42,7 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.paxos.Role;
+import synod.server.ClientEndpoint;
 
 /** Tests commands that send several requests, using a real single-node cluster. */
 @Timeout(60)

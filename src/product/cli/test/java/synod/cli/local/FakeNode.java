@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import synod.admin.live.HealthJson;
+import synod.admin.live.StatusJson;
 import synod.cli.http.Samples;
-import synod.http.live.HealthJson;
-import synod.http.live.StatusJson;
 
 /**
  * A fake node process for tests of starting and stopping. It takes a node's arguments, listens on

@@ -24,14 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.concurrent.Poll;
-import synod.endpoint.ClientEndpoint;
 import synod.membership.Member;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
+import synod.platform.concurrent.Poll;
+import synod.server.ClientEndpoint;
 import synod.testsupport.PackagedNodes;
 
 /**

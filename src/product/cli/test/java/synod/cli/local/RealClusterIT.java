@@ -33,12 +33,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import synod.admin.live.StatusJson;
 import synod.cli.EmptyBackup;
 import synod.cli.Main;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.Streams;
 import synod.cli.logs.MergedLogs;
-import synod.http.live.StatusJson;
 import synod.node.config.Ports;
 import synod.testsupport.PackagedNodes;
 

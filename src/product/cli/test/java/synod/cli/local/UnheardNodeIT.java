@@ -19,13 +19,13 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.concurrent.Poll;
-import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
+import synod.platform.concurrent.Poll;
+import synod.server.ClientEndpoint;
 
 /**
  * Tests a node that receives messages from the leader but cannot send to it. The node considers

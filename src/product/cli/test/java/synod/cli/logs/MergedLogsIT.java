@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
-import synod.log.StoryEvent;
+import synod.logging.StoryEvent;
 
 class MergedLogsIT {
   @TempDir Path directory;

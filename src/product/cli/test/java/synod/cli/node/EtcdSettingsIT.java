@@ -20,12 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.admin.etcd.EtcdOptions;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.etcd.FlagNames;
 import synod.cli.io.CommandFailedException;
-import synod.etcd.admin.EtcdOptions;
-import synod.io.OwnCertificate;
 import synod.model.internal.RequestLimits;
+import synod.net.Http2Options;
+import synod.net.Listener;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
@@ -33,8 +34,7 @@ import synod.node.security.ClientTls;
 import synod.node.security.Expiry;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings;
-import synod.server.net.Http2Options;
-import synod.server.net.Listener;
+import synod.platform.io.OwnCertificate;
 import synod.testsupport.Certificates;
 
 /** Checks that etcd's flags are translated into equivalent Synod settings. */

@@ -48,7 +48,6 @@ import synod.cli.io.Streams;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.endpoint.ClientEndpoint;
 import synod.membership.Member;
 import synod.node.Synod;
 import synod.node.TestFacts;
@@ -57,6 +56,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.node.security.Tls;
+import synod.server.ClientEndpoint;
 import synod.testsupport.Certificates;
 
 /**

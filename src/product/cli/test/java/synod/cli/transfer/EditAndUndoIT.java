@@ -35,13 +35,13 @@ import synod.client.Lease;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
-import synod.endpoint.ClientEndpoint;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.Selection.Content;
 import synod.node.Synod;
 import synod.node.TestCluster;
+import synod.server.ClientEndpoint;
 import synod.storage.file.DurableFiles;
 
 /**

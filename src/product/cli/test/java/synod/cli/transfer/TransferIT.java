@@ -31,7 +31,6 @@ import synod.client.Lease;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
-import synod.endpoint.ClientEndpoint;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
@@ -43,6 +42,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.Synod;
 import synod.node.TestCluster;
+import synod.server.ClientEndpoint;
 import synod.testsupport.Repository;
 
 /** Tests {@code import}, {@code export} and long lists with a node whose limits are unusual. */

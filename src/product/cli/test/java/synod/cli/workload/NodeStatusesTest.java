@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import synod.admin.live.StatusJson;
 import synod.cli.http.Samples;
-import synod.http.live.StatusJson;
 import synod.paxos.Quorums;
 
 class NodeStatusesTest {

@@ -12,11 +12,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import synod.concurrent.Causes;
-import synod.concurrent.Poll;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.Hosts;
 import synod.membership.Member;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Poll;
 
 /** Checks whether a node can bind its addresses. */
 public final class Addresses {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.paxos.Role;

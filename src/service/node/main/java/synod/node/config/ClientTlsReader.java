@@ -11,10 +11,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import synod.concurrent.Causes;
-import synod.io.SslContexts;
 import synod.node.security.ClientTls;
 import synod.node.security.Tls;
+import synod.platform.concurrent.Causes;
+import synod.platform.io.SslContexts;
 
 /**
  * Reads and validates {@code synod.security.client-tls}. Reports problems to its {@link Settings}

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.Member;
 import synod.membership.MembershipSettings;
 import synod.paxos.Role;

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
 import synod.membership.Member;
 import synod.membership.MemberRules;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.platform.concurrent.Causes;
 
 /**
  * Reads and validates {@code synod.cluster}: the nodes and quorums of the cluster. Only the names

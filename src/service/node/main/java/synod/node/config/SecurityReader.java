@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.node.security.AccessTokens;
@@ -22,6 +21,7 @@ import synod.node.security.TlsSettings;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
+import synod.platform.concurrent.Causes;
 
 /**
  * Reads and validates {@code synod.security}, the files that it names, and {@code

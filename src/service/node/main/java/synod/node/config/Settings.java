@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import synod.concurrent.Causes;
 import synod.membership.Hosts;
-import synod.text.EditDistance;
+import synod.platform.concurrent.Causes;
+import synod.platform.text.EditDistance;
 
 /**
  * Reads settings one by one and collects all problems instead of stopping at the first. An invalid

@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * How much of each {@link Limit} is used, and how often it has refused clients. This is the one

@@ -3,7 +3,7 @@ package synod.node.health;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * A node's event stream, shared by logging, metrics and tests. Listeners run on the publisher's

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * Passes tasks from one event loop to another in batches, so that a batch needs only one wake-up.

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * Logs that a turn of an event loop runs long, and at the debug level what it is doing. A separate

@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Timers;
+import synod.platform.concurrent.Timers;
 
 /**
  * One of a node's {@linkplain NodeLoops event loops}. It does network I/O and runs tasks, so that a

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.config.NodeConfig;
 import synod.node.security.Expiry;
 import synod.node.state.NodeHealth;
+import synod.platform.concurrent.Causes;
 import synod.storage.task.MaintenanceTask;
 import synod.storage.task.TaskFailures;
 

@@ -9,8 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.health.NodeEvent;
 import synod.node.message.AcceptorMessage;
 import synod.node.runtime.NodeContext;
@@ -18,6 +17,7 @@ import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.RoleRef;
 import synod.node.state.DiskStatus;
 import synod.node.state.Publisher;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DiskUse;
 
 /**

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.config.NodeConfig;
 
 /**

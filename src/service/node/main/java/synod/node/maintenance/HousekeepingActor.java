@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.PeerReport;
 import synod.model.internal.Command;
 import synod.model.internal.Query;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.node.config.HeapBudget;

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.admin.LeaderTransfer;
 import synod.node.admin.LeaderTransfer.Result;
 import synod.node.health.NodeMonitor;

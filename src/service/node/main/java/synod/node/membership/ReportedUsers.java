@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.MembershipView;

@@ -3,9 +3,9 @@ package synod.node.message;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import java.util.List;
-import synod.gateway.Gateway;
 import synod.model.internal.Query;
 import synod.paxos.Message;
+import synod.store.gateway.Gateway;
 import synod.store.log.AppliedCommand;
 
 /** The protocol of the gateway actor. */

@@ -1,7 +1,7 @@
 package synod.node.peer;
 
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.node.message.ActorMessage;
 import synod.node.message.RelayMessage;
 import synod.node.peer.channel.PeerChannels;
@@ -34,7 +34,7 @@ public final class ActorMessageCodec {
   /**
    * Decodes a message.
    *
-   * @throws synod.bytes.CodecException if the type is unknown or the content is malformed
+   * @throws synod.model.bytes.CodecException if the type is unknown or the content is malformed
    */
   public static ActorMessage decode(PeerChannels.ActorMessage message) {
     ByteReader reader = new ByteReader(message.content());

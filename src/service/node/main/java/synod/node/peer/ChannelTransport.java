@@ -9,14 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.CodecException;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.Address;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
+import synod.model.bytes.CodecException;
 import synod.node.config.Addresses;
 import synod.node.config.StartException;
 import synod.node.health.NodeEvent;
@@ -37,6 +36,7 @@ import synod.node.state.AdmissionLimits;
 import synod.node.state.Fact;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.platform.concurrent.Causes;
 
 /**
  * Connects a node's actors to its {@link PeerChannels}. The transport does not wait for Akka's

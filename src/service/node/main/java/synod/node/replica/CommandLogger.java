@@ -1,8 +1,8 @@
 package synod.node.replica;
 
 import java.util.Optional;
-import synod.log.Log;
-import synod.log.StoryEvent;
+import synod.logging.Log;
+import synod.logging.StoryEvent;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.store.CommandListener;

@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import synod.gateway.Gateway;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.internal.Query;
 import synod.node.message.GatewayMessage;
 import synod.node.runtime.LocalRoles;
@@ -17,6 +16,7 @@ import synod.node.runtime.ReaderThreads;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.backend.NotInMemoryException;
+import synod.store.gateway.Gateway;
 
 /**
  * Executes the gateway's reads on the local replica. A read waits until the published view is

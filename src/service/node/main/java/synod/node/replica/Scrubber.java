@@ -1,10 +1,10 @@
 package synod.node.replica;
 
 import java.util.Optional;
-import synod.concurrent.Causes;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
+import synod.platform.concurrent.Causes;
 import synod.storage.task.MaintenanceTask;
 import synod.store.KvStateMachine;
 

@@ -1,6 +1,6 @@
 package synod.node.replica;
 
-import synod.bytes.CodecException;
+import synod.model.bytes.CodecException;
 import synod.node.config.HeapBudget;
 import synod.node.runtime.NodeContext;
 import synod.storage.file.ClusterId;

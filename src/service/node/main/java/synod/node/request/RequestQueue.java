@@ -23,7 +23,7 @@ public final class RequestQueue {
    * A request and the receiver of its outcome.
    *
    * @param caller called on the node's loop; must not block
-   * @param isCleanup whether the request is for {@link synod.gateway.Gateway#cleanUp}
+   * @param isCleanup whether the request is for {@link synod.store.gateway.Gateway#cleanUp}
    */
   public record Call(Request request, Consumer<Outcome> caller, boolean isCleanup) {
     public Call(Request request, Consumer<Outcome> caller) {

@@ -184,7 +184,7 @@ public final class RequestService {
 
   /**
    * Executes a write that cleans up after a client, without permission checks: see {@link
-   * synod.gateway.Gateway#cleanUp}.
+   * synod.store.gateway.Gateway#cleanUp}.
    */
   public CompletionStage<Outcome> cleanUp(Command command) {
     return whyNotServing()

@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.admin.ChaosResult;
 import synod.node.config.NodeConfig;
 import synod.node.message.AcceptorMessage;
@@ -29,7 +29,7 @@ import synod.node.runtime.NodeContext;
 import synod.node.state.NodeSummary;
 import synod.node.state.RoleState;
 import synod.paxos.Role;
-import synod.text.Durations;
+import synod.platform.text.Durations;
 
 /**
  * The chaos scheduler: stops this node's roles by making them fail, at random times or on request.

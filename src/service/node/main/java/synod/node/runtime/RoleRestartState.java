@@ -13,13 +13,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
 import synod.node.health.NodeEvent;
 import synod.node.message.RoleMessage;
 import synod.node.state.Publisher;
 import synod.node.state.RoleState;
 import synod.node.state.RoleStatus;
 import synod.paxos.Role;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.TransientStorageFailure;
 
 /**

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * The bearer tokens that a node accepts, with their permissions. Only hashes are stored, so that no

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
-import synod.io.OwnCertificate;
-import synod.io.SslContexts;
+import synod.platform.io.OwnCertificate;
+import synod.platform.io.SslContexts;
 
 /**
  * TLS on the client ports. The certificate, the CAs and the revocation list are reloaded

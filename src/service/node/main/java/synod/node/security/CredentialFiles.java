@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import synod.io.OwnCertificate;
-import synod.io.PemFiles;
-import synod.io.SecretFile;
+import synod.platform.io.OwnCertificate;
+import synod.platform.io.PemFiles;
+import synod.platform.io.SecretFile;
 import synod.storage.file.ExternalFiles;
 
 /**

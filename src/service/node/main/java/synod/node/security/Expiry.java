@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import synod.io.OwnCertificate;
+import synod.platform.io.OwnCertificate;
 
 /** The time from which a file of certificates can no longer be used. */
 public record Expiry(Path file, Instant time) {

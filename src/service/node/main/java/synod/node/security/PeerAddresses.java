@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
-import synod.io.HostLookups;
 import synod.node.security.TlsSettings.AddressCheck;
+import synod.platform.io.HostLookups;
 
 /**
  * Compares a peer's certificate with the peer's address, after the CA has been checked. The host

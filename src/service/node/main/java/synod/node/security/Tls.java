@@ -24,12 +24,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
-import synod.io.OwnCertificate;
-import synod.io.SslContexts;
 import synod.node.peer.channel.PeerTls;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
+import synod.platform.io.OwnCertificate;
+import synod.platform.io.SslContexts;
 
 /**
  * Mutual TLS between nodes: a certificate, its private key, and the trusted CAs, all in PEM files.

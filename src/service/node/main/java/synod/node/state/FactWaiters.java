@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import synod.concurrent.Timers;
+import synod.platform.concurrent.Timers;
 
 /**
  * The callers that wait for a change of the {@link NodeSummary} or the {@link AuthState}.

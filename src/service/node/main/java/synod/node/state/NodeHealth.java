@@ -3,9 +3,9 @@ package synod.node.state;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
 import synod.membership.PeerReport;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * What a node adds to its reports for the cluster's health and for admission control. It contains
@@ -161,7 +161,7 @@ public record NodeHealth(
   /**
    * Reads the condition in a report. A later version may append fields.
    *
-   * @throws synod.bytes.CodecException if it is malformed
+   * @throws synod.model.bytes.CodecException if it is malformed
    */
   public static NodeHealth of(PeerReport report) {
     ByteReader from = new ByteReader(report.health());

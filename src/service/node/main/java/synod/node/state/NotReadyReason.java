@@ -1,8 +1,8 @@
 package synod.node.state;
 
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * Why a role is down or a node is not ready. The text is only for people, and may differ between

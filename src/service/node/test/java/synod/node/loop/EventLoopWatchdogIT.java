@@ -64,7 +64,8 @@ class EventLoopWatchdogIT {
   @Test
   void aReportNamesSynodsCodeBelowAnyNumberOfLibraryFrames() {
     StackTraceElement library = new StackTraceElement("java.lang.String", "join", null, -1);
-    StackTraceElement own = new StackTraceElement("synod.http.Routes", "find", "Routes.java", 7);
+    StackTraceElement own =
+        new StackTraceElement("synod.api.http.Routes", "find", "Routes.java", 7);
     StackTraceElement[] stack =
         Stream.concat(Stream.generate(() -> library).limit(50), Stream.of(own))
             .toArray(StackTraceElement[]::new);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
-import synod.log.LogQueue;
+import synod.logging.LogQueue;
 import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;

@@ -26,12 +26,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.io.HostLookups;
-import synod.io.SslContexts;
 import synod.node.peer.akka.AkkaPort;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
+import synod.platform.io.HostLookups;
+import synod.platform.io.SslContexts;
 import synod.testsupport.Certificates;
 
 /** Runs TLS handshakes between nodes whose certificates were not made by {@code scripts/certs}. */

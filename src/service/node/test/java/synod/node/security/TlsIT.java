@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
-import synod.log.LogQueue;
+import synod.logging.LogQueue;
 import synod.node.peer.akka.AkkaPort;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;

@@ -2,7 +2,7 @@ package synod.storage.backup;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import synod.bytes.CodecException;
+import synod.model.bytes.CodecException;
 import synod.storage.snapshot.SnapshotException;
 import synod.testsupport.FuzzTarget;
 

@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.KeyChange;
 import synod.model.internal.AccessControl;
 import synod.storage.file.Sha256;
@@ -73,7 +73,7 @@ final class BackupContents {
    *
    * @param state receives the contents, and is completed by {@link #finish}; null to check only
    * @throws SnapshotException if the backup is malformed or exceeds a limit of the store
-   * @throws synod.bytes.CodecException if a record in Synod's own bucket is malformed
+   * @throws synod.model.bytes.CodecException if a record in Synod's own bucket is malformed
    */
   BackupContents(BoltReader database, @Nullable StateBuilder state) {
     this.database = database;

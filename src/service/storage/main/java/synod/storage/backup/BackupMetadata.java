@@ -5,8 +5,8 @@ import static synod.storage.backup.BoltReader.require;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.store.ReadView;
 import synod.store.Restores.Restore;
 
@@ -62,7 +62,7 @@ record BackupMetadata(
   }
 
   /**
-   * @throws synod.bytes.CodecException if the record is malformed or has another version
+   * @throws synod.model.bytes.CodecException if the record is malformed or has another version
    */
   static BackupMetadata decode(byte[] record) {
     ByteReader from = new ByteReader(record, MAX_ELEMENTS);

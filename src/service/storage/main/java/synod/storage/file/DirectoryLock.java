@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * An exclusive lock on a data directory, implemented as an operating system lock on the file {@code

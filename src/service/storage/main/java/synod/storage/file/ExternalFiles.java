@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import synod.concurrent.Timers;
-import synod.log.Log;
+import synod.logging.Log;
+import synod.platform.concurrent.Timers;
 
 /**
  * Watches this process's accesses to files outside the data directory, and reports a file that

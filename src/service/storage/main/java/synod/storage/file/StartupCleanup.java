@@ -3,8 +3,8 @@ package synod.storage.file;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Timers;
-import synod.log.Log;
+import synod.logging.Log;
+import synod.platform.concurrent.Timers;
 
 /**
  * Closes what a failed start has opened, without hiding why the start failed. The caller throws the

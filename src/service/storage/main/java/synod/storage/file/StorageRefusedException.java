@@ -1,7 +1,7 @@
 package synod.storage.file;
 
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * Thrown while opening a data directory that is invalid, corrupt, in use, inaccessible or another

@@ -3,8 +3,8 @@ package synod.storage.format8;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * Copies an encoded membership record field by field, without the fields that format 9 lacks. A

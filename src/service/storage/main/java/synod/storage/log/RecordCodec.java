@@ -2,8 +2,8 @@ package synod.storage.log;
 
 import java.util.ArrayList;
 import java.util.List;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
@@ -66,7 +66,8 @@ final class RecordCodec {
   }
 
   /**
-   * @throws synod.bytes.CodecException if the bytes are malformed or contain an unknown record
+   * @throws synod.model.bytes.CodecException if the bytes are malformed or contain an unknown
+   *     record
    */
   static List<DurableRecord> decode(byte[] bytes) {
     ByteReader from = new ByteReader(bytes);

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
-import synod.concurrent.Causes;
 import synod.paxos.DurableRecord;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.TransientStorageFailure;
 

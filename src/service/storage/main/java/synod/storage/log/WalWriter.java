@@ -10,8 +10,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
 import synod.paxos.DurableRecord;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.TransientStorageFailure;
 
 /**

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.StartupCleanup;
 import synod.storage.file.StorageFailure;

@@ -14,8 +14,8 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.StorageRefusedException;
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * Deletes obsolete files, and remembers a file until its deletion has succeeded. The task counts as

@@ -3,7 +3,7 @@ package synod.storage.task;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * Counts the consecutive failures of each {@link MaintenanceTask} of one node. This is the one

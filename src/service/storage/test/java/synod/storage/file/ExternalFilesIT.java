@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 
 class ExternalFilesIT {
   @Test

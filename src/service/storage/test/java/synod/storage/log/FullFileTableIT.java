@@ -11,11 +11,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.concurrent.Causes;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord.Accepted;
 import synod.paxos.DurableRecord.Promised;
 import synod.paxos.Entry;
+import synod.platform.concurrent.Causes;
 import synod.storage.file.TransientStorageFailure;
 import synod.testsupport.Programs;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 import synod.storage.task.TaskFailures;
 import synod.store.backend.OrderedStore.Change;
 import synod.store.backend.StoreKeys;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 import synod.storage.DataDirectory;
 import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;

@@ -30,7 +30,7 @@ import synod.cli.workload.Acknowledged;
 import synod.cli.workload.OperationPacer;
 import synod.cli.workload.OperationTally;
 import synod.cli.workload.RunReport;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 import synod.torture.load.TortureLoad;
 
 /**

@@ -31,8 +31,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import synod.concurrent.Causes;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Poll;
 import synod.torture.machine.Lab;
 
 /**

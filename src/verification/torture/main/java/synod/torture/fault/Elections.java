@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * Scans the nodes' logs for successful leader elections. This class follows the logs as they grow

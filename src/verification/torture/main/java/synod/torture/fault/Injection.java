@@ -24,8 +24,8 @@ import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.cli.workload.NodeStatuses;
-import synod.concurrent.Causes;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Poll;
 import synod.torture.machine.Lab;
 
 /**

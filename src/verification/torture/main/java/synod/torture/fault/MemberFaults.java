@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 import synod.torture.fault.Fault.Effect;
 import synod.torture.machine.Lab;
 

@@ -10,8 +10,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
 import synod.node.security.Tls;
+import synod.platform.concurrent.Causes;
 
 /**
  * The certificate authority (CA) of one run, created by {@code scripts/certs}. It signs the nodes'

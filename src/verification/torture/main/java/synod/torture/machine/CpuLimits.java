@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Poll;
 
 /**
  * Limits the CPU time of running processes as a container runtime does, with one control group

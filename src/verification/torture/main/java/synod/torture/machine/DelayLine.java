@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * Delays the packets that one node sends to selected addresses, including the packets of existing

@@ -27,12 +27,12 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.client.config.ClientSettings;
-import synod.concurrent.Causes;
-import synod.concurrent.Poll;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.node.config.Ports;
 import synod.paxos.Role;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Poll;
 
 /**
  * A test cluster that supports fault injection. It has three or five nodes, except during

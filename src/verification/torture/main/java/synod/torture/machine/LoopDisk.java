@@ -3,7 +3,7 @@ package synod.torture.machine;
 import java.io.IOException;
 import java.nio.file.Path;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /**
  * An ext4 file system that can simulate power loss, stored in a sparse file on a loop device. The

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
-import synod.concurrent.Causes;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Poll;
 
 /**
  * A virtual network on this machine. Each node has a network namespace with its own address,

@@ -21,7 +21,7 @@ import synod.cli.workload.NodeStatuses;
 import synod.client.Lease;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
-import synod.concurrent.Poll;
+import synod.platform.concurrent.Poll;
 import synod.storage.file.DurableFiles;
 import synod.torture.upgrade.MixedCluster.Node;
 

@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import synod.admin.live.HealthJson;
+import synod.admin.live.StatusJson;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CommandFailedException;
@@ -20,13 +22,11 @@ import synod.cli.workload.NodeStatuses;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.WorkloadOptions;
 import synod.client.exception.SynodException;
-import synod.concurrent.Causes;
-import synod.concurrent.Poll;
-import synod.http.live.HealthJson;
-import synod.http.live.StatusJson;
 import synod.node.health.AkkaStatus;
 import synod.node.health.ClusterHealth.Finding;
 import synod.paxos.PaxosSettings;
+import synod.platform.concurrent.Causes;
+import synod.platform.concurrent.Poll;
 import synod.torture.upgrade.MixedCluster.Node;
 
 /** The life of one cluster, from its first member on the old build to the finalized upgrade. */

@@ -3,7 +3,7 @@ package synod.cli.transfer.format;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
-import synod.text.ByteOrderMark;
+import synod.platform.text.ByteOrderMark;
 
 /**
  * One row of a table. Columns are counted from 0.

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.Writer;
-import synod.http.io.PercentEncoding;
+import synod.api.http.io.PercentEncoding;
 
 /** The writers of the two JSON formats. Every value is a string, even if it is JSON itself. */
 final class JsonWriters {

@@ -3,7 +3,7 @@ package synod.cli.transfer.format;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import synod.http.io.PercentEncoding;
+import synod.api.http.io.PercentEncoding;
 
 /** Writes one file, from which {@link Format#read} returns the same rows. */
 public interface RowWriter {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.message.Bundle;
 import synod.node.runtime.NodeContext;
 

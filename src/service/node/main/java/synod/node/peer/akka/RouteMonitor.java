@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.config.AkkaSettings;
 import synod.node.health.AkkaStatus;
 import synod.node.runtime.NodeContext;

@@ -7,9 +7,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import scala.Option;
-import synod.concurrent.Causes;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.security.Tls;
+import synod.platform.concurrent.Causes;
 
 /**
  * Provides Akka's TLS engines for peer connections, and verifies the peer's certificate. Akka may

@@ -1,6 +1,6 @@
 package synod.node.peer.channel;
 
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteWriter;
 
 /**
  * Frame kinds, stored in a frame's first byte. The numbers are part of the wire format. After the

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageCodec;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteWriter;
 
 /** Encodes and decodes frames, each prefixed with a four-byte length. */
 final class FrameCodec extends ByteToMessageCodec<byte[]> {

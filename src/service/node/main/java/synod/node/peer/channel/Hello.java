@@ -1,7 +1,7 @@
 package synod.node.peer.channel;
 
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * The first frame of a channel, sent by the node that opened it. The reply is a {@link

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.bytes.CodecException;
-import synod.log.Log;
+import synod.logging.Log;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
+import synod.model.bytes.CodecException;
 import synod.paxos.Message;
 import synod.paxos.Role;
 

@@ -21,13 +21,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import synod.concurrent.Causes;
-import synod.io.AddressRotation;
-import synod.io.HostLookups;
-import synod.io.TcpKeepAlive;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.Hosts;
 import synod.node.loop.NodeLoop;
+import synod.platform.concurrent.Causes;
+import synod.platform.io.AddressRotation;
+import synod.platform.io.HostLookups;
+import synod.platform.io.TcpKeepAlive;
 
 /**
  * The port on which a node accepts the channels of other nodes ({@link InboundConnection}).

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteWriter;
 import synod.membership.Address;
+import synod.model.bytes.ByteWriter;
 
 /**
  * Carries the reports of the membership protocol. A node connects to each address that it needs to
@@ -39,7 +39,8 @@ public final class ReportChannels {
   /** Receives the events of the connections, on the loop's thread. */
   public interface Listener {
     /**
-     * @throws synod.bytes.CodecException if the report is malformed, which ends the connection
+     * @throws synod.model.bytes.CodecException if the report is malformed, which ends the
+     *     connection
      */
     void reported(Address from, byte[] report);
 

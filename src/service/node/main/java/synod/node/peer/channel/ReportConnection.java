@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.ByteReader;
-import synod.io.AddressRotation;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.membership.Address;
 import synod.membership.Membership;
+import synod.model.bytes.ByteReader;
 import synod.node.loop.NodeLoop;
+import synod.platform.io.AddressRotation;
 
 /**
  * This node's connection to one address, on which it receives reports. It reconnects until it is

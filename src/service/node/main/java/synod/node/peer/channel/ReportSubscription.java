@@ -1,8 +1,8 @@
 package synod.node.peer.channel;
 
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
 import synod.membership.Address;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
 
 /**
  * The first frame of a connection on which the node that opened it receives {@link Frame#REPORT}s.

@@ -2,7 +2,7 @@ package synod.node.peer.channel;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import java.security.cert.CertificateException;
-import synod.concurrent.Causes;
+import synod.platform.concurrent.Causes;
 
 /** Describes failed handshakes for the log. The other side may have chosen parts of the text. */
 public final class TlsFailures {

@@ -3,7 +3,7 @@ package synod.node.role.life;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.TypedActorContext;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.node.message.RoleProtocol;
 import synod.node.runtime.RoleRestartState;
 import synod.paxos.InvariantViolation;

@@ -17,9 +17,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
-import synod.concurrent.Causes;
-import synod.log.Log;
-import synod.log.StoryEvent;
+import synod.logging.Log;
+import synod.logging.StoryEvent;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
@@ -27,7 +26,8 @@ import synod.node.message.RoleProtocol;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.RoleRestartState;
 import synod.paxos.Role;
-import synod.text.Durations;
+import synod.platform.concurrent.Causes;
+import synod.platform.text.Durations;
 
 /**
  * One instance of a role's actor, from a start or restart until the next failure. Each stage is a

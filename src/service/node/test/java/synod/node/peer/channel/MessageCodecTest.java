@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.bytes.CodecException;
+import synod.model.bytes.ByteReader;
+import synod.model.bytes.ByteWriter;
+import synod.model.bytes.CodecException;
 import synod.paxos.Message;
 import synod.paxos.Role;
 

@@ -25,9 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
-import synod.bytes.ByteWriter;
-import synod.concurrent.Poll;
 import synod.membership.Address;
+import synod.model.bytes.ByteWriter;
 import synod.node.loop.NodeLoop;
 import synod.node.security.AllowedNames;
 import synod.node.security.Tls;
@@ -35,6 +34,7 @@ import synod.node.security.TlsSettings;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.platform.concurrent.Poll;
 import synod.testsupport.Certificates;
 import synod.testsupport.FakeNameServer;
 
@@ -428,7 +428,7 @@ class PeerChannelsIT {
     List<byte[]> frames = new ArrayList<>();
     frames.add(new Hello("fingerprint", "a", "b", 1, "cluster").toBytes());
     for (int slot = 1; slot <= 2; slot++) {
-      var to = new synod.bytes.ByteWriter().oneByte(Frame.MESSAGE);
+      var to = new synod.model.bytes.ByteWriter().oneByte(Frame.MESSAGE);
       MessageCodec.write(to, Role.ACCEPTOR, accept(slot, 20));
       frames.add(to.toBytes());
     }

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.bytes.ByteWriter;
 import synod.membership.Address;
+import synod.model.bytes.ByteWriter;
 import synod.testsupport.FakeNameServer;
 import synod.testsupport.FakeNameServer.Scenario;
 

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.bytes.ByteWriter;
 import synod.membership.Address;
+import synod.model.bytes.ByteWriter;
 
 class ReportChannelsIT {
   private final List<TestPeer> running = new ArrayList<>();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import synod.log.Log;
+import synod.logging.Log;
 import synod.model.internal.Command;
 import synod.model.internal.SessionId;
 import synod.node.CapturedLog;

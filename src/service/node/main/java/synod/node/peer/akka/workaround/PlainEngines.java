@@ -11,7 +11,7 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
-import synod.log.Log;
+import synod.logging.Log;
 
 /**
  * Keeps unauthenticated clients' bytes away from Akka if there is no TLS. Akka trusts its input: a

@@ -1,9 +1,0 @@
-/**
- * The IDs under which the client APIs present the cluster's nodes.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.server.members;
-
-import org.jspecify.annotations.NullMarked;

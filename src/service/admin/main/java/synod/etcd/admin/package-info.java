@@ -1,9 +1,0 @@
-/**
- * The Auth, Cluster and Maintenance services of the etcd API.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.etcd.admin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Streams backups to clients of the HTTP API and of etcd's API.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.server.backup;
-
-import org.jspecify.annotations.NullMarked;

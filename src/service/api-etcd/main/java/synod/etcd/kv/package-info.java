@@ -1,9 +1,0 @@
-/**
- * The KV and Lease services of the etcd API.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.etcd.kv;
-
-import org.jspecify.annotations.NullMarked;

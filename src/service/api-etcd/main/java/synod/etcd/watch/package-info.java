@@ -1,9 +1,0 @@
-/**
- * The Watch service of the etcd API.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.etcd.watch;
-
-import org.jspecify.annotations.NullMarked;

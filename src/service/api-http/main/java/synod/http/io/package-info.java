@@ -1,9 +1,0 @@
-/**
- * HTTP requests, responses, parameters and errors.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.http.io;
-
-import org.jspecify.annotations.NullMarked;

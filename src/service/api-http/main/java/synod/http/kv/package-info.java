@@ -1,9 +1,0 @@
-/**
- * HTTP handlers for keys, sessions and the Java client's batches.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.http.kv;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Synod's own HTTP API and its routes.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/**
- * Helpers for concurrent code.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.concurrent;

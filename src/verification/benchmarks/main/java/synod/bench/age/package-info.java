@@ -1,7 +1,0 @@
-/**
- * The check of {@code scripts/dev/age}, which runs real processes through days of simulated time.
- * Start with {@link synod.bench.age.AgeCheck}.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.bench.age;

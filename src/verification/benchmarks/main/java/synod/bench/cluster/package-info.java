@@ -1,6 +1,0 @@
-/**
- * The servers under test, with their drivers and faults.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.bench.cluster;

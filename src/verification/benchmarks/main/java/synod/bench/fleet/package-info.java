@@ -1,7 +1,0 @@
-/**
- * A fleet of agents that keep leases and watches on one member while it restarts. Start with {@link
- * synod.bench.fleet.FleetRun}.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.bench.fleet;

@@ -1,7 +1,0 @@
-/**
- * Workloads that resemble the requests of Kubernetes API servers, and the gRPC client that sends
- * them. Start with {@link synod.bench.kubernetes.KubernetesLoad}.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.bench.kubernetes;

@@ -1,6 +1,0 @@
-/**
- * Key distributions and load generators.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.bench.load;

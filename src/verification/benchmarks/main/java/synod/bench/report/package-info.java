@@ -1,6 +1,0 @@
-/**
- * Measurements, as tables and as JSON.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.bench.report;

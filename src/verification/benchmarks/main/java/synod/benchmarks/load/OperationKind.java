@@ -1,0 +1,7 @@
+package synod.benchmarks.load;
+
+/** Kind of an operation. */
+public enum OperationKind {
+  PUT,
+  GET
+}

@@ -1,7 +1,0 @@
-/**
- * The model checker, which visits every state of a small cluster. Start with {@link
- * synod.explore.Explore}.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.explore;

@@ -1,6 +1,0 @@
-/**
- * The simulated clients and their workloads.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.sim.client;

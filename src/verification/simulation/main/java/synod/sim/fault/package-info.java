@@ -1,6 +1,0 @@
-/**
- * The random faults, and the limits that keep them survivable.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.sim.fault;

@@ -1,6 +1,0 @@
-/**
- * Deliberately injected bugs, which the simulator must detect.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.sim.mutant;

@@ -1,0 +1,6 @@
+/**
+ * The command that runs many schedules, and shrinks a failed one.
+ *
+ * <p>Internal API: may change in any release.
+ */
+package synod.simulation.tool;
