@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.access.LocalApi;
-import synod.access.ThreadlessLoop;
+import synod.access.loop.ThreadlessLoop;
 import synod.access.read.Slices;
 import synod.model.KeyRange;
 import synod.model.KeyValue;

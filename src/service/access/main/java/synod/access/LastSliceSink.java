@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import synod.access.memory.MemoryBudget;
+import synod.access.read.SliceSink;
 import synod.access.read.ViewLostException;
 
 /**

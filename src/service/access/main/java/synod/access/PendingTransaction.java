@@ -2,6 +2,8 @@ package synod.access;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import synod.access.read.ResponseStreamer;
+import synod.access.read.SliceSink;
 import synod.access.read.Slices;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;

@@ -3,6 +3,7 @@ package synod.access;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import synod.access.loop.Loop;
 import synod.model.Reason;
 import synod.model.internal.Principal;
 import synod.model.request.Operation;

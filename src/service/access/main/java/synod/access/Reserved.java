@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.access.memory.MemoryBudget;
 import synod.model.Reason;
 import synod.model.request.Outcome;
 

@@ -9,8 +9,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import synod.access.loop.Loop;
+import synod.access.memory.MemoryBudget;
+import synod.access.read.ResponseStreamer;
+import synod.access.read.SliceSink;
 import synod.access.read.Slices;
 import synod.access.read.ViewLostException;
+import synod.access.read.WriteViews;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
@@ -62,7 +67,7 @@ public final class Store {
    * @param requests must complete its outcomes on the loop
    * @param budget the memory for large responses
    */
-  Store(
+  public Store(
       NodeConfig config,
       RequestService requests,
       ReadViews views,

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.IntSupplier;
-import synod.access.EventLoop;
+import synod.access.loop.EventLoop;
 import synod.logging.Log;
 import synod.node.health.Limit;
 import synod.node.health.LimitUse;

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
-import synod.access.RequestLog;
+import synod.access.log.RequestLog;
 import synod.logging.Log;
 import synod.membership.Hosts;
 

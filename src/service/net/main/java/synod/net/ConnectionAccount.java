@@ -1,6 +1,6 @@
 package synod.net;
 
-import synod.access.ConnectionMemoryPool;
+import synod.access.memory.ConnectionMemoryPool;
 
 /**
  * The memory with which one connection counts against the limits. Confined to the event loop.

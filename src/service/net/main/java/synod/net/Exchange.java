@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
-import synod.access.Caller;
+import synod.access.users.Caller;
 
 /**
  * One request and its response, in any version of HTTP and for any API. Confined to the event loop.

@@ -2,7 +2,7 @@ package synod.net;
 
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import synod.access.FairQueue;
+import synod.access.memory.FairQueue;
 
 /**
  * Queues the cryptography of TLS handshakes for another thread. Addresses take turns, and

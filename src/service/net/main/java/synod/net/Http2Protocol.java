@@ -32,8 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import synod.access.EventLoop;
-import synod.access.RequestLog;
+import synod.access.log.RequestLog;
+import synod.access.loop.EventLoop;
 import synod.logging.Log;
 
 /** HTTP/2, in which each stream is one exchange. Confined to the event loop. */

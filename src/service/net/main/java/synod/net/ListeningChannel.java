@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import synod.access.EventLoop;
+import synod.access.loop.EventLoop;
 import synod.logging.Log;
 import synod.platform.concurrent.Causes;
 

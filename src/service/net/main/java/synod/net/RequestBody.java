@@ -1,13 +1,13 @@
 package synod.net;
 
-import static synod.access.MemoryBudget.heapOf;
+import static synod.access.memory.MemoryBudget.heapOf;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import synod.access.RequestMemory;
+import synod.access.memory.RequestMemory;
 
 /**
  * The bytes of a request's body that have arrived and have not been parsed. They count against the

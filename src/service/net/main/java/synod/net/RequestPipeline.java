@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import synod.access.ParserQueue;
-import synod.access.RequestMemory;
+import synod.access.memory.ParserQueue;
+import synod.access.memory.RequestMemory;
 
 /**
  * Takes the messages of one exchange from their bytes to their execution, one at a time and for

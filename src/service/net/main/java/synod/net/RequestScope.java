@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import synod.access.EventLoop;
-import synod.access.RequestMemory;
+import synod.access.loop.EventLoop;
+import synod.access.memory.RequestMemory;
 import synod.logging.Log;
 import synod.node.health.Refusal;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 
 /**
  * The response of an {@link Exchange}. Its bytes count against a limit until they have been

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 
 /**
  * The unwritten part of one exchange's response. Confined to the event loop.

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import synod.access.MemoryPools;
+import synod.access.memory.MemoryPools;
 import synod.node.health.Refusal;
 
 /**

@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.access.EventLoop;
-import synod.access.FairQueue;
+import synod.access.loop.EventLoop;
+import synod.access.memory.FairQueue;
 
 /**
  * Divides the time of the clients' loop, so that the input of one client does not delay other

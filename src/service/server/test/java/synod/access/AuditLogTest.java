@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import synod.access.log.AuditLog;
 import synod.node.CapturedLog;
 
 class AuditLogTest {

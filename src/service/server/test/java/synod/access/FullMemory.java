@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import synod.access.loop.EventLoop;
+import synod.access.memory.RequestMemory;
+import synod.access.serving.SharedResources;
 
 /**
  * Holds one stage of a node's {@link RequestMemory} until it is released. Taking and releasing both

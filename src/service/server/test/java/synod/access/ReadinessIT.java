@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.access.serving.Readiness;
 import synod.api.http.ServerFixture;
 import synod.model.Reason;
 import synod.model.internal.Query;

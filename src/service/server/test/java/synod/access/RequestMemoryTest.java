@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import synod.access.RequestMemory.Account;
-import synod.access.RequestMemory.AdmissionDecision;
+import synod.access.memory.ConnectionMemoryPool;
+import synod.access.memory.RequestMemory;
+import synod.access.memory.RequestMemory.Account;
+import synod.access.memory.RequestMemory.AdmissionDecision;
 import synod.net.FakeNetwork;
 
 class RequestMemoryTest {

@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import synod.access.ClientSurge;
-import synod.access.ConnectionMemoryPool;
-import synod.access.EventLoop;
-import synod.access.MemoryPools;
-import synod.access.RequestMemory;
+import synod.access.loop.ClientSurge;
+import synod.access.loop.EventLoop;
+import synod.access.memory.ConnectionMemoryPool;
+import synod.access.memory.MemoryPools;
+import synod.access.memory.RequestMemory;
 import synod.node.health.LimitUse;
 import synod.node.health.Refusal;
 

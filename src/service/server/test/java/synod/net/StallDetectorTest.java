@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 
 /** A client loses its exchange only for its own delays, never for those of the node. */
 class StallDetectorTest {

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.access.QueryString;
+import synod.access.serving.QueryString;
 import synod.platform.concurrent.Causes;
 
 /**

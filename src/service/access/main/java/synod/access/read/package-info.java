@@ -1,5 +1,5 @@
 /**
- * Types that the client APIs use to describe a response that is read from a view in slices.
+ * Streams a response from a pinned view, in slices whose memory is limited.
  *
  * <p>Internal API: may change in any release.
  */

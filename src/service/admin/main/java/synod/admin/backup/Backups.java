@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
-import synod.access.SharedResources;
-import synod.access.SliceSink;
 import synod.access.Store;
+import synod.access.memory.MemoryBudget;
+import synod.access.read.SliceSink;
 import synod.access.read.Slices;
 import synod.access.read.ViewLostException;
+import synod.access.serving.SharedResources;
 import synod.model.internal.AccessControl;
 import synod.storage.backup.BackupWriter;
 

@@ -1,14 +1,14 @@
 package synod.admin.etcd;
 
-import static synod.access.Requirement.ADMIN;
-import static synod.access.Requirement.BACKUP;
-import static synod.access.Requirement.COMPACT;
-import static synod.access.Requirement.DISCOVER;
-import static synod.access.Requirement.INSPECT;
-import static synod.access.Requirement.MEMBERS;
-import static synod.access.Requirement.NONE;
+import static synod.access.users.Requirement.ADMIN;
+import static synod.access.users.Requirement.BACKUP;
+import static synod.access.users.Requirement.COMPACT;
+import static synod.access.users.Requirement.DISCOVER;
+import static synod.access.users.Requirement.INSPECT;
+import static synod.access.users.Requirement.MEMBERS;
+import static synod.access.users.Requirement.NONE;
 
-import synod.access.SharedResources;
+import synod.access.serving.SharedResources;
 import synod.api.etcd.Methods;
 import synod.api.etcd.kv.KvService;
 import synod.api.etcd.kv.MemberIds;

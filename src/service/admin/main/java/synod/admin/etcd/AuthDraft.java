@@ -1,7 +1,7 @@
 package synod.admin.etcd;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static synod.access.AuditLog.quoted;
+import static synod.access.log.AuditLog.quoted;
 import static synod.api.etcd.rpc.EtcdError.Code.FAILED_PRECONDITION;
 import static synod.api.etcd.rpc.EtcdError.Code.INVALID_ARGUMENT;
 

@@ -1,10 +1,10 @@
 package synod.admin.etcd;
 
-import static synod.access.Requirement.ADMIN;
-import static synod.access.Requirement.CHANGE_USERS;
-import static synod.access.Requirement.DISCOVER;
-import static synod.access.Requirement.INSPECT;
-import static synod.access.Requirement.NONE;
+import static synod.access.users.Requirement.ADMIN;
+import static synod.access.users.Requirement.CHANGE_USERS;
+import static synod.access.users.Requirement.DISCOVER;
+import static synod.access.users.Requirement.INSPECT;
+import static synod.access.users.Requirement.NONE;
 
 import com.google.protobuf.Message;
 import java.util.concurrent.CompletionStage;

@@ -3,7 +3,7 @@ package synod.admin.etcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import synod.access.PublishedMembers;
+import synod.access.serving.PublishedMembers;
 import synod.net.Http2Options;
 import synod.net.Listener;
 

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.access.SharedResources;
+import synod.access.serving.SharedResources;
 import synod.api.etcd.rpc.EtcdError;
 import synod.api.etcd.rpc.RpcResponder;
 import synod.model.internal.Query;

@@ -1,22 +1,22 @@
 package synod.admin.http;
 
-import static synod.access.Requirement.ADMIN;
-import static synod.access.Requirement.BACKUP;
-import static synod.access.Requirement.BOOTSTRAP;
-import static synod.access.Requirement.CHAOS;
-import static synod.access.Requirement.DISCOVER;
-import static synod.access.Requirement.INSPECT;
-import static synod.access.Requirement.MEMBERS;
-import static synod.access.Requirement.METRICS;
-import static synod.access.Requirement.NONE;
-import static synod.access.Requirement.READ_KEYS;
+import static synod.access.users.Requirement.ADMIN;
+import static synod.access.users.Requirement.BACKUP;
+import static synod.access.users.Requirement.BOOTSTRAP;
+import static synod.access.users.Requirement.CHAOS;
+import static synod.access.users.Requirement.DISCOVER;
+import static synod.access.users.Requirement.INSPECT;
+import static synod.access.users.Requirement.MEMBERS;
+import static synod.access.users.Requirement.METRICS;
+import static synod.access.users.Requirement.NONE;
+import static synod.access.users.Requirement.READ_KEYS;
 import static synod.api.http.Routes.NO_PARAMETERS;
 import static synod.api.http.Routes.TIMEOUT;
 
 import java.util.Set;
 import org.slf4j.LoggerFactory;
-import synod.access.MemoryBudget;
-import synod.access.SharedResources;
+import synod.access.memory.MemoryBudget;
+import synod.access.serving.SharedResources;
 import synod.admin.live.CallerHandler;
 import synod.admin.live.ClusterView;
 import synod.admin.live.EventsHandler;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import synod.access.CorsPolicy;
+import synod.access.users.CorsPolicy;
 import synod.api.http.io.HttpResponse;
 import synod.api.http.io.Problem;
 

@@ -1,13 +1,13 @@
 package synod.api.etcd;
 
-import static synod.access.Requirement.READ_KEYS;
-import static synod.access.Requirement.WATCH;
-import static synod.access.Requirement.WRITE_KEYS;
+import static synod.access.users.Requirement.READ_KEYS;
+import static synod.access.users.Requirement.WATCH;
+import static synod.access.users.Requirement.WRITE_KEYS;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import synod.access.SharedResources;
+import synod.access.serving.SharedResources;
 import synod.api.etcd.kv.KvService;
 import synod.api.etcd.kv.LeaseService;
 import synod.api.etcd.kv.MemberIds;

@@ -2,11 +2,11 @@ package synod.api.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
-import synod.access.Caller;
-import synod.access.EventLoop;
-import synod.access.RequestLog;
-import synod.access.SharedResources;
 import synod.access.Store;
+import synod.access.log.RequestLog;
+import synod.access.loop.EventLoop;
+import synod.access.serving.SharedResources;
+import synod.access.users.Caller;
 import synod.api.http.io.Authorization;
 import synod.api.http.io.HttpRequest;
 import synod.api.http.io.HttpResponse;

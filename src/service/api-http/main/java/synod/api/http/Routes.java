@@ -1,10 +1,10 @@
 package synod.api.http;
 
-import static synod.access.Requirement.DISCOVER;
-import static synod.access.Requirement.INSPECT;
-import static synod.access.Requirement.NONE;
-import static synod.access.Requirement.READ_KEYS;
-import static synod.access.Requirement.WRITE_KEYS;
+import static synod.access.users.Requirement.DISCOVER;
+import static synod.access.users.Requirement.INSPECT;
+import static synod.access.users.Requirement.NONE;
+import static synod.access.users.Requirement.READ_KEYS;
+import static synod.access.users.Requirement.WRITE_KEYS;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import synod.access.Requirement;
-import synod.access.SharedResources;
 import synod.access.Store;
+import synod.access.serving.SharedResources;
+import synod.access.users.Requirement;
 import synod.api.http.io.Authorization;
 import synod.api.http.io.Bodies;
 import synod.api.http.io.HttpRequest;

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 import synod.api.etcd.kv.MemberIds;
 import synod.api.etcd.rpc.CallHandler;
 import synod.api.etcd.rpc.RpcResponder;

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.access.CorsPolicy;
+import synod.access.users.CorsPolicy;
 import synod.api.http.ServerFixture;
 import synod.membership.Member;
 import synod.membership.Members;

@@ -8,9 +8,9 @@ import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.access.ConnectionMemoryPool;
-import synod.access.MemoryBudget;
-import synod.access.SharedResources;
+import synod.access.memory.ConnectionMemoryPool;
+import synod.access.memory.MemoryBudget;
+import synod.access.serving.SharedResources;
 
 /** Requests use bounded memory, even after their clients have disconnected. */
 class AbandonedRequestsHttpIT {

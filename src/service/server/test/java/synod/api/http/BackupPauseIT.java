@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.access.MemoryBudget;
-import synod.access.SharedResources;
-import synod.access.SliceSink;
+import synod.access.memory.MemoryBudget;
+import synod.access.read.SliceSink;
+import synod.access.serving.SharedResources;
 import synod.admin.backup.Backups;
 import synod.model.internal.AccessControl;
 

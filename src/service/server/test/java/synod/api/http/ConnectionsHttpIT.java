@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.access.ConnectionMemoryPool;
+import synod.access.memory.ConnectionMemoryPool;
 
 /** What clients and operators see of a node's connections and of their limit. */
 class ConnectionsHttpIT {

@@ -13,7 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import synod.access.LocalWorker;
-import synod.access.SharedResources;
+import synod.access.serving.SharedResources;
 import synod.api.http.io.Json;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.access.SharedResources;
+import synod.access.serving.SharedResources;
 import synod.admin.http.AdminRoutes;
 import synod.admin.http.Metrics;
 import synod.api.http.io.Problem;

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import synod.access.MemoryPools;
+import synod.access.memory.MemoryPools;
 import synod.admin.etcd.EtcdOptions;
 import synod.admin.http.Metrics;
 import synod.api.http.io.Json;

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import synod.access.SharedResources;
+import synod.access.serving.SharedResources;
 import synod.api.etcd.kv.Renewals.Urgency;
 import synod.api.etcd.rpc.CallHandler;
 import synod.api.etcd.rpc.EtcdError;

@@ -1,8 +1,8 @@
 package synod.api.etcd.kv;
 
 import java.util.concurrent.atomic.AtomicLong;
-import synod.access.ServingNode;
 import synod.access.members.EtcdMembers;
+import synod.access.serving.ServingNode;
 import synod.api.etcd.rpc.EtcdError;
 import synod.etcd.messages.ResponseHeader;
 import synod.paxos.Ballot;

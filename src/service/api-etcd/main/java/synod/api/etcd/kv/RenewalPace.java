@@ -16,7 +16,7 @@ final class RenewalPace {
    * Records a renewal. A surge affects only streams that have had no answer yet.
    *
    * @param now in nanoseconds
-   * @param isSurging see {@link synod.access.ClientSurge}
+   * @param isSurging see {@link synod.access.loop.ClientSurge}
    */
   Urgency next(long now, boolean isSurging) {
     boolean isPeriodic = hasRenewed && now - renewedAt >= PERIODIC_AFTER.toNanos();

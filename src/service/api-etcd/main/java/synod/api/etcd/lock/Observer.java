@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 import synod.api.etcd.rpc.CallHandler;
 import synod.api.etcd.rpc.EtcdError;
 import synod.api.etcd.rpc.Method.ReservedResponse;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 import synod.api.etcd.rpc.CallHandler;
 import synod.api.etcd.rpc.EtcdError;
 import synod.api.etcd.rpc.RpcResponder;

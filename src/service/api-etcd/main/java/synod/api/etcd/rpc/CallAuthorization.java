@@ -3,12 +3,12 @@ package synod.api.etcd.rpc;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
-import synod.access.Authenticator;
-import synod.access.Caller;
-import synod.access.CorsPolicy;
-import synod.access.Requirement;
-import synod.access.ServingNode;
-import synod.access.SharedResources;
+import synod.access.serving.ServingNode;
+import synod.access.serving.SharedResources;
+import synod.access.users.Authenticator;
+import synod.access.users.Caller;
+import synod.access.users.CorsPolicy;
+import synod.access.users.Requirement;
 import synod.net.Exchange;
 
 /**

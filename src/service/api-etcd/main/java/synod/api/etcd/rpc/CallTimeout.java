@@ -1,7 +1,7 @@
 package synod.api.etcd.rpc;
 
 import java.time.Duration;
-import synod.access.SharedResources;
+import synod.access.serving.SharedResources;
 
 /**
  * Decides how long a call waits for the cluster. The client's deadline applies while this node can

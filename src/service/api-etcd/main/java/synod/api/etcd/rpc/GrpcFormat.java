@@ -19,7 +19,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.Inflater;
-import synod.access.RequestMemory;
+import synod.access.memory.RequestMemory;
 import synod.model.internal.RequestLimits;
 import synod.net.Exchange;
 import synod.net.Response;

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
-import synod.access.Requirement;
 import synod.access.Reserved;
-import synod.access.SlowRequests;
+import synod.access.log.SlowRequests;
+import synod.access.memory.MemoryBudget;
 import synod.access.metrics.ClientTraffic;
+import synod.access.users.Requirement;
 
 /**
  * An RPC method that clients can call.

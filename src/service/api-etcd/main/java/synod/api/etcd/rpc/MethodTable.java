@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.access.Requirement;
 import synod.access.metrics.ClientTraffic;
+import synod.access.users.Requirement;
 import synod.api.etcd.rpc.Method.ReservedResponse;
 
 /** The RPC methods of a server, indexed by gRPC name and by JSON path. */

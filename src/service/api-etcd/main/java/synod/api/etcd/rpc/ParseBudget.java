@@ -1,6 +1,6 @@
 package synod.api.etcd.rpc;
 
-import static synod.access.MemoryBudget.heapOf;
+import static synod.access.memory.MemoryBudget.heapOf;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
 import synod.access.Requester;
-import synod.access.SliceSink;
+import synod.access.memory.MemoryBudget;
+import synod.access.read.SliceSink;
 import synod.access.read.SlicedJson;
 
 /**

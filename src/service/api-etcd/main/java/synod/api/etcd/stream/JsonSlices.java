@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 import synod.access.read.SlicedJson;
 import synod.access.read.Slices;
 import synod.api.etcd.rpc.JsonMessages;

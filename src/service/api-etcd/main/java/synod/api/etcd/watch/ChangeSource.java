@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import synod.access.LastSliceSink;
-import synod.access.SliceSink;
+import synod.access.read.SliceSink;
 import synod.access.read.Slices;
 import synod.model.internal.Query;
 import synod.store.mvcc.MvccView;
@@ -34,7 +34,7 @@ interface ChangeSource {
   /** Returns a stage that completes when the replica has reached the given revision. */
   CompletionStage<?> reached(long revision);
 
-  /** See {@link synod.access.ClientSurge}. */
+  /** See {@link synod.access.loop.ClientSurge}. */
   boolean isSurging();
 
   /** Runs a task after a delay, and never before the event loop has polled the network again. */

@@ -3,9 +3,9 @@ package synod.api.etcd.watch;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import synod.access.SharedResources;
-import synod.access.SliceSink;
+import synod.access.read.SliceSink;
 import synod.access.read.Slices;
+import synod.access.serving.SharedResources;
 import synod.model.internal.Query;
 import synod.store.mvcc.MvccView;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 import synod.api.etcd.rpc.CallHandler;
 import synod.api.etcd.rpc.EtcdError;
 import synod.api.etcd.rpc.RpcResponder;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.access.LastSliceSink;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 import synod.access.read.Slices;
 import synod.store.mvcc.Change;
 import synod.store.mvcc.MvccView;

@@ -1,6 +1,6 @@
 package synod.api.etcd.watch;
 
-import static synod.access.MemoryBudget.heapOf;
+import static synod.access.memory.MemoryBudget.heapOf;
 
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

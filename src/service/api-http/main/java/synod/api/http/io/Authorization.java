@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
-import synod.access.Authenticator;
-import synod.access.Caller;
-import synod.access.CorsPolicy;
-import synod.access.Requirement;
-import synod.access.ServingNode;
-import synod.access.SharedResources;
+import synod.access.serving.ServingNode;
+import synod.access.serving.SharedResources;
+import synod.access.users.Authenticator;
+import synod.access.users.Caller;
+import synod.access.users.CorsPolicy;
+import synod.access.users.Requirement;
 import synod.net.Exchange;
 import synod.store.NotPermittedException;
 

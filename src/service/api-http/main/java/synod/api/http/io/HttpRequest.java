@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import synod.access.Caller;
 import synod.access.Requester;
+import synod.access.users.Caller;
 import synod.model.internal.Principal;
 import synod.net.Exchange;
 

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
 import synod.access.Reserved;
+import synod.access.memory.MemoryBudget;
 
 /** A response under construction. It is used by one thread at a time, and is sent once. */
 public final class HttpResponse {

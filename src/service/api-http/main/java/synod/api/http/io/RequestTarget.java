@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import synod.access.QueryString;
+import synod.access.serving.QueryString;
 
 /**
  * A request's target: the path, percent-encoded as sent, and the query parameters, decoded to bytes

@@ -2,7 +2,7 @@ package synod.api.http.io;
 
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 
 /**
  * A long response, built piece by piece. The next piece is requested only after the client has read

@@ -5,8 +5,8 @@ import java.util.Date;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.access.EventLoop;
-import synod.access.MemoryBudget;
+import synod.access.loop.EventLoop;
+import synod.access.memory.MemoryBudget;
 import synod.net.Exchange;
 import synod.net.Response;
 

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import synod.access.Authenticator;
-import synod.access.SharedResources;
+import synod.access.serving.SharedResources;
+import synod.access.users.Authenticator;
 import synod.api.http.io.Authorization;
 import synod.api.http.io.HttpRequest;
 import synod.api.http.io.HttpResponse;

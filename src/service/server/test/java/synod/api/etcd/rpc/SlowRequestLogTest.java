@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import synod.access.SlowRequests;
+import synod.access.log.SlowRequests;
 import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;

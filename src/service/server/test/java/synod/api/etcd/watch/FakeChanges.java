@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import synod.access.SliceSink;
+import synod.access.read.SliceSink;
 import synod.access.read.Slices;
 import synod.api.etcd.rpc.EtcdError;
 import synod.model.internal.Command;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import synod.access.UserTokens;
+import synod.access.users.UserTokens;
 import synod.admin.http.ChaosRequest;
 import synod.admin.http.MembersHandler;
 import synod.api.http.kv.LeaseId;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.access.FullMemory;
-import synod.access.MemoryBudget;
+import synod.access.memory.MemoryBudget;
 import synod.api.http.ServerFixture;
 import synod.api.http.ServerFixture.Answer;
 import synod.api.http.io.PercentEncoding;
