@@ -13,14 +13,13 @@
 
   <artifactId>synod-cli</artifactId>
   <name>Synod: command line</name>
-  <description>The synod command: nodes, local clusters, the console, the tools for operators, the demo and the sandbox.</description>
+  <description>The synod command: nodes, local clusters, the console and the tools for operators.</description>
 
   <properties>
     <module.name>synod.cli</module.name>
   </properties>
 
   <dependencies>
-    <!-- First on the class path: its classes are too old for Java's AOT cache, so each command looks for them there. -->
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
@@ -32,14 +31,6 @@
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-client-akka</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>synod-checker</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -83,16 +74,6 @@
       <artifactId>grpc-netty-shaded</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.deque.html.axe-core</groupId>
-      <artifactId>selenium</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Not in the server module, so that an embedded replica loads no further native library. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -132,26 +113,15 @@
     </resources>
 
     <plugins>
-      <!-- The manifest of the program, which the module dist installs as synod.jar with its libraries in lib/ beside it. -->
+      <!-- The tests of the module teaching use the samples of a node's answers. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>default-jar</id>
-            <configuration>
-              <archive>
-                <manifest>
-                  <mainClass>synod.cli.Main</mainClass>
-                  <addClasspath>true</addClasspath>
-                  <classpathPrefix>lib/</classpathPrefix>
-                </manifest>
-                <manifestEntries>
-                  <!-- RocksDB, JLine and JNA load native code; newer JDKs require this declaration. -->
-                  <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                </manifestEntries>
-              </archive>
-            </configuration>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>

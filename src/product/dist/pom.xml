@@ -23,13 +23,20 @@
   </properties>
 
   <dependencies>
+    <!-- First on the class path: its classes are too old for Java's AOT cache, so each command looks for them there. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>synod-cli</artifactId>
+      <artifactId>synod-teaching</artifactId>
     </dependency>
   </dependencies>
 
   <build>
+    <!-- The scripts refer to the program without a version. -->
+    <finalName>synod</finalName>
     <plugins>
       <!-- Libraries left by an earlier build would end up in the package. -->
       <plugin>
@@ -72,26 +79,37 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>synod-cli</excludeArtifactIds>
               <outputDirectory>${dist.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- The scripts refer to this jar without a version. -->
+        </executions>
+      </plugin>
+      <!-- synod.jar is only a manifest, which names the main class and the jars in lib. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
           <execution>
             <id>program</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>copy</goal>
+              <goal>jar</goal>
             </goals>
             <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>synod-cli</artifactId>
-                  <outputDirectory>${dist.directory}</outputDirectory>
-                  <destFileName>synod.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
+              <attach>false</attach>
+              <forceCreation>true</forceCreation>
+              <outputDirectory>${dist.directory}</outputDirectory>
+              <archive>
+                <manifest>
+                  <mainClass>synod.cli.Main</mainClass>
+                  <addClasspath>true</addClasspath>
+                  <classpathPrefix>lib/</classpathPrefix>
+                </manifest>
+                <manifestEntries combine.self="override">
+                  <!-- RocksDB, JLine and the message to systemd use native code; newer JDKs require this declaration. -->
+                  <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                </manifestEntries>
+              </archive>
             </configuration>
           </execution>
         </executions>

@@ -13,7 +13,7 @@
 
   <artifactId>synod-admin</artifactId>
   <name>Synod: administration</name>
-  <description>Status, metrics, members, users, maintenance and the live page, in both APIs.</description>
+  <description>Status, metrics, members, users and maintenance, in both APIs.</description>
 
   <properties>
     <module.name>synod.admin</module.name>
@@ -45,42 +45,6 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <!-- What the live page uses of others, beside its own files. -->
-          <execution>
-            <id>page</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>unpack</goal>
-            </goals>
-            <configuration>
-              <silent>true</silent>
-              <!-- The plugin would skip this after the classes were deleted, because it keeps a marker elsewhere. -->
-              <overWriteReleases>true</overWriteReleases>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>uplot</artifactId>
-                  <version>${uplot.version}</version>
-                  <includes>**/dist/uPlot.esm.js,**/dist/uPlot.min.css</includes>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
-                  </fileMappers>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.outputDirectory}/synod/page</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 
   <profiles>
     <!-- With -Dmaven.test.skip=true, Maven need not build this module. -->

@@ -26,7 +26,7 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>synod-cli</artifactId>
+      <artifactId>synod-teaching</artifactId>
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>

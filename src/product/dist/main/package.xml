@@ -16,7 +16,7 @@
       <source>${dist.directory}/synod.jar</source>
     </file>
     <file>
-      <source>${project.build.directory}/synod-dist-${project.version}-rocksdb.jar</source>
+      <source>${project.build.directory}/synod-rocksdb.jar</source>
       <outputDirectory>lib</outputDirectory>
       <destName>rocksdbjni-${rocksdb.version}.jar</destName>
     </file>

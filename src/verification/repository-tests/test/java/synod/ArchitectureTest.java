@@ -51,7 +51,12 @@ import synod.node.message.PaxosEnvelope;
 @AnalyzeClasses(packages = "synod", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   private static final String[] SERVER = {
-    "synod.access..", "synod.net..", "synod.api..", "synod.admin..", "synod.server.."
+    "synod.access..",
+    "synod.net..",
+    "synod.api..",
+    "synod.admin..",
+    "synod.page..",
+    "synod.server.."
   };
 
   /** The shared types that "Paxos Made Simple" has too. */
@@ -182,7 +187,11 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "synod.cli..", "synod.torture..", "synod.benchmarks..", "synod.testsupport..")
+              "synod.cli..",
+              "synod.teaching..",
+              "synod.torture..",
+              "synod.benchmarks..",
+              "synod.testsupport..")
           .should()
           .callMethod(String.class, "format", String.class, Object[].class)
           .orShould()
@@ -225,7 +234,11 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "synod.cli..", "synod.benchmarks..", "synod.torture..", "synod.logging")
+              "synod.cli..",
+              "synod.teaching..",
+              "synod.benchmarks..",
+              "synod.torture..",
+              "synod.logging")
           .should()
           .accessTargetWhere(
               DescribedPredicate.<JavaAccess<?>>describe(

@@ -19,10 +19,10 @@ import synod.admin.etcd.Probes;
 import synod.admin.http.AdminRoutes;
 import synod.admin.http.LocalChaos;
 import synod.admin.http.Metrics;
-import synod.admin.live.ClusterView;
-import synod.admin.live.RecentSlots;
+import synod.admin.status.RecentSlots;
 import synod.api.etcd.EtcdApi;
 import synod.api.http.HttpApi;
+import synod.api.http.Routes;
 import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.net.Dispatcher;
@@ -33,6 +33,8 @@ import synod.net.Server;
 import synod.node.NodeApi;
 import synod.node.config.Addresses;
 import synod.node.security.ClientTls;
+import synod.page.ClusterView;
+import synod.page.PageRoutes;
 import synod.platform.concurrent.Causes;
 
 /**
@@ -62,7 +64,7 @@ public final class ClientServer {
             resources, AdminMethods.withStore(resources, options), options.certificatesNameUsers());
     probes = new Probes(resources);
     RecentSlots recent = new RecentSlots(nodeApi.monitor().events());
-    http = new HttpApi(resources, AdminRoutes.withStore(resources, metrics, view, recent));
+    http = new HttpApi(resources, routes(resources, metrics, view, recent));
     int maxConnections = nodeApi.config().admission().descriptors().connections();
     server =
         new Server(loop, resources.pools(), resources.surge(), maxConnections, options.http2());
@@ -100,6 +102,14 @@ public final class ClientServer {
                     .attributes()
                     .ifPresent(own -> PublishedMembers.publish(server.resources, own)))
         .thenApply(done -> server);
+  }
+
+  /** Returns all routes of the HTTP API. */
+  public static Routes routes(
+      SharedResources resources, Metrics metrics, ClusterView view, RecentSlots recent) {
+    Routes routes = AdminRoutes.withStore(resources, metrics, recent);
+    PageRoutes.addTo(routes, resources, view);
+    return routes;
   }
 
   /** See {@link Server#stop}. */

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Random;
 import synod.checker.history.HistoryWriter;
 import synod.cli.http.Http;
-import synod.cli.workload.FailoverSender;
-import synod.cli.workload.OperationPacer;
-import synod.cli.workload.RunReport;
-import synod.cli.workload.StoreClient;
+import synod.teaching.workload.FailoverSender;
+import synod.teaching.workload.OperationPacer;
+import synod.teaching.workload.RunReport;
+import synod.teaching.workload.StoreClient;
 import synod.torture.load.TortureLoad;
 
 /**

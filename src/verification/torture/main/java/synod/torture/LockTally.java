@@ -3,7 +3,7 @@ package synod.torture;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import synod.cli.workload.RunReport;
+import synod.teaching.workload.RunReport;
 
 /** Checks that a lock had at most one holder at a time. Thread-safe. */
 public final class LockTally {

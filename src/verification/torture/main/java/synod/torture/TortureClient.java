@@ -9,9 +9,9 @@ import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
 import synod.checker.history.Response;
 import synod.cli.http.HttpNode;
-import synod.cli.workload.Availability;
-import synod.cli.workload.OperationPacer;
-import synod.cli.workload.StoreClient;
+import synod.teaching.workload.Availability;
+import synod.teaching.workload.OperationPacer;
+import synod.teaching.workload.StoreClient;
 
 /**
  * A client that accesses the shared keys through all nodes. It performs linearizable and stale

@@ -11,8 +11,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
-import synod.cli.workload.RunReport;
 import synod.storage.file.DurableFiles;
+import synod.teaching.workload.RunReport;
 import synod.torture.machine.FaultKind;
 import synod.torture.machine.Lab;
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import picocli.CommandLine.Option;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.DurationConverter;
-import synod.cli.workload.WorkloadOptions;
+import synod.teaching.workload.WorkloadOptions;
 import synod.torture.machine.FaultKind;
 import synod.torture.machine.Shell;
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import synod.admin.http.ChaosRequest.Schedule;
 import synod.admin.http.LocalChaos;
-import synod.admin.live.StatusJson;
+import synod.admin.status.StatusJson;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.JsonOutput;

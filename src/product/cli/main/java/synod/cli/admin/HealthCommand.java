@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
-import synod.admin.live.HealthJson;
+import synod.admin.status.HealthJson;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;

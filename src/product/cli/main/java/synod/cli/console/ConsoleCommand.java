@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.admin.live.HealthJson;
+import synod.admin.status.HealthJson;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ErrorText;
 import synod.cli.io.ExitCodes;

@@ -17,7 +17,10 @@ public final class Installation {
     try {
       Path code =
           Path.of(Installation.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      return Optional.of(code).filter(file -> file.endsWith(JAR));
+      return Optional.ofNullable(code.getParent())
+          .filter(directory -> directory.endsWith("lib"))
+          .map(lib -> lib.resolveSibling(JAR))
+          .filter(Files::exists);
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

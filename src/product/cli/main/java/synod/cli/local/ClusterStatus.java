@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import synod.admin.live.StatusJson;
+import synod.admin.status.StatusJson;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.ProgramName;

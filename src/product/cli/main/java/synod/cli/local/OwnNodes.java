@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import synod.admin.live.StatusJson;
+import synod.admin.status.StatusJson;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.Installation;
 import synod.membership.Member;

@@ -3,7 +3,7 @@ package synod.cli.member;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import synod.admin.live.HealthJson;
+import synod.admin.status.HealthJson;
 import synod.cli.io.StateNames;
 import synod.cli.io.Table;
 import synod.cli.remote.CurrentMembers;

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.admin.http.MembersHandler.MembersJson;
-import synod.admin.live.StatusJson.QuorumsJson;
+import synod.admin.status.StatusJson.QuorumsJson;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CancellableWaits;

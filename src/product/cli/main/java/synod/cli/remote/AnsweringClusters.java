@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import synod.admin.live.StatusJson;
+import synod.admin.status.StatusJson;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.membership.MemberState;
 

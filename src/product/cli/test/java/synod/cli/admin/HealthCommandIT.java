@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import synod.admin.live.HealthJson;
+import synod.admin.status.HealthJson;
 import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;

@@ -3,8 +3,8 @@ package synod.cli.io;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import synod.admin.live.HealthJson;
-import synod.admin.live.StatusJson;
+import synod.admin.status.HealthJson;
+import synod.admin.status.StatusJson;
 import synod.cli.http.Samples;
 
 class StateNamesTest {

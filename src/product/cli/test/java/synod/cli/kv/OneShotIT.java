@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import synod.admin.http.LocalChaos;
 import synod.admin.http.MembersHandler.MemberJson;
 import synod.admin.http.MembersHandler.MembersJson;
-import synod.admin.live.StatusJson;
+import synod.admin.status.StatusJson;
 import synod.api.http.kv.UsageHandler.UsageJson;
 import synod.cli.Main;
 import synod.cli.http.Samples;

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.admin.live.HealthJson;
-import synod.admin.live.StatusJson;
+import synod.admin.status.HealthJson;
+import synod.admin.status.StatusJson;
 import synod.cli.http.Samples;
 
 /**

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import synod.admin.live.StatusJson;
+import synod.admin.status.StatusJson;
 import synod.cli.EmptyBackup;
 import synod.cli.Main;
 import synod.cli.io.CancellableWaits;

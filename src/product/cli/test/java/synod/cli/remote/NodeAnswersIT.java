@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
-import synod.admin.live.StatusJson;
+import synod.admin.status.StatusJson;
 
 class NodeAnswersIT {
   @Test

@@ -9,7 +9,6 @@ import static synod.access.users.Requirement.INSPECT;
 import static synod.access.users.Requirement.MEMBERS;
 import static synod.access.users.Requirement.METRICS;
 import static synod.access.users.Requirement.NONE;
-import static synod.access.users.Requirement.READ_KEYS;
 import static synod.api.http.Routes.NO_PARAMETERS;
 import static synod.api.http.Routes.TIMEOUT;
 
@@ -17,20 +16,15 @@ import java.util.Set;
 import org.slf4j.LoggerFactory;
 import synod.access.memory.MemoryBudget;
 import synod.access.serving.SharedResources;
-import synod.admin.live.CallerHandler;
-import synod.admin.live.ClusterView;
-import synod.admin.live.EventsHandler;
-import synod.admin.live.LocksHandler;
-import synod.admin.live.PageHandler;
-import synod.admin.live.RecentSlots;
-import synod.admin.live.StatusHandler;
+import synod.admin.status.RecentSlots;
+import synod.admin.status.StatusHandler;
 import synod.api.http.Routes;
 import synod.api.http.io.Bodies;
 import synod.api.http.io.Problem;
 import synod.api.http.io.RequestOptions;
 import synod.node.NodeApi;
 
-/** The routes of the administration, the live page and the monitoring. */
+/** The routes of the administration and the monitoring. */
 public final class AdminRoutes {
   private final Routes routes;
   private final SharedResources shared;
@@ -46,17 +40,16 @@ public final class AdminRoutes {
     bodies = new Bodies(shared.limits());
   }
 
-  /** Returns all routes of the HTTP API: those of the store, and these. */
-  public static Routes withStore(
-      SharedResources shared, Metrics metrics, ClusterView view, RecentSlots recent) {
+  /** Returns the routes of the store, and these. */
+  public static Routes withStore(SharedResources shared, Metrics metrics, RecentSlots recent) {
     AdminRoutes admin = new AdminRoutes(new Routes(shared), shared);
-    admin.addAdministration(view);
-    admin.addLiveView(view, recent);
+    admin.addAdministration();
+    admin.addStatus(recent);
     admin.addMonitoring(metrics, shared.pools().metrics());
     return admin.routes;
   }
 
-  private void addAdministration(ClusterView view) {
+  private void addAdministration() {
     LeaderHandler leader = new LeaderHandler(nodeApi, options);
     routes.at("/v1/leader").on("POST", ADMIN, leader::handle, Set.of("node", "timeout"));
     MembersHandler members = new MembersHandler(shared, bodies, options);
@@ -75,7 +68,7 @@ public final class AdminRoutes {
         .at("/v1/log-level")
         .onRead(INSPECT, (request, target) -> logLevels().get(), NO_PARAMETERS)
         .on("PUT", ADMIN, (request, target) -> logLevels().set(target), Set.of("logger", "level"));
-    ChaosHandler chaos = new ChaosHandler(nodeApi, bodies, view);
+    ChaosHandler chaos = new ChaosHandler(nodeApi, bodies);
     routes
         .at("/v1/chaos")
         .onRead(CHAOS, chaos::get, Set.of("node"))
@@ -84,24 +77,10 @@ public final class AdminRoutes {
     routes.at("/v1/chaos/restart").onBody("POST", CHAOS, chaos::restart, Set.of("node"));
   }
 
-  private void addLiveView(ClusterView view, RecentSlots recent) {
+  private void addStatus(RecentSlots recent) {
     StatusHandler status = new StatusHandler(nodeApi, recent, options);
     routes.at("/v1/status").onRead(INSPECT, status::status, NO_PARAMETERS);
     routes.at("/v1/digest").onRead(INSPECT, status::digest, TIMEOUT);
-    EventsHandler events = new EventsHandler(view, nodeApi.config().self().name());
-    routes
-        .at("/v1/events")
-        .on("GET", INSPECT, events::handle, Set.of("kind", "node", "slot", "key"));
-    LocksHandler locks = new LocksHandler(shared.store(), options);
-    routes.at("/v1/locks").onRead(READ_KEYS, locks::handle, LocksHandler.PARAMETERS);
-    routes
-        .at("/v1/caller")
-        .onRead(DISCOVER, new CallerHandler(shared.store())::handle, NO_PARAMETERS);
-    PageHandler page = new PageHandler(shared.cors(), nodeApi.threads().blocking());
-    routes.at("/").onRead(NONE, (request, target) -> page.file("index.html"), NO_PARAMETERS);
-    routes
-        .at("/page/*")
-        .onRead(NONE, (request, target) -> page.file(target.wildcard()), NO_PARAMETERS);
   }
 
   private void addMonitoring(Metrics metrics, MemoryBudget budget) {

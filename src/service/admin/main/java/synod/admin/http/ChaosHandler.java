@@ -2,12 +2,12 @@ package synod.admin.http;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import synod.admin.http.ChaosRequest.Action;
 import synod.admin.http.ChaosRequest.Kill;
 import synod.admin.http.ChaosRequest.Restart;
 import synod.admin.http.ChaosRequest.Schedule;
-import synod.admin.live.ClusterView;
 import synod.api.http.io.Bodies;
 import synod.api.http.io.HttpRequest;
 import synod.api.http.io.HttpResponse;
@@ -15,6 +15,7 @@ import synod.api.http.io.Json;
 import synod.api.http.io.Problem;
 import synod.api.http.io.RequestTarget;
 import synod.node.NodeApi;
+import synod.platform.concurrent.Timers;
 
 /**
  * Handles {@code /v1/chaos}, which controls the chaos scheduler of this node or forwards the
@@ -22,16 +23,14 @@ import synod.node.NodeApi;
  * accepted.
  */
 public final class ChaosHandler {
-  private static final long REMOTE_TIMEOUT_MILLIS = 4000;
+  private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(4);
 
   private final NodeApi nodeApi;
   private final Bodies bodies;
-  private final ClusterView view;
 
-  public ChaosHandler(NodeApi nodeApi, Bodies bodies, ClusterView view) {
+  public ChaosHandler(NodeApi nodeApi, Bodies bodies) {
     this.nodeApi = nodeApi;
     this.bodies = bodies;
-    this.view = view;
   }
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
@@ -70,7 +69,8 @@ public final class ChaosHandler {
     if (nodeApi.monitor().members().node(node).isEmpty()) {
       throw Problem.invalid("query parameter node: no node is named " + node);
     }
-    return view.ask(node, Json.bytes(chaosRequest), REMOTE_TIMEOUT_MILLIS)
+    return Timers.orTimeout(
+            nodeApi.admin().askLiveView(node, Json.bytes(chaosRequest)), REMOTE_TIMEOUT)
         .handle(
             (bytes, failure) -> {
               if (failure != null) {

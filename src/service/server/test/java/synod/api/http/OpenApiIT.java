@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.access.serving.SharedResources;
 import synod.access.users.Requirement;
-import synod.admin.http.AdminRoutes;
 import synod.admin.http.Metrics;
 import synod.api.http.io.Json;
 import synod.client.SynodClient;
+import synod.server.ClientServer;
 
 /** Checks the served OpenAPI description against the routing table and a real node's responses. */
 class OpenApiIT {
@@ -56,7 +56,7 @@ class OpenApiIT {
   void everyRouteIsDescribedAndNoOther() {
     SharedResources shared = node.resources();
     Map<String, Requirement> routes =
-        AdminRoutes.withStore(shared, new Metrics(), null, null).requirements();
+        ClientServer.routes(shared, new Metrics(), null, null).requirements();
     String ofKeys = node.send("PATCH", "/v1/kv/a", "").headers().firstValue("Allow").orElseThrow();
     for (String method : ofKeys.split(", ")) {
       routes.put(method + " /v1/kv/*", Requirement.READ_KEYS);

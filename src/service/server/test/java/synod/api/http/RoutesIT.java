@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.access.serving.SharedResources;
-import synod.admin.http.AdminRoutes;
 import synod.admin.http.Metrics;
 import synod.api.http.io.Problem;
+import synod.server.ClientServer;
 import synod.testsupport.Allocation;
 
 class RoutesIT {
@@ -18,7 +18,7 @@ class RoutesIT {
     OneNode node = new OneNode(directory);
     try {
       SharedResources shared = node.resources();
-      Routes routes = AdminRoutes.withStore(shared, new Metrics(), null, null);
+      Routes routes = ClientServer.routes(shared, new Metrics(), null, null);
       String path = "/".repeat(32_000);
       Runnable find =
           () -> assertThatThrownBy(() -> routes.find("GET", path)).isInstanceOf(Problem.class);

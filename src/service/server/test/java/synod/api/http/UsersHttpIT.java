@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.access.serving.SharedResources;
 import synod.access.users.Requirement;
 import synod.access.users.UserTokens;
-import synod.admin.http.AdminRoutes;
 import synod.admin.http.Metrics;
 import synod.api.http.io.Json;
 import synod.model.KeyRange;
@@ -35,6 +34,7 @@ import synod.model.request.Outcome;
 import synod.node.NodeControls;
 import synod.node.state.NodeHealth;
 import synod.node.state.PeerAuthState;
+import synod.server.ClientServer;
 
 /** Tests permission checks on a node that does not yet know the current users and roles. */
 class UsersHttpIT {
@@ -100,7 +100,7 @@ class UsersHttpIT {
   private Map<String, Requirement> routes() {
     SharedResources shared = server.binding.resources();
     Map<String, Requirement> routes =
-        AdminRoutes.withStore(shared, new Metrics(), null, null).requirements();
+        ClientServer.routes(shared, new Metrics(), null, null).requirements();
     routes.put("GET /v1/kv/*", Requirement.READ_KEYS);
     routes.put("PUT /v1/kv/*", Requirement.WRITE_KEYS);
     return routes;

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import synod.admin.live.StatusJson;
+import synod.admin.status.StatusJson;
 import synod.benchmarks.cluster.Servers.Member;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Version;

@@ -26,11 +26,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.cli.workload.Acknowledged;
-import synod.cli.workload.OperationPacer;
-import synod.cli.workload.OperationTally;
-import synod.cli.workload.RunReport;
 import synod.platform.concurrent.Poll;
+import synod.teaching.workload.Acknowledged;
+import synod.teaching.workload.OperationPacer;
+import synod.teaching.workload.OperationTally;
+import synod.teaching.workload.RunReport;
 import synod.torture.load.TortureLoad;
 
 /**

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import synod.cli.io.Table;
-import synod.cli.workload.Availability;
+import synod.teaching.workload.Availability;
 
 /**
  * Summary of all faults of one type. The durations cover only faults that had an effect.

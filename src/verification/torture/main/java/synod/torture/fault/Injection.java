@@ -23,9 +23,9 @@ import synod.cli.http.HttpAnswer;
 import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
-import synod.cli.workload.NodeStatuses;
 import synod.platform.concurrent.Causes;
 import synod.platform.concurrent.Poll;
+import synod.teaching.workload.NodeStatuses;
 import synod.torture.machine.Lab;
 
 /**

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.cli.local.RollingRestart;
-import synod.cli.workload.NodeStatuses;
+import synod.teaching.workload.NodeStatuses;
 import synod.torture.fault.Fault.Effect;
 import synod.torture.machine.Lab;
 import synod.torture.machine.Shell;

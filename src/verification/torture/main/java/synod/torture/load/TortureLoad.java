@@ -3,10 +3,10 @@ package synod.torture.load;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import synod.cli.workload.Acknowledged;
-import synod.cli.workload.Availability;
-import synod.cli.workload.OperationTally;
-import synod.cli.workload.RunReport;
+import synod.teaching.workload.Acknowledged;
+import synod.teaching.workload.Availability;
+import synod.teaching.workload.OperationTally;
+import synod.teaching.workload.RunReport;
 import synod.torture.machine.Lab;
 
 /**

@@ -17,12 +17,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import synod.cli.http.Http;
 import synod.cli.io.CommandFailedException;
-import synod.cli.workload.NodeStatuses;
 import synod.client.Lease;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
 import synod.platform.concurrent.Poll;
 import synod.storage.file.DurableFiles;
+import synod.teaching.workload.NodeStatuses;
 import synod.torture.upgrade.MixedCluster.Node;
 
 /**

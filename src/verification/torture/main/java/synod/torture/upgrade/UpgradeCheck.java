@@ -15,9 +15,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.cli.workload.RunReport;
-import synod.cli.workload.WorkloadOptions;
 import synod.storage.file.DurableFiles;
+import synod.teaching.workload.RunReport;
+import synod.teaching.workload.WorkloadOptions;
 
 /** The entry point of {@code scripts/dev/upgrade}, which builds the two trees. */
 @Command(name = "scripts/dev/upgrade")

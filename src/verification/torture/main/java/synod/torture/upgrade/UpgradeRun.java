@@ -13,20 +13,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import synod.admin.live.HealthJson;
-import synod.admin.live.StatusJson;
+import synod.admin.status.HealthJson;
+import synod.admin.status.StatusJson;
 import synod.cli.http.Http;
 import synod.cli.http.HttpAnswer;
 import synod.cli.io.CommandFailedException;
-import synod.cli.workload.NodeStatuses;
-import synod.cli.workload.RunReport;
-import synod.cli.workload.WorkloadOptions;
 import synod.client.exception.SynodException;
 import synod.node.health.AkkaStatus;
 import synod.node.health.ClusterHealth.Finding;
 import synod.paxos.PaxosSettings;
 import synod.platform.concurrent.Causes;
 import synod.platform.concurrent.Poll;
+import synod.teaching.workload.NodeStatuses;
+import synod.teaching.workload.RunReport;
+import synod.teaching.workload.WorkloadOptions;
 import synod.torture.upgrade.MixedCluster.Node;
 
 /** The life of one cluster, from its first member on the old build to the finalized upgrade. */

@@ -1,9 +1,0 @@
-/**
- * The demo, which shows from the events of five real nodes how Paxos survives failures.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.cli.demo;
-
-import org.jspecify.annotations.NullMarked;
