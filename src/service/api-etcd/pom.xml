@@ -32,6 +32,11 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -63,7 +68,7 @@
   </build>
 
   <profiles>
-    <!-- With -Dmaven.test.skip=true, Maven need not build this module. -->
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -75,6 +80,12 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-test-support</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-node</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
         </dependency>

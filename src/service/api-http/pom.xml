@@ -63,7 +63,7 @@
   </build>
 
   <profiles>
-    <!-- With -Dmaven.test.skip=true, Maven need not build this module. -->
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -76,6 +76,19 @@
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-test-support</artifactId>
           <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-node</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-net</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
       </dependencies>

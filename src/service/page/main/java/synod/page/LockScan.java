@@ -29,12 +29,12 @@ import synod.store.mvcc.ResumableIterator;
  * <p>A queue is found only if the caller may read all of it, because any of its keys can decide who
  * holds.
  */
-final class LockScan {
+public final class LockScan {
   /** Maximum number of keys that are selected from one queue. */
-  static final int MAX_KEYS = 1000;
+  public static final int MAX_KEYS = 1000;
 
   /** Larger values are left out. No rule depends on such a value. */
-  static final int MAX_VALUE_BYTES = 1024;
+  public static final int MAX_VALUE_BYTES = 1024;
 
   /** A page ends with the queue that takes it beyond this size, and a queue with such a key. */
   private static final long FULL_BYTES = 512 << 10;

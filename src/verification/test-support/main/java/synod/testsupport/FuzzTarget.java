@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
  * <p>To add a target:
  *
  * <ol>
- *   <li>Add a {@code FuzzTarget} to the {@code ...FuzzTargets} class in the parser's package. These
- *       classes are all in {@code src/service/server/test}. If the class is new, register it in
- *       {@code Corpus}.
+ *   <li>Add a {@code FuzzTarget} to the {@code ...FuzzTargets} class among the tests of the
+ *       parser's module. Those of the two APIs are beside {@code Corpus}, in which a new class must
+ *       be registered.
  *   <li>Add valid inputs to {@code src/service/server/test/fuzz/NAME.txt}, percent-encoded and one
  *       per line.
  *   <li>Run {@code scripts/dev/fuzz NAME}. Add any failing input to the file, and reproduce it with

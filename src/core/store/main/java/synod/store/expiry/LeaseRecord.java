@@ -10,7 +10,7 @@ import synod.model.bytes.ByteWriter;
  * @param renewedAt the log time when the lease was granted or last renewed
  * @param user the ordinary user who requested the lease; empty for an unrestricted client
  */
-record LeaseRecord(long id, long ttlMillis, long renewedAt, String user) {
+public record LeaseRecord(long id, long ttlMillis, long renewedAt, String user) {
   private static final int VERSION = 1;
 
   /** The last log time at which the lease is still open. */
@@ -22,7 +22,7 @@ record LeaseRecord(long id, long ttlMillis, long renewedAt, String user) {
     return new LeaseRecord(id, ttlMillis, logTime, user);
   }
 
-  static LeaseRecord decode(long id, byte[] stored) {
+  public static LeaseRecord decode(long id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
     from.version(VERSION, "a stored lease");
     // Share one copy of the user name among all of the user's leases, because the names would

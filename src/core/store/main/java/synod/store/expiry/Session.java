@@ -77,7 +77,7 @@ public final class Session {
   }
 
   /** Decodes a session without its results, which have their own records. */
-  static Session decode(SessionId id, byte[] stored) {
+  public static Session decode(SessionId id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
     from.version(VERSION, "a stored session");
     long ttlMillis = from.varint();

@@ -23,7 +23,7 @@ import synod.model.internal.AccessControl.User;
  * A change to users and roles that has not been proposed yet. Its methods throw an {@link
  * EtcdError} for any change that etcd would reject.
  */
-final class AuthDraft {
+public final class AuthDraft {
   static final EtcdError NO_SUCH_USER = EtcdError.of(FAILED_PRECONDITION, "user name not found");
   static final EtcdError NO_SUCH_ROLE = EtcdError.of(FAILED_PRECONDITION, "role name not found");
 
@@ -167,7 +167,7 @@ final class AuthDraft {
     return role;
   }
 
-  void addRole(String name) {
+  public void addRole(String name) {
     summary = "added role " + quoted(name);
     requireName(name, "role name is empty");
     if (roles.containsKey(name)) {

@@ -139,7 +139,7 @@ public final class AuthService {
    *
    * @param change modifies a draft; it may run several times
    */
-  CompletionStage<ResponseHeader> change(RpcResponder<?> call, Consumer<AuthDraft> change) {
+  public CompletionStage<ResponseHeader> change(RpcResponder<?> call, Consumer<AuthDraft> change) {
     long deadline = System.nanoTime() + call.timeout().toNanos();
     CompletionStage<ResponseHeader> changed =
         earlierChanges.thenComposeAsync(

@@ -175,7 +175,7 @@ public final class Routes {
    *
    * @throws Problem if there is none
    */
-  Match find(String method, String path) {
+  public Match find(String method, String path) {
     Located found = locate(path);
     if (found == null) {
       throw new Problem(Problem.Type.NOT_FOUND, "there is nothing at this path");
@@ -219,7 +219,7 @@ public final class Routes {
   }
 
   /** The requirement of every route, by method and path. Excludes the routes for single keys. */
-  Map<String, Requirement> requirements() {
+  public Map<String, Requirement> requirements() {
     Map<String, Requirement> all = new LinkedHashMap<>();
     resources.forEach(
         (path, resource) ->

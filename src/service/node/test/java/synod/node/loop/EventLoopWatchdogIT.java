@@ -6,8 +6,8 @@ import ch.qos.logback.classic.Level;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import synod.node.CapturedLog;
 import synod.node.loop.EventLoopWatchdog.Finding;
+import synod.testsupport.CapturedLog;
 
 class EventLoopWatchdogIT {
   private final EventLoopWatchdog watchdog = new EventLoopWatchdog();

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.SessionId;
-import synod.node.CapturedLog;
 import synod.node.TestCluster;
 import synod.node.health.NodeEvent;
 import synod.node.message.AcceptorMessage;
@@ -34,6 +33,7 @@ import synod.store.backend.MemoryStore;
 import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
+import synod.testsupport.CapturedLog;
 
 /**
  * Tests the acceptor from a proposer's point of view. {@link RoleActorTest} covers failures in

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.FormatVersion;
-import synod.node.CapturedLog;
 import synod.node.TestFacts;
 import synod.node.admin.ChaosResult;
 import synod.node.config.ConfigFiles;
@@ -31,6 +30,7 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Role;
 import synod.storage.FakeStorage;
+import synod.testsupport.CapturedLog;
 
 /**
  * Tests the chaos scheduler with a manual clock. The scheduler stops only the configured roles, at

@@ -53,7 +53,7 @@ public final class GrpcFormat implements Format {
     this(limits, 0);
   }
 
-  GrpcFormat(RequestLimits limits, int maxInflated) {
+  public GrpcFormat(RequestLimits limits, int maxInflated) {
     this.limits = limits;
     this.maxInflated = maxInflated;
   }

@@ -27,7 +27,7 @@ import synod.platform.concurrent.Causes;
 public final class RpcCall<Q extends Message, A extends Message>
     implements RpcResponder<A>, Exchange.Handler {
   /** Maximum number of unparsed bytes for an unauthenticated caller; enough for a login. */
-  static final int MAX_UNAUTHENTICATED_BYTES = 4 << 10;
+  public static final int MAX_UNAUTHENTICATED_BYTES = 4 << 10;
 
   /** Number of leaderless ticks before a stream that requires a leader is closed. */
   private static final int LEADERLESS_TICKS = 2;

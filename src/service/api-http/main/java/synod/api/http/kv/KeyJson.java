@@ -15,7 +15,7 @@ import synod.model.KeyValue;
  * @param lease omitted if the key has no lease
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record KeyJson(
+public record KeyJson(
     @Nullable String key,
     byte[] key64,
     byte @Nullable [] value64,
@@ -24,7 +24,7 @@ record KeyJson(
     long version,
     @Nullable String lease) {
   /** No longer key fits into a URL. */
-  static final int MAX_URL_KEY_BYTES = 32 << 10;
+  public static final int MAX_URL_KEY_BYTES = 32 << 10;
 
   /** Maximum number of characters in a key's text that JSON escapes, with up to 12 bytes each. */
   private static final int MAX_ESCAPED = 64;

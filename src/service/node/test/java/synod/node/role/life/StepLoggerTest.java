@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import synod.logging.Log;
 import synod.model.internal.Command;
 import synod.model.internal.SessionId;
-import synod.node.CapturedLog;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
@@ -17,6 +16,7 @@ import synod.paxos.ProtocolEvent;
 import synod.store.log.BatchCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
+import synod.testsupport.CapturedLog;
 
 class StepLoggerTest {
   @Test
