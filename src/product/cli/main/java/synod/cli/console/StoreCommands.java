@@ -49,7 +49,7 @@ import synod.cli.transfer.ImportCommand;
  *       Read an HTTP answer into the server's record with {@code HttpAnswer.expect}, and print its
  *       {@code json()} for {@code --json}.
  *   <li>Register the class here, which also adds it to the console.
- *   <li>Add tests to {@code OneShotIT}.
+ *   <li>Add a test that extends {@code CommandFixture}.
  *   <li>Regenerate docs/reference/commands.md with {@code scripts/test -Dtest=CommandsDocTest
  *       -Drewrite=true}.
  * </ol>

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.admin.status.HealthJson;
+import synod.cli.FakeNode;
+import synod.cli.FakeNode.Reply;
 import synod.cli.Main;
 import synod.cli.io.Streams;
-import synod.cli.kv.FakeNode;
-import synod.cli.kv.FakeNode.Reply;
 
 class HealthCommandIT {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

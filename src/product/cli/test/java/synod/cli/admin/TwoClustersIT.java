@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.admin.http.MembersHandler.MembersJson;
 import synod.admin.status.HealthJson;
 import synod.admin.status.StatusJson;
+import synod.cli.FakeNode;
+import synod.cli.FakeNode.Reply;
 import synod.cli.Main;
 import synod.cli.io.Streams;
-import synod.cli.kv.FakeNode;
-import synod.cli.kv.FakeNode.Reply;
 
 /**
  * Tests the commands after a recovery from n1, when n2 has returned with the data of the replaced

@@ -1,8 +1,8 @@
 package synod.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.cli.FakeNode.answered;
 import static synod.cli.io.Text.utf8;
-import static synod.cli.kv.FakeNode.answered;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,10 +17,11 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import synod.cli.FakeNode;
+import synod.cli.FakeNode.Received;
+import synod.cli.FakeNode.Reply;
 import synod.cli.Main;
 import synod.cli.io.Streams;
-import synod.cli.kv.FakeNode.Received;
-import synod.cli.kv.FakeNode.Reply;
 import synod.model.KeyChange;
 import synod.model.Reason;
 import synod.model.internal.Query;

@@ -1,4 +1,4 @@
-package synod.cli.kv;
+package synod.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -36,7 +36,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Returns the header's value, or null if it is absent. */
-    String header(String name) {
+    public String header(String name) {
       List<String> values = headers.get(name);
       return values == null ? null : values.get(0);
     }
@@ -199,7 +199,7 @@ public final class FakeNode implements AutoCloseable {
     return "127.0.0.1:" + server.getAddress().getPort();
   }
 
-  int port() {
+  public int port() {
     return server.getAddress().getPort();
   }
 
