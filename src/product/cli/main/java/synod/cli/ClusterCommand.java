@@ -115,18 +115,22 @@ final class ClusterCommand {
         var _ = noticeOnInterrupt()) {
       runningByHand().ifPresent(byHand -> requireRoomBeside(byHand, options));
       cluster = existingOrNew(options);
-      cluster.exclusively(
-          () -> {
-            if (cluster.nodes().stream().allMatch(LocalNode::isAlive)) {
-              say("all %d nodes are running already", cluster.nodes().size());
-            }
-            setFlag(cluster, NodeFlag.VERBOSE, verbose, "\"synod log-level synod.verbose debug\"");
-            setFlag(cluster, NodeFlag.CHAOS, chaos, "\"synod chaos on\"");
-            setFlag(cluster, NodeFlag.ALLOW_CHAOS, allowsChaos, command("rolling-restart"));
-            reportChaos(cluster, cluster.nodes().stream().filter(node -> !node.isAlive()).toList());
-            reportOlderCode(cluster);
-            cluster.start(cluster.startTimeout(), this::say);
-          });
+      cluster
+          .lock()
+          .exclusively(
+              () -> {
+                if (cluster.nodes().stream().allMatch(LocalNode::isAlive)) {
+                  say("all %d nodes are running already", cluster.nodes().size());
+                }
+                setFlag(
+                    cluster, NodeFlag.VERBOSE, verbose, "\"synod log-level synod.verbose debug\"");
+                setFlag(cluster, NodeFlag.CHAOS, chaos, "\"synod chaos on\"");
+                setFlag(cluster, NodeFlag.ALLOW_CHAOS, allowsChaos, command("rolling-restart"));
+                reportChaos(
+                    cluster, cluster.nodes().stream().filter(node -> !node.isAlive()).toList());
+                reportOlderCode(cluster);
+                cluster.start(cluster.startTimeout(), this::say);
+              });
       gateway =
           cluster.nodes().stream().filter(node -> node.config().has(Role.GATEWAY)).findFirst();
       // The nodes keep running if this fails, because the remedy may be to delete keys.
@@ -244,7 +248,7 @@ final class ClusterCommand {
     Revisions revisions = numbering.revisions(backup);
     try (options) {
       LocalCluster cluster = existingOrNew(options);
-      cluster.exclusively(() -> cluster.restore(backup, revisions, this::say));
+      cluster.lock().exclusively(() -> cluster.restore(backup, revisions, this::say));
     }
     out().println(numbering.report(backup));
   }
@@ -287,7 +291,7 @@ final class ClusterCommand {
       }
       throw unusableFiles;
     }
-    cluster.exclusively(() -> stop(cluster, running));
+    cluster.lock().exclusively(() -> stop(cluster, running));
     List<String> unlisted = files.runningNodes();
     if (!unlisted.isEmpty()) {
       throw new CommandFailedException(
@@ -330,9 +334,9 @@ final class ClusterCommand {
     byHand.map(ClusterCommand::describe).ifPresent(this::say);
     LocalCluster cluster = open();
     out().println(json ? ClusterStatus.json(cluster) : ClusterStatus.table(cluster));
-    cluster.whyElsewhere().ifPresent(this::say);
+    cluster.lock().whyElsewhere().ifPresent(this::say);
     if (!json
-        && cluster.whyElsewhere().isEmpty()
+        && cluster.lock().whyElsewhere().isEmpty()
         && cluster.nodes().stream().noneMatch(LocalNode::isAlive)) {
       say("no node of this cluster is running; %s starts it", command("start"));
     }
@@ -414,11 +418,13 @@ final class ClusterCommand {
   void rollingRestart() {
     LocalCluster cluster = open();
     try (var _ = noticeOnInterrupt()) {
-      cluster.exclusively(
-          () ->
-              requireNone(
-                  RollingRestart.run(
-                      cluster, LocalNode::start, START_TIMEOUT, STOP_TIMEOUT, this::say)));
+      cluster
+          .lock()
+          .exclusively(
+              () ->
+                  requireNone(
+                      RollingRestart.run(
+                          cluster, LocalNode::start, START_TIMEOUT, STOP_TIMEOUT, this::say)));
     }
     reportChaos(cluster, cluster.nodes());
   }
@@ -427,7 +433,7 @@ final class ClusterCommand {
     LocalCluster cluster = open();
     List<LocalNode> nodes = names.stream().map(cluster::node).toList();
     try (var _ = noticeOnInterrupt()) {
-      cluster.exclusively(() -> nodes.forEach(action));
+      cluster.lock().exclusively(() -> nodes.forEach(action));
     }
   }
 

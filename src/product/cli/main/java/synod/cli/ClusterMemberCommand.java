@@ -59,7 +59,7 @@ abstract sealed class ClusterMemberCommand implements Runnable {
   @Override
   public final void run() {
     LocalCluster cluster = parent.open();
-    cluster.exclusively(() -> change(cluster));
+    cluster.lock().exclusively(() -> change(cluster));
   }
 
   /** Runs a member command that changes the cluster. */

@@ -33,6 +33,7 @@ import synod.cli.io.Version;
 import synod.cli.io.WordWrap;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.OwnNodes;
+import synod.cli.logback.Logging;
 import synod.cli.node.CheckPutCommand;
 import synod.cli.node.CheckReadyCommand;
 import synod.cli.node.ConfigCommand;

@@ -68,7 +68,7 @@ final class ClusterStart {
   private boolean awaitRemaining(Duration timeout) {
     while (failures.isEmpty() || canServeWithoutFailed()) {
       try {
-        LocalCluster.await(remaining(), timeout, progress, LocalNode::whyNotServingItself);
+        NodeWaits.await(remaining(), timeout, progress, LocalNode::whyNotServingItself);
         return true;
       } catch (NodeExitedException e) {
         failures.put(e.node(), e.getMessage());

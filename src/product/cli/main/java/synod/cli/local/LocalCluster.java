@@ -2,12 +2,8 @@ package synod.cli.local;
 
 import com.typesafe.config.Config;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,30 +11,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import synod.admin.status.StatusJson;
-import synod.cli.io.CancellableWaits;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Text;
 import synod.membership.Member;
 import synod.node.config.Addresses;
-import synod.node.config.ClusterFile;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.Ports;
 import synod.node.security.LocalAccess;
-import synod.paxos.Role;
 import synod.platform.concurrent.Causes;
-import synod.platform.concurrent.Poll;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DurableFiles;
@@ -56,19 +39,7 @@ public final class LocalCluster {
   /** How long a node may take to start if it has a core to itself. */
   public static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final int TAIL_LINES = 20;
   static final String LOOPBACK = "127.0.0.1";
-
-  /**
-   * Settings that enable the chaos API over HTTP, since local clusters are intended for
-   * demonstrations and tests.
-   */
-  private static final String CHAOS =
-      """
-      # Allows controlling chaos over HTTP, which is off by default.
-      synod.chaos.http = on
-      """;
 
   private final LocalFiles files;
   private final List<LocalNode> nodes;
@@ -110,11 +81,13 @@ public final class LocalCluster {
     String settings = edited.settings(warn);
     Optional<String> members = edited.members(options.describesNodes(), warn);
     if (members.isPresent()) {
-      return write(directory, members.get(), settings, launcher);
+      NewCluster.write(directory, members.get(), settings);
+      return open(directory, launcher);
     }
     List<Ports> ports = options.choosePorts(warn);
-    String conf = clusterConf(Collections.nCopies(ports.size(), LOOPBACK), ports);
-    return write(directory, conf, settings, launcher);
+    String conf = NewCluster.clusterConf(Collections.nCopies(ports.size(), LOOPBACK), ports);
+    NewCluster.write(directory, conf, settings);
+    return open(directory, launcher);
   }
 
   /**
@@ -129,26 +102,7 @@ public final class LocalCluster {
       List<Ports> ports,
       String settings,
       NodeLauncher launcher) {
-    return write(directory, clusterConf(hosts, ports), settings, launcher);
-  }
-
-  private static LocalCluster write(
-      Path directory, String clusterConf, String settings, NodeLauncher launcher) {
-    LocalFiles files = new LocalFiles(directory);
-    if (exists(directory)) {
-      throw new CommandFailedException("there is already a cluster in " + files.directory());
-    }
-    try {
-      DurableFiles.createDirectories(files.data());
-      DurableFiles.createDirectories(files.run());
-      // Settings that the user has put into the directory come last, so that they take precedence.
-      String own = Files.exists(files.settings()) ? "\n" + Files.readString(files.settings()) : "";
-      DurableFiles.replace(files.settings(), CHAOS + settings + own);
-      DurableFiles.replace(files.cluster(), clusterConf);
-    } catch (IOException e) {
-      throw new CommandFailedException(
-          "cannot create a cluster in " + files.directory() + ": " + Causes.message(e), e);
-    }
+    NewCluster.write(directory, NewCluster.clusterConf(hosts, ports), settings);
     return open(directory, launcher);
   }
 
@@ -276,7 +230,7 @@ public final class LocalCluster {
   public void start(LocalNode node, Duration timeout, Consumer<String> progress) {
     requireFreePorts(node);
     node.start();
-    await(
+    NodeWaits.await(
         List.of(node),
         timeout,
         progress,
@@ -318,7 +272,7 @@ public final class LocalCluster {
    *     the last lines of the node's log
    */
   public void awaitServing(List<LocalNode> awaited, Duration timeout, Consumer<String> progress) {
-    await(awaited, timeout, progress, LocalNode::whyNotServing);
+    NodeWaits.await(awaited, timeout, progress, LocalNode::whyNotServing);
   }
 
   /**
@@ -328,12 +282,13 @@ public final class LocalCluster {
    * @throws CommandFailedException as for {@link #awaitServing}
    */
   public void awaitHealthy(List<LocalNode> awaited, Duration timeout, Consumer<String> progress) {
-    await(awaited, timeout, progress, node -> node.whyNotServing().or(node::whyRecovering));
+    NodeWaits.await(
+        awaited, timeout, progress, node -> node.whyNotServing().or(node::whyRecovering));
   }
 
   /** Waits until a node can be stopped without an outage. */
   void awaitStoppable(LocalNode node, Duration timeout, Consumer<String> progress) {
-    await(List.of(node), timeout, progress, LocalNode::whyNotStoppable);
+    NodeWaits.await(List.of(node), timeout, progress, LocalNode::whyNotStoppable);
   }
 
   /**
@@ -348,95 +303,6 @@ public final class LocalCluster {
     return leading.entrySet().stream()
         .max(Map.Entry.comparingByValue(LocalNode.BY_BALLOT))
         .map(Map.Entry::getKey);
-  }
-
-  static void await(
-      List<LocalNode> awaited,
-      Duration timeout,
-      Consumer<String> progress,
-      Function<LocalNode, Optional<String>> whyNot) {
-    List<LocalNode> pending = new ArrayList<>(awaited);
-    AtomicReference<String> said = new AtomicReference<>("");
-    Poll.Attempt<Optional<String>, RuntimeException> ask =
-        () -> {
-          Optional<String> reason = askPending(awaited, pending, whyNot);
-          // The rest of a reason is advice, which does not apply while the nodes are starting.
-          reason
-              .map(why -> waitingFor(pending.get(0), why.split("[.;] ", 2)[0]))
-              .filter(brief -> !brief.equals(said.getAndSet(brief)))
-              .ifPresent(progress);
-          return reason;
-        };
-    Optional<String> reason = CancellableWaits.repeat(timeout, POLL, ask, Optional::isEmpty);
-    if (reason.isPresent()) {
-      throw new CommandFailedException(
-          "gave up after "
-              + timeout.toSeconds()
-              + " s "
-              + waitingFor(pending.get(0), reason.get())
-              + CancellableWaits.overloadRemark()
-              + logTail(pending.get(0)));
-    }
-  }
-
-  private static String waitingFor(LocalNode node, String reason) {
-    return "waiting for " + node.name() + " (" + reason + ")";
-  }
-
-  /**
-   * Removes the nodes that have succeeded from {@code pending}, and returns the reason of the first
-   * remaining node; empty if none remains.
-   */
-  private static Optional<String> askPending(
-      List<LocalNode> awaited,
-      List<LocalNode> pending,
-      Function<LocalNode, Optional<String>> whyNot) {
-    while (!pending.isEmpty()) {
-      awaited.forEach(LocalCluster::requireAlive);
-      // Requests slow down nodes that are still starting, so the others are asked only after the
-      // first has succeeded. They are asked together, because a node's first answers take long.
-      LocalNode node = pending.get(0);
-      List<LocalNode> asked =
-          pending.size() == awaited.size() ? List.of(node) : List.copyOf(pending);
-      List<Optional<String>> reasons = askTogether(asked, whyNot);
-      pending.removeAll(
-          IntStream.range(0, asked.size())
-              .filter(i -> reasons.get(i).isEmpty())
-              .mapToObj(asked::get)
-              .toList());
-      if (reasons.get(0).isPresent()) {
-        return reasons.get(0);
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static <T> List<T> askTogether(List<LocalNode> asked, Function<LocalNode, T> question) {
-    ExecutorService threads = Executors.newFixedThreadPool(asked.size());
-    try {
-      List<CompletableFuture<T>> answers =
-          asked.stream()
-              .map(node -> CompletableFuture.supplyAsync(() -> question.apply(node), threads))
-              .toList();
-      return answers.stream().map(CancellableWaits::result).toList();
-    } finally {
-      threads.shutdownNow();
-    }
-  }
-
-  private static void requireAlive(LocalNode node) {
-    if (!node.isAlive()) {
-      throw new NodeExitedException(node, node.name() + " exited unexpectedly" + logTail(node));
-    }
-  }
-
-  private static String logTail(LocalNode node) {
-    return "; the last lines of "
-        + node.log()
-        + ":"
-        + node.logTailSinceStart(TAIL_LINES).stream()
-            .map(line -> System.lineSeparator() + "  " + line)
-            .collect(Collectors.joining());
   }
 
   /**
@@ -459,70 +325,11 @@ public final class LocalCluster {
     return killed;
   }
 
-  /**
-   * Runs the work while holding the directory's lock, which excludes other commands that start or
-   * stop nodes.
-   *
-   * @throws CommandFailedException if another command holds the lock, or if the nodes belong to
-   *     another machine
-   */
-  public void exclusively(Runnable work) {
-    try {
-      DurableFiles.createDirectories(files.run());
-      try (FileChannel channel =
-          FileChannel.open(files.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-        if (tryLock(channel) == null) {
-          throw new CommandFailedException(
-              "another command is starting or stopping nodes in " + directory());
-        }
-        Optional<String> elsewhere = whyElsewhere();
-        if (elsewhere.isPresent()) {
-          throw new CommandFailedException(elsewhere.get());
-        }
-        // Closing the channel releases the lock.
-        work.run();
-      }
-    } catch (IOException e) {
-      throw new CommandFailedException(directory() + " cannot be locked: " + Causes.message(e), e);
-    }
-  }
-
-  /** Says what to do if another machine that shares the directory may be running the nodes. */
-  public Optional<String> whyElsewhere() {
-    return nodes.stream()
-        .flatMap(node -> node.otherMachine().stream())
-        .findFirst()
-        .map(
-            machine ->
-                ("the cluster in %s was started on the machine %s. Stop it there: \"synod cluster stop --dir %s\"."
-                        + " If it no longer runs there: rm %s/*.host")
-                    .formatted(
-                        directory(),
-                        machine,
-                        Text.shellWord(directory()),
-                        Text.shellWord(files.run())));
-  }
-
-  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-    try {
-      return channel.tryLock();
-    } catch (OverlappingFileLockException e) {
-      return null;
-    }
+  public ClusterLock lock() {
+    return new ClusterLock(files, nodes);
   }
 
   public static String names(List<LocalNode> nodes) {
     return nodes.stream().map(LocalNode::name).collect(Collectors.joining(", "));
-  }
-
-  private static String clusterConf(List<String> hosts, List<Ports> ports) {
-    List<Member> nodes = new ArrayList<>();
-    for (int i = 0; i < ports.size(); i++) {
-      Ports own = ports.get(i);
-      nodes.add(
-          new Member("n" + (i + 1), hosts.get(i), own.peer(), own.client(), Set.of(Role.values())));
-    }
-    return "# A cluster on this machine, made by \"synod cluster start\". Synod's own cluster.conf explains the settings.\n"
-        + ClusterFile.text(nodes);
   }
 }

@@ -277,13 +277,13 @@ class LocalClusterIT {
     new StartedProcess(4711, "1@another-boot").write(files.pid("n1"));
 
     assertThat(cluster.node("n1").state()).isEqualTo(LocalNode.ProcessState.ELSEWHERE);
-    assertThatThrownBy(() -> cluster.exclusively(() -> cluster.stop(TIMEOUT)))
+    assertThatThrownBy(() -> cluster.lock().exclusively(() -> cluster.stop(TIMEOUT)))
         .hasMessageContaining("was started on the machine lab7");
     assertThat(files.pid("n1")).exists();
 
     // A machine that has only been renamed still finds its processes.
     Files.move(files.host("n1"), files.host("n2"), StandardCopyOption.REPLACE_EXISTING);
-    cluster.exclusively(() -> cluster.stop(TIMEOUT));
+    cluster.lock().exclusively(() -> cluster.stop(TIMEOUT));
     assertThat(cluster.nodes()).noneMatch(LocalNode::isAlive);
   }
 
@@ -306,13 +306,15 @@ class LocalClusterIT {
 
   @Test
   void twoCommandsDoNotWorkInOneDirectoryAtOnce() {
-    cluster.exclusively(
-        () ->
-            assertThatThrownBy(() -> cluster.exclusively(() -> said.add("both")))
-                .isInstanceOf(CommandFailedException.class)
-                .hasMessageContaining("another command is starting or stopping nodes"));
+    cluster
+        .lock()
+        .exclusively(
+            () ->
+                assertThatThrownBy(() -> cluster.lock().exclusively(() -> said.add("both")))
+                    .isInstanceOf(CommandFailedException.class)
+                    .hasMessageContaining("another command is starting or stopping nodes"));
 
-    cluster.exclusively(() -> said.add("later"));
+    cluster.lock().exclusively(() -> said.add("later"));
     assertThat(said).containsExactly("later");
   }
 

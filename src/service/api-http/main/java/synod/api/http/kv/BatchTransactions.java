@@ -151,7 +151,7 @@ final class BatchTransactions {
                 response.whenAnswered.accept(slice.outcome());
               }
               Reply reply = new Reply(response.id, slice.outcome());
-              return new Chunk(BatchHandler.encode(List.of(reply)), slice.memory());
+              return new Chunk(BatchExecution.encode(List.of(reply)), slice.memory());
             });
   }
 

@@ -26,7 +26,7 @@ class ResponseCopiesTest {
   @Test
   void theRepliesOfABatch() {
     Reply reply = new Reply(1, new Outcome.Answered(new Query.KeyAnswer(found, 1), 1));
-    assertNoCopy(() -> BatchHandler.encode(List.of(reply)));
+    assertNoCopy(() -> BatchExecution.encode(List.of(reply)));
   }
 
   @Test

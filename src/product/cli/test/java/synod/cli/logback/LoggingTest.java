@@ -1,4 +1,4 @@
-package synod.cli;
+package synod.cli.logback;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +26,7 @@ import synod.logging.LogQueue;
 class LoggingTest {
   private static String line(Level level, Throwable failure) {
     Logger logger = new LoggerContext().getLogger("synod.node.events");
-    return new Logging.Line()
+    return new TextLine()
         .doLayout(
             new LoggingEvent("", logger, level, "{} is up", failure, new Object[] {"a peer"}));
   }
@@ -43,7 +43,7 @@ class LoggingTest {
     Logger logger = new LoggerContext().getLogger("synod.events");
     String message = "\"a\"\n\\b";
     String line =
-        new Logging.JsonLine()
+        new JsonLine()
             .doLayout(new LoggingEvent("", logger, Level.WARN, message, new Error("why"), null));
     assertThat(line).hasLineCount(1);
     JsonNode json = new ObjectMapper().readTree(line);
@@ -57,7 +57,7 @@ class LoggingTest {
   @Test
   void eachLevelOfALibrarysLoggerHasARateLimit() {
     LoggerContext logs = new LoggerContext();
-    logs.addTurboFilter(new Logging.RateLimit());
+    logs.addTurboFilter(new RateLimit());
     ListAppender<ILoggingEvent> written = new ListAppender<>();
     written.start();
     Logger library = logs.getLogger("a.library");
@@ -114,7 +114,7 @@ class LoggingTest {
     pipe.setName("System.out");
     pipe.start();
     Logger logger = new LoggerContext().getLogger("io.netty");
-    new Logging.Queued(pipe, Optional.empty())
+    new QueuedAppender(pipe, Optional.empty())
         .doAppend(new LoggingEvent("", logger, Level.WARN, "slow", null, null));
     resumed.complete(null);
     assertThat(written.join()).isEqualTo("slow");
@@ -123,7 +123,7 @@ class LoggingTest {
   @Test
   void aLineNamesItsNodeOnce() {
     String message = System.getProperty("synod.node", "-") + " acceptor is up";
-    assertThat(new Logging.Line().doLayout(event("synod.events", message)))
+    assertThat(new TextLine().doLayout(event("synod.events", message)))
         .endsWith(" INFO  " + message + System.lineSeparator());
   }
 
@@ -131,10 +131,10 @@ class LoggingTest {
   void adviceNamesTheLauncherButAKeyThatLooksLikeAdviceIsUnchanged() {
     ProgramName programName = new ProgramName("scripts/synod");
     String text = "\"synod health\"";
-    assertThat(Logging.message(event("synod.events", text), programName))
+    assertThat(LineParts.message(event("synod.events", text), programName))
         .isEqualTo("\"scripts/synod health\"");
     for (String logger : List.of(Log.VERBOSE + ".requests", Log.AUDIT, Log.SLOW)) {
-      assertThat(Logging.message(event(logger, text), programName)).isEqualTo(text);
+      assertThat(LineParts.message(event(logger, text), programName)).isEqualTo(text);
     }
   }
 
