@@ -53,6 +53,10 @@
                     <exclude>*:synod-node</exclude>
                     <exclude>*:synod-storage</exclude>
                   </excludes>
+                  <!-- The tests run on the node's event loop. -->
+                  <includes>
+                    <include>*:*:*:*:test</include>
+                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>
