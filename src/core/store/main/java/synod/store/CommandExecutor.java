@@ -34,7 +34,7 @@ import synod.store.mvcc.TransactionPath;
  * that enlarges a value must therefore limit the value's size by a constant, such as {@code
  * RequestLimits.DEFAULT_BYTES}.
  */
-final class CommandExecutor implements Command.Visitor<Result> {
+final class CommandExecutor {
   private final ChecksummedStore records;
   private final MvccWriter keys;
   private final HistoryStore history;
@@ -113,8 +113,32 @@ final class CommandExecutor implements Command.Visitor<Result> {
     hasWritten |= LeaderHistory.isWrite(sent);
     AccessControl.Verdict verdict = access.authorize(principal, sent.unwrap());
     return verdict == AccessControl.Verdict.ALLOWED
-        ? sent.unwrap().accept(this)
+        ? apply(sent.unwrap())
         : new Result.NotPermitted(verdict);
+  }
+
+  private Result apply(Command command) {
+    return switch (command) {
+      case Command.Put put -> put(put);
+      case Command.Delete delete -> delete(delete);
+      case Command.Transact transact -> transact(transact);
+      case Command.Compact compact -> compact(compact);
+      case Command.GrantLease grant -> grantLease(grant);
+      case Command.RenewLeases renewal -> renewLeases(renewal);
+      case Command.RevokeLease revocation -> revokeLease(revocation);
+      case Command.SetAccess change -> setAccess(change);
+      case Command.SetMemberAttributes change -> setMemberAttributes(change);
+      case Command.RaiseVersion raise -> raiseVersion(raise);
+      case Command.ChangeMembers change -> changeMembers(change);
+      // The state machine handles these commands itself.
+      case Command.KeepAlive _, Command.ReportState _, Command.Tick _ -> new Result.Done();
+      case Command.OpenSession _ ->
+          throw new IllegalStateException("opening a session is not a command in a session");
+      case Command.CloseSession _ ->
+          throw new IllegalStateException("closing a session has no result to store");
+      case Command.Authorized _ ->
+          throw new IllegalStateException("only the wrapped command is executed");
+    };
   }
 
   /**
@@ -150,8 +174,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   // Keys
 
-  @Override
-  public Result put(Command.Put put) {
+  private Result put(Command.Put put) {
     KeyVersion current = keys.get(put.key());
     if (!holds(put.condition(), current)) {
       return conditionFailed(current);
@@ -165,8 +188,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return new Result.Applied(keys.revision(), keyVersion, null);
   }
 
-  @Override
-  public Result delete(Command.Delete delete) {
+  private Result delete(Command.Delete delete) {
     KeyVersion current = keys.get(delete.key());
     if (!holds(delete.condition(), current)) {
       return conditionFailed(current);
@@ -180,26 +202,26 @@ final class CommandExecutor implements Command.Visitor<Result> {
   }
 
   private static boolean holds(Command.Condition condition, @Nullable KeyVersion current) {
-    if (condition instanceof Command.Condition.ModRevision expected) {
-      return expected.revision() == (current == null ? 0 : current.modRevision());
-    }
-    return condition instanceof Command.Condition.None
-        || (condition instanceof Command.Condition.Absent) == (current == null);
+    return switch (condition) {
+      case Command.Condition.None _ -> true;
+      case Command.Condition.Absent _ -> current == null;
+      case Command.Condition.Present _ -> current != null;
+      case Command.Condition.ModRevision(long revision) ->
+          revision == (current == null ? 0 : current.modRevision());
+    };
   }
 
   private static Result conditionFailed(@Nullable KeyVersion current) {
     return new Result.ConditionFailed(current == null ? 0 : current.modRevision());
   }
 
-  @Override
-  public Result transact(Command.Transact transact) {
+  private Result transact(Command.Transact transact) {
     return new RunningTransaction(keys, this::leaseRefusal)
         .apply(
             new TransactionPath(transact.transaction(), keys.view(records), leases::isOpen, scans));
   }
 
-  @Override
-  public Result compact(Command.Compact compact) {
+  private Result compact(Command.Compact compact) {
     if (isRestricted()) {
       return new Result.NotPermitted(AccessControl.Verdict.DENIED);
     }
@@ -231,8 +253,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return keys.endRevision();
   }
 
-  @Override
-  public Result grantLease(Command.GrantLease grant) {
+  private Result grantLease(Command.GrantLease grant) {
     String user = isRestricted() ? principal.user() : "";
     if (isRestricted() && !access.mayHoldMore(principal, leases.heldBy(user), leases.free())) {
       return new Result.TooManyLeases();
@@ -243,8 +264,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return leases.grant(grant.id(), grant.ttlMillis(), user);
   }
 
-  @Override
-  public Result renewLeases(Command.RenewLeases renewal) {
+  private Result renewLeases(Command.RenewLeases renewal) {
     for (long id : isRestricted() ? renewal.ids() : List.<Long>of()) {
       Optional<Result> refusal = leases.isOpen(id) ? writeRefusal(id) : Optional.empty();
       if (refusal.isPresent()) {
@@ -254,8 +274,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return leases.renew(renewal.ids());
   }
 
-  @Override
-  public Result revokeLease(Command.RevokeLease revocation) {
+  private Result revokeLease(Command.RevokeLease revocation) {
     if (!leases.isOpen(revocation.id())) {
       return new Result.LeaseNotFound();
     }
@@ -301,8 +320,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   // Cluster administration
 
-  @Override
-  public Result setAccess(Command.SetAccess change) {
+  private Result setAccess(Command.SetAccess change) {
     AccessControl next = change.access();
     if (next.revision() != access.revision() + 1) {
       return new Result.ConditionFailed(access.revision());
@@ -312,8 +330,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return new Result.Done();
   }
 
-  @Override
-  public Result setMemberAttributes(Command.SetMemberAttributes change) {
+  private Result setMemberAttributes(Command.SetMemberAttributes change) {
     if (change.from() != attributes.revision()) {
       return new Result.ConditionFailed(attributes.revision());
     }
@@ -322,8 +339,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return new Result.Done();
   }
 
-  @Override
-  public Result raiseVersion(Command.RaiseVersion raise) {
+  private Result raiseVersion(Command.RaiseVersion raise) {
     // This check comes first, so that a member of an older release that was just added keeps
     // running.
     if (isEpochOver || raise.epoch() != epoch.number()) {
@@ -334,8 +350,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return new Result.Done();
   }
 
-  @Override
-  public Result changeMembers(Command.ChangeMembers change) {
+  Result changeMembers(Command.ChangeMembers change) {
     // The submitter reads the outcome from the next epoch.
     isEpochOver |= change.expectedEpoch() == epoch.number();
     return new Result.Done();
@@ -348,37 +363,5 @@ final class CommandExecutor implements Command.Visitor<Result> {
       epoch = epoch.after(slot, entry);
       records.put(StoreKeys.epoch(), records.get(StoreKeys.epoch()), epoch.encode());
     }
-  }
-
-  // Commands that the state machine handles itself
-
-  @Override
-  public Result keepAlive() {
-    return new Result.Done();
-  }
-
-  @Override
-  public Result reportState(Command.ReportState report) {
-    return new Result.Done();
-  }
-
-  @Override
-  public Result tick() {
-    return new Result.Done();
-  }
-
-  @Override
-  public Result openSession(Command.OpenSession open) {
-    throw new IllegalStateException("opening a session is not a command in a session");
-  }
-
-  @Override
-  public Result closeSession() {
-    throw new IllegalStateException("closing a session has no result to store");
-  }
-
-  @Override
-  public Result authorized(Command.Authorized authorized) {
-    throw new IllegalStateException("only the wrapped command is executed");
   }
 }

@@ -116,116 +116,147 @@ final class EventJson {
   private static @Nullable String step(NodeEvent.Protocol step, Draft draft) {
     ObjectNode json = draft.json;
     ProtocolEvent event = step.event();
-    if (event instanceof ProtocolEvent.EntryAccepted accepted) {
-      Entry entry = accepted.entry();
-      draft.slots(entry.slot(), entry.slot()).ballot(entry.ballot());
-      json.put("bytes", entry.value().length);
-      json.put("writes", Descriptions.writes(entry.value()).orElse(null));
-      return "accepted";
-    } else if (event instanceof ProtocolEvent.SlotChosen chosen) {
-      draft.slots(chosen.slot(), chosen.slot()).ballot(chosen.ballot());
-      names(json.putArray("acceptedBy"), chosen.acceptedBy());
-      json.put("bytes", chosen.bytes()).put("micros", chosen.micros());
-      return "chosen";
-    } else if (event instanceof ProtocolEvent.SlotsApplied applied) {
-      draft.slots(applied.from(), applied.upTo());
-      return "applied";
-    } else if (event instanceof ProtocolEvent.PreCampaignStarted) {
-      return "leader-missed";
-    } else if (event instanceof ProtocolEvent.CampaignStarted campaign) {
-      draft.ballot(campaign.ballot());
-      json.put("fromSlot", campaign.from());
-      return "prepare";
-    } else if (event instanceof ProtocolEvent.PromiseSent promise) {
-      draft.ballot(promise.ballot());
-      return "promised";
-    } else if (event instanceof ProtocolEvent.LeaderElected elected) {
-      draft.ballot(elected.ballot());
-      names(json.putArray("promisedBy"), elected.promisedBy());
-      json.put("fromSlot", elected.from()).put("recoverUpTo", elected.recoverUpTo());
-      return "elected";
-    } else if (event instanceof ProtocolEvent.SteppedDown down) {
-      draft.ballot(down.ballot());
-      json.put("reason", down.reason());
-      return "stepped-down";
-    } else if (event instanceof ProtocolEvent.LeaderObserved leader) {
-      draft.ballot(leader.ballot());
-      return "follows";
-    } else if (event instanceof ProtocolEvent.BallotRejected rejected) {
-      draft.ballot(rejected.ballot());
-      json.put("promised", text(rejected.promised()));
-      return "rejected";
-    } else if (event instanceof ProtocolEvent.CatchingUp behind) {
-      json.put("fromSlot", behind.from()).put("peer", behind.peer());
-      return "catching-up";
-    }
-    return storage(event, draft);
-  }
-
-  private static @Nullable String storage(ProtocolEvent event, Draft draft) {
-    ObjectNode json = draft.json;
-    if (event instanceof ProtocolEvent.EntriesTrimmed trimmed) {
-      json.put("belowSlot", trimmed.below());
-      return "trimmed";
-    } else if (event instanceof ProtocolEvent.SnapshotTaken taken) {
-      json.put("snapshotSlot", taken.slot()).put("bytes", taken.bytes());
-      return "snapshot-taken";
-    } else if (event instanceof ProtocolEvent.SnapshotFetchStarted started) {
-      json.put("snapshotSlot", started.slot()).put("bytes", started.bytes());
-      json.put("kept", started.writtenBytes()).put("peer", started.peer());
-      return "snapshot-fetched";
-    } else if (event instanceof ProtocolEvent.SnapshotFetchAborted aborted) {
-      json.put("snapshotSlot", aborted.slot()).put("peer", aborted.peer());
-      json.put("reason", shown(aborted.reason()));
-      return "snapshot-dropped";
-    } else if (event instanceof ProtocolEvent.SnapshotInstalled installed) {
-      json.put("snapshotSlot", installed.slot());
-      return "snapshot-installed";
-    }
-    return null;
+    return switch (event) {
+      case ProtocolEvent.EntryAccepted accepted -> {
+        Entry entry = accepted.entry();
+        draft.slots(entry.slot(), entry.slot()).ballot(entry.ballot());
+        json.put("bytes", entry.value().length);
+        json.put("writes", Descriptions.writes(entry.value()).orElse(null));
+        yield "accepted";
+      }
+      case ProtocolEvent.SlotChosen chosen -> {
+        draft.slots(chosen.slot(), chosen.slot()).ballot(chosen.ballot());
+        names(json.putArray("acceptedBy"), chosen.acceptedBy());
+        json.put("bytes", chosen.bytes()).put("micros", chosen.micros());
+        yield "chosen";
+      }
+      case ProtocolEvent.SlotsApplied applied -> {
+        draft.slots(applied.from(), applied.upTo());
+        yield "applied";
+      }
+      case ProtocolEvent.PreCampaignStarted _ -> "leader-missed";
+      case ProtocolEvent.CampaignStarted campaign -> {
+        draft.ballot(campaign.ballot());
+        json.put("fromSlot", campaign.from());
+        yield "prepare";
+      }
+      case ProtocolEvent.PromiseSent promise -> {
+        draft.ballot(promise.ballot());
+        yield "promised";
+      }
+      case ProtocolEvent.LeaderElected elected -> {
+        draft.ballot(elected.ballot());
+        names(json.putArray("promisedBy"), elected.promisedBy());
+        json.put("fromSlot", elected.from()).put("recoverUpTo", elected.recoverUpTo());
+        yield "elected";
+      }
+      case ProtocolEvent.SteppedDown down -> {
+        draft.ballot(down.ballot());
+        json.put("reason", down.reason());
+        yield "stepped-down";
+      }
+      case ProtocolEvent.LeaderObserved leader -> {
+        draft.ballot(leader.ballot());
+        yield "follows";
+      }
+      case ProtocolEvent.BallotRejected rejected -> {
+        draft.ballot(rejected.ballot());
+        json.put("promised", text(rejected.promised()));
+        yield "rejected";
+      }
+      case ProtocolEvent.CatchingUp behind -> {
+        json.put("fromSlot", behind.from()).put("peer", behind.peer());
+        yield "catching-up";
+      }
+      case ProtocolEvent.EntriesTrimmed trimmed -> {
+        json.put("belowSlot", trimmed.below());
+        yield "trimmed";
+      }
+      case ProtocolEvent.SnapshotTaken taken -> {
+        json.put("snapshotSlot", taken.slot()).put("bytes", taken.bytes());
+        yield "snapshot-taken";
+      }
+      case ProtocolEvent.SnapshotFetchStarted started -> {
+        json.put("snapshotSlot", started.slot()).put("bytes", started.bytes());
+        json.put("kept", started.writtenBytes()).put("peer", started.peer());
+        yield "snapshot-fetched";
+      }
+      case ProtocolEvent.SnapshotFetchAborted aborted -> {
+        json.put("snapshotSlot", aborted.slot()).put("peer", aborted.peer());
+        json.put("reason", shown(aborted.reason()));
+        yield "snapshot-dropped";
+      }
+      case ProtocolEvent.SnapshotInstalled installed -> {
+        json.put("snapshotSlot", installed.slot());
+        yield "snapshot-installed";
+      }
+      case ProtocolEvent.LeaderDiskStalled _,
+          ProtocolEvent.VotesCounted _,
+          ProtocolEvent.AcceptorRecovered _,
+          ProtocolEvent.MessagesRetransmitted _ ->
+          null;
+    };
   }
 
   private static @Nullable String own(NodeEvent event, Draft draft) {
     ObjectNode json = draft.json;
-    if (event instanceof NodeEvent.RoleStopped stopped) {
-      json.put("role", stopped.role().label()).put("downtimeMillis", stopped.downtime().toMillis());
-      return "role-stopped";
-    } else if (event instanceof NodeEvent.RoleFailed failed) {
-      json.put("role", failed.role().label()).put("reason", shown(failed.reason()));
-      return "role-failed";
-    } else if (event instanceof NodeEvent.RoleFailedPermanently failed) {
-      json.put("role", failed.role().label()).put("reason", shown(failed.reason()));
-      return "role-failed-permanently";
-    } else if (event instanceof NodeEvent.RoleResumed resumed) {
-      json.put("role", resumed.role().label()).put("life", resumed.generation());
-      return "role-up";
-    } else if (event instanceof NodeEvent.Formed formed) {
-      json.put("clusterId", formed.clusterId());
-      return "formed";
-    } else if (event instanceof NodeEvent.Repaired repaired) {
-      json.put("repair", repaired.kind().label());
-      return "repaired";
-    } else if (event instanceof NodeEvent.MembershipChanged changed) {
-      names(json.putArray("members"), changed.members());
-      names(json.putArray("unreachable"), changed.unreachable());
-      return "members";
-    } else if (event instanceof NodeEvent.SpaceChanged space) {
-      json.put("low", space.low());
-      return "space";
-    } else if (event instanceof NodeEvent.QuotaExceeded quota) {
-      names(json.putArray("at"), quota.at());
-      return "quota";
-    } else if (event instanceof NodeEvent.SnapshotFailed failed) {
-      json.put("reason", shown(failed.reason()));
-      return "snapshot-failed";
-    } else if (event instanceof NodeEvent.VersionRaised raised) {
-      json.put("version", raised.version());
-      return "version-raised";
-    } else if (event instanceof NodeEvent.StateDiffers differs) {
-      names(json.putArray("from"), differs.from());
-      return "state-differs";
-    }
-    return null;
+    return switch (event) {
+      case NodeEvent.RoleStopped stopped -> {
+        json.put("role", stopped.role().label())
+            .put("downtimeMillis", stopped.downtime().toMillis());
+        yield "role-stopped";
+      }
+      case NodeEvent.RoleFailed failed -> {
+        json.put("role", failed.role().label()).put("reason", shown(failed.reason()));
+        yield "role-failed";
+      }
+      case NodeEvent.RoleFailedPermanently failed -> {
+        json.put("role", failed.role().label()).put("reason", shown(failed.reason()));
+        yield "role-failed-permanently";
+      }
+      case NodeEvent.RoleResumed resumed -> {
+        json.put("role", resumed.role().label()).put("life", resumed.generation());
+        yield "role-up";
+      }
+      case NodeEvent.Formed formed -> {
+        json.put("clusterId", formed.clusterId());
+        yield "formed";
+      }
+      case NodeEvent.Repaired repaired -> {
+        json.put("repair", repaired.kind().label());
+        yield "repaired";
+      }
+      case NodeEvent.MembershipChanged changed -> {
+        names(json.putArray("members"), changed.members());
+        names(json.putArray("unreachable"), changed.unreachable());
+        yield "members";
+      }
+      case NodeEvent.SpaceChanged space -> {
+        json.put("low", space.low());
+        yield "space";
+      }
+      case NodeEvent.QuotaExceeded quota -> {
+        names(json.putArray("at"), quota.at());
+        yield "quota";
+      }
+      case NodeEvent.SnapshotFailed failed -> {
+        json.put("reason", shown(failed.reason()));
+        yield "snapshot-failed";
+      }
+      case NodeEvent.VersionRaised raised -> {
+        json.put("version", raised.version());
+        yield "version-raised";
+      }
+      case NodeEvent.StateDiffers differs -> {
+        names(json.putArray("from"), differs.from());
+        yield "state-differs";
+      }
+      case NodeEvent.Protocol _,
+          NodeEvent.EpochBegan _,
+          NodeEvent.Tally _,
+          NodeEvent.EntriesApplied _ ->
+          null;
+    };
   }
 
   private static void describe(Command sent, String gateway, ObjectNode json, Set<String> keys) {

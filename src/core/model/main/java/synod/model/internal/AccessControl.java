@@ -234,7 +234,7 @@ public final class AccessControl {
    */
   public Verdict authorize(Principal principal, Command command) {
     return concernsKeys(command)
-        ? authorize(principal, user -> command.accept(new AccessCheck(this, user)))
+        ? authorize(principal, user -> new AccessCheck(this, user).maySend(command))
         : Verdict.ALLOWED;
   }
 

@@ -44,69 +44,6 @@ public sealed interface Command {
     return this;
   }
 
-  /** Calls the visitor's method for this kind of command. */
-  default <R> R accept(Visitor<R> visitor) {
-    return switch (kind()) {
-      case PUT -> visitor.put((Put) this);
-      case DELETE -> visitor.delete((Delete) this);
-      case TRANSACT -> visitor.transact((Transact) this);
-      case OPEN_SESSION -> visitor.openSession((OpenSession) this);
-      case KEEP_ALIVE -> visitor.keepAlive();
-      case CLOSE_SESSION -> visitor.closeSession();
-      case COMPACT -> visitor.compact((Compact) this);
-      case GRANT_LEASE -> visitor.grantLease((GrantLease) this);
-      case RENEW_LEASES -> visitor.renewLeases((RenewLeases) this);
-      case REVOKE_LEASE -> visitor.revokeLease((RevokeLease) this);
-      case RAISE_VERSION -> visitor.raiseVersion((RaiseVersion) this);
-      case REPORT_STATE -> visitor.reportState((ReportState) this);
-      case TICK -> visitor.tick();
-      case SET_ACCESS -> visitor.setAccess((SetAccess) this);
-      case AUTHORIZED -> visitor.authorized((Authorized) this);
-      case CONFIGURE -> visitor.changeMembers((ChangeMembers) this);
-      case PUBLISH -> visitor.setMemberAttributes((SetMemberAttributes) this);
-    };
-  }
-
-  /**
-   * A visitor with one method per command type. Code that differs for every type uses a visitor, so
-   * that the compiler reports it when a type is added.
-   */
-  interface Visitor<R> {
-    R put(Put put);
-
-    R delete(Delete delete);
-
-    R transact(Transact transact);
-
-    R openSession(OpenSession open);
-
-    R keepAlive();
-
-    R closeSession();
-
-    R compact(Compact compact);
-
-    R grantLease(GrantLease grant);
-
-    R renewLeases(RenewLeases renewal);
-
-    R revokeLease(RevokeLease revocation);
-
-    R raiseVersion(RaiseVersion raise);
-
-    R reportState(ReportState report);
-
-    R tick();
-
-    R setAccess(SetAccess change);
-
-    R setMemberAttributes(SetMemberAttributes change);
-
-    R authorized(Authorized authorized);
-
-    R changeMembers(ChangeMembers change);
-  }
-
   /** A command that changes one key. Size limits, quotas and logs treat all of them alike. */
   sealed interface KeyWrite extends Command {
     byte[] key();

@@ -13,9 +13,9 @@ import java.util.Optional;
  *       older replica would stop at the unknown command, so gateways refuse it until the cluster
  *       has this format. A new cluster starts at format version 1, so run {@code synod finalize}
  *       before you try the command.
- *   <li>Declare its record in {@link Command}, with a method in {@code Visitor} and a case in
- *       {@code accept}. A command that keeps something other than keys in memory, as {@code
- *       GrantLease} does, must also count it in {@code Admission}. No test checks this.
+ *   <li>Declare its record in {@link Command}. A command that keeps something other than keys in
+ *       memory, as {@code GrantLease} does, must also count it in {@code Admission}. No test checks
+ *       this.
  *   <li>Implement it in the four files that no longer compile: {@code KvLimits}, {@code
  *       AccessCheck}, {@code KvCommandCodec} and {@code CommandExecutor}. In each of them, {@code
  *       put} is the example to follow. A new kind of {@link Result} also needs an encoding in

@@ -51,53 +51,20 @@ public final class KvLimits {
 
   /** Describes why a command is invalid; empty if it is valid. */
   public static Optional<String> check(Command command) {
-    return command.accept(PROBLEM);
-  }
-
-  private static final Command.Visitor<Optional<String>> PROBLEM =
-      new Command.Visitor<>() {
-        @Override
-        public Optional<String> put(Command.Put put) {
-          return checkKeyWrite(put).or(() -> outside("the lease", put.lease(), 0, Long.MAX_VALUE));
-        }
-
-        @Override
-        public Optional<String> delete(Command.Delete delete) {
-          return checkKeyWrite(delete);
-        }
-
-        @Override
-        public Optional<String> transact(Command.Transact transact) {
-          return TransactionCheck.check(transact.transaction());
-        }
-
-        @Override
-        public Optional<String> openSession(Command.OpenSession open) {
-          return outside(
-              "the session's ttl (ms)", open.ttlMillis(), MIN_TTL_MILLIS, MAX_TTL_MILLIS);
-        }
-
-        @Override
-        public Optional<String> keepAlive() {
-          return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> closeSession() {
-          return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> compact(Command.Compact compact) {
-          return compact.revision() >= 1
+    return switch (command) {
+      case Command.Put put ->
+          checkKeyWrite(put).or(() -> outside("the lease", put.lease(), 0, Long.MAX_VALUE));
+      case Command.Delete delete -> checkKeyWrite(delete);
+      case Command.Transact transact -> TransactionCheck.check(transact.transaction());
+      case Command.OpenSession open ->
+          outside("the session's ttl (ms)", open.ttlMillis(), MIN_TTL_MILLIS, MAX_TTL_MILLIS);
+      case Command.Compact compact ->
+          compact.revision() >= 1
               ? Optional.empty()
               : Optional.of(
                   "the revision to compact is " + compact.revision() + "; it is at least 1");
-        }
-
-        @Override
-        public Optional<String> grantLease(Command.GrantLease grant) {
-          return outside("the lease's id", grant.id(), 0, Long.MAX_VALUE)
+      case Command.GrantLease grant ->
+          outside("the lease's id", grant.id(), 0, Long.MAX_VALUE)
               .or(
                   () ->
                       outside(
@@ -105,80 +72,48 @@ public final class KvLimits {
                           grant.ttlMillis(),
                           MIN_TTL_MILLIS,
                           MAX_LEASE_TTL_MILLIS));
-        }
-
-        @Override
-        public Optional<String> renewLeases(Command.RenewLeases renewal) {
-          return outside("the number of leases", renewal.ids().size(), 1, MAX_RENEWALS);
-        }
-
-        @Override
-        public Optional<String> revokeLease(Command.RevokeLease revocation) {
-          return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> raiseVersion(Command.RaiseVersion raise) {
-          return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> reportState(Command.ReportState report) {
-          return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> tick() {
-          return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> setAccess(Command.SetAccess change) {
-          return outside(
+      case Command.RenewLeases renewal ->
+          outside("the number of leases", renewal.ids().size(), 1, MAX_RENEWALS);
+      case Command.SetAccess change ->
+          outside(
               "the size of all users and roles", change.payloadBytes(), 0, AccessControl.MAX_BYTES);
-        }
-
-        @Override
-        public Optional<String> authorized(Command.Authorized authorized) {
-          return authorized.command().accept(this);
-        }
-
-        @Override
-        public Optional<String> setMemberAttributes(Command.SetMemberAttributes change) {
-          return tooLong("the members' attributes", change.attributes(), MAX_MEMBERS_BYTES);
-        }
-
-        @Override
-        public Optional<String> changeMembers(Command.ChangeMembers change) {
-          return tooLong("the list of members", change.members(), MAX_MEMBERS_BYTES);
-        }
-      };
+      case Command.Authorized authorized -> check(authorized.command());
+      case Command.SetMemberAttributes change ->
+          tooLong("the members' attributes", change.attributes(), MAX_MEMBERS_BYTES);
+      case Command.ChangeMembers change ->
+          tooLong("the list of members", change.members(), MAX_MEMBERS_BYTES);
+      case Command.KeepAlive _,
+          Command.CloseSession _,
+          Command.RevokeLease _,
+          Command.RaiseVersion _,
+          Command.ReportState _,
+          Command.Tick _ ->
+          Optional.empty();
+    };
+  }
 
   /** Describes why a query is invalid; empty if it is valid. */
   public static Optional<String> check(Query query) {
-    if (query instanceof Query.Get get) {
-      return checkKey(get.key());
-    }
-    if (query instanceof Query.ListChanges list) {
-      return outside("the revision", list.from(), 1, Long.MAX_VALUE)
-          .or(() -> outside("the position", list.position(), 0, Integer.MAX_VALUE))
-          .or(() -> outside("the limit", list.limit(), 1, MAX_LIST_LIMIT));
-    }
-    if (query instanceof Query.Range range) {
-      return checkSelection(range.selection())
-          .or(() -> outside("the revision", range.revision(), Query.Range.LATEST, Long.MAX_VALUE))
-          .or(() -> outside("the number of changes", range.changes(), 0, Query.Range.ALL_CHANGES));
-    }
-    if (query instanceof Query.ListSessions list) {
-      return outside("the limit", list.limit(), 1, MAX_LIST_LIMIT);
-    }
-    if (query instanceof Query.GetLease get) {
-      return outside("the limit", get.limit(), 0, MAX_LIST_LIMIT);
-    }
-    if (query instanceof Query.ListLeases list) {
-      return outside("the limit", list.limit(), 1, MAX_LIST_LIMIT);
-    }
-    return Optional.empty();
+    return switch (query) {
+      case Query.Get get -> checkKey(get.key());
+      case Query.ListChanges list ->
+          outside("the revision", list.from(), 1, Long.MAX_VALUE)
+              .or(() -> outside("the position", list.position(), 0, Integer.MAX_VALUE))
+              .or(() -> outside("the limit", list.limit(), 1, MAX_LIST_LIMIT));
+      case Query.Range range ->
+          checkSelection(range.selection())
+              .or(
+                  () ->
+                      outside("the revision", range.revision(), Query.Range.LATEST, Long.MAX_VALUE))
+              .or(
+                  () ->
+                      outside(
+                          "the number of changes", range.changes(), 0, Query.Range.ALL_CHANGES));
+      case Query.ListSessions list -> outside("the limit", list.limit(), 1, MAX_LIST_LIMIT);
+      case Query.GetLease get -> outside("the limit", get.limit(), 0, MAX_LIST_LIMIT);
+      case Query.ListLeases list -> outside("the limit", list.limit(), 1, MAX_LIST_LIMIT);
+      case Query.Revisions _, Query.OfCluster _ -> Optional.empty();
+    };
   }
 
   /**

@@ -30,14 +30,11 @@ public final class TransactionAnalysis {
   private static int payloadBytes(List<Step> steps) {
     int bytes = 0;
     for (Step step : steps) {
-      if (step instanceof Put put) {
-        bytes += put.key().length + put.value().length;
-      } else if (step instanceof Delete delete) {
-        bytes += size(delete.range());
-      } else if (step instanceof Read read) {
-        bytes += size(read.selection().range());
-      } else if (step instanceof NestedTransaction nested) {
-        bytes += payloadBytes(nested.transaction());
+      switch (step) {
+        case Put put -> bytes += put.key().length + put.value().length;
+        case Delete delete -> bytes += size(delete.range());
+        case Read read -> bytes += size(read.selection().range());
+        case NestedTransaction nested -> bytes += payloadBytes(nested.transaction());
       }
     }
     return bytes;
@@ -52,10 +49,10 @@ public final class TransactionAnalysis {
     List<byte[]> keys = new ArrayList<>();
     for (List<Step> branch : List.of(transaction.success(), transaction.failure())) {
       for (Step step : branch) {
-        if (step instanceof NestedTransaction nested) {
-          keys.addAll(keysToPut(nested.transaction()));
-        } else if (step instanceof Put put) {
-          keys.add(put.key());
+        switch (step) {
+          case NestedTransaction nested -> keys.addAll(keysToPut(nested.transaction()));
+          case Put put -> keys.add(put.key());
+          case Delete _, Read _ -> {}
         }
       }
     }
@@ -149,19 +146,21 @@ public final class TransactionAnalysis {
 
     void add(Transaction transaction) {
       for (Step step : succeeded.next() ? transaction.success() : transaction.failure()) {
-        if (step instanceof Put put) {
-          addPrevious(KeyRange.of(put.key()), put.wantPrevious());
-          changes++;
-        } else if (step instanceof Delete delete) {
-          addPrevious(delete.range(), delete.wantPrevious());
-          changes += deleted.next();
-        } else if (step instanceof Read read) {
-          queries.add(
-              read.revision() == 0
-                  ? now(read.selection())
-                  : new Query.Range(read.selection(), read.revision()));
-        } else if (step instanceof NestedTransaction nested) {
-          add(nested.transaction());
+        switch (step) {
+          case Put put -> {
+            addPrevious(KeyRange.of(put.key()), put.wantPrevious());
+            changes++;
+          }
+          case Delete delete -> {
+            addPrevious(delete.range(), delete.wantPrevious());
+            changes += deleted.next();
+          }
+          case Read read ->
+              queries.add(
+                  read.revision() == 0
+                      ? now(read.selection())
+                      : new Query.Range(read.selection(), read.revision()));
+          case NestedTransaction nested -> add(nested.transaction());
         }
       }
     }

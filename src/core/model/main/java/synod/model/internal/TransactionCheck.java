@@ -57,21 +57,19 @@ final class TransactionCheck {
   }
 
   private static Optional<String> check(Step step, int depth) {
-    if (step instanceof Transaction.Put put) {
-      return KvLimits.checkKey(put.key())
-          .or(
-              () ->
-                  KvLimits.outside(
-                      "the lease", put.lease(), Transaction.Put.KEEP_LEASE, Long.MAX_VALUE));
-    }
-    if (step instanceof Transaction.Delete delete) {
-      return KvLimits.checkKey(delete.range().key());
-    }
-    if (step instanceof Transaction.Read read) {
-      return KvLimits.checkSelection(read.selection())
-          .or(() -> KvLimits.outside("the revision", read.revision(), 0, Long.MAX_VALUE));
-    }
-    return checkSteps(((Transaction.NestedTransaction) step).transaction(), depth + 1);
+    return switch (step) {
+      case Transaction.Put put ->
+          KvLimits.checkKey(put.key())
+              .or(
+                  () ->
+                      KvLimits.outside(
+                          "the lease", put.lease(), Transaction.Put.KEEP_LEASE, Long.MAX_VALUE));
+      case Transaction.Delete delete -> KvLimits.checkKey(delete.range().key());
+      case Transaction.Read read ->
+          KvLimits.checkSelection(read.selection())
+              .or(() -> KvLimits.outside("the revision", read.revision(), 0, Long.MAX_VALUE));
+      case Transaction.NestedTransaction nested -> checkSteps(nested.transaction(), depth + 1);
+    };
   }
 
   /** The keys that the steps of one branch may change. */
@@ -88,27 +86,34 @@ final class TransactionCheck {
     static @Nullable Touched by(List<Step> steps) {
       Touched all = new Touched();
       for (Step step : steps) {
-        if (step instanceof Transaction.Put put) {
-          if (all.isDeleted(put.key()) || !all.puts.add(put.key())) {
-            return null;
+        switch (step) {
+          case Transaction.Put put -> {
+            if (all.isDeleted(put.key()) || !all.puts.add(put.key())) {
+              return null;
+            }
           }
-        } else if (step instanceof Transaction.Delete delete) {
-          if (all.hasPutIn(delete.range())) {
-            return null;
+          case Transaction.Delete delete -> {
+            if (all.hasPutIn(delete.range())) {
+              return null;
+            }
+            all.addDelete(delete.range());
           }
-          all.addDelete(delete.range());
-        } else if (step instanceof Transaction.NestedTransaction nested) {
-          Touched success = by(nested.transaction().success());
-          Touched failure = by(nested.transaction().failure());
-          if (success == null || failure == null) {
-            return null;
+          case Transaction.NestedTransaction nested -> {
+            Touched success = by(nested.transaction().success());
+            Touched failure = by(nested.transaction().failure());
+            if (success == null || failure == null) {
+              return null;
+            }
+            // The two branches may change the same keys, because only one branch is executed.
+            Touched either = success.union(failure);
+            if (all.size() < either.size()
+                ? either.conflictsWith(all)
+                : all.conflictsWith(either)) {
+              return null;
+            }
+            all = all.union(either);
           }
-          // The two branches may change the same keys, because only one branch is executed.
-          Touched either = success.union(failure);
-          if (all.size() < either.size() ? either.conflictsWith(all) : all.conflictsWith(either)) {
-            return null;
-          }
-          all = all.union(either);
+          case Transaction.Read _ -> {}
         }
       }
       return all;

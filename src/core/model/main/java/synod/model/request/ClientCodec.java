@@ -129,19 +129,14 @@ public final class ClientCodec {
   }
 
   private static int sizeOf(Query query) {
-    if (query instanceof Query.ListChanges list) {
-      return sizeOf(list.keys());
-    }
-    if (query instanceof Query.Revisions revisions) {
-      return sizeOf(revisions.keys());
-    }
-    if (query instanceof Query.Range range) {
-      return sizeOf(range.selection().range());
-    }
-    if (query instanceof Query.GetLease get) {
-      return get.after().length;
-    }
-    return query instanceof Query.Get get ? get.key().length : 0;
+    return switch (query) {
+      case Query.ListChanges list -> sizeOf(list.keys());
+      case Query.Revisions revisions -> sizeOf(revisions.keys());
+      case Query.Range range -> sizeOf(range.selection().range());
+      case Query.GetLease get -> get.after().length;
+      case Query.Get get -> get.key().length;
+      case Query.ListSessions _, Query.ListLeases _, Query.OfCluster _ -> 0;
+    };
   }
 
   private static int sizeOf(KeyRange keys) {

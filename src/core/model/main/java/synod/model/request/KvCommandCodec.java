@@ -34,104 +34,38 @@ public final class KvCommandCodec {
   private KvCommandCodec() {}
 
   public static void writeCommand(ByteWriter to, Command command) {
-    command.accept(new CommandWriter(to.oneByte(command.kind().code())));
-  }
-
-  /** Writes the fields of a command, which follow its code. */
-  private record CommandWriter(ByteWriter to) implements Command.Visitor<ByteWriter> {
-    @Override
-    public ByteWriter put(Command.Put put) {
-      to.bytes(put.key()).bytes(put.value());
-      writeCondition(to, put.condition());
-      return to.bool(put.wantPrevious()).varint(put.lease());
-    }
-
-    @Override
-    public ByteWriter delete(Command.Delete delete) {
-      to.bytes(delete.key());
-      writeCondition(to, delete.condition());
-      return to.bool(delete.wantPrevious());
-    }
-
-    @Override
-    public ByteWriter transact(Command.Transact transact) {
-      writeTransaction(to, transact.transaction());
-      return to;
-    }
-
-    @Override
-    public ByteWriter openSession(Command.OpenSession open) {
-      return to.varint(open.ttlMillis()).string(open.client());
-    }
-
-    @Override
-    public ByteWriter keepAlive() {
-      return to;
-    }
-
-    @Override
-    public ByteWriter closeSession() {
-      return to;
-    }
-
-    @Override
-    public ByteWriter compact(Command.Compact compact) {
-      return to.varint(compact.revision());
-    }
-
-    @Override
-    public ByteWriter grantLease(Command.GrantLease grant) {
-      return to.varint(grant.id()).varint(grant.ttlMillis());
-    }
-
-    @Override
-    public ByteWriter renewLeases(Command.RenewLeases renewal) {
-      return to.list(renewal.ids(), ByteWriter::varint);
-    }
-
-    @Override
-    public ByteWriter revokeLease(Command.RevokeLease revocation) {
-      return to.varint(revocation.id());
-    }
-
-    @Override
-    public ByteWriter raiseVersion(Command.RaiseVersion raise) {
-      return to.varint(raise.version()).varint(raise.epoch());
-    }
-
-    @Override
-    public ByteWriter reportState(Command.ReportState report) {
-      return to.varint(report.slot()).varint(report.fingerprint());
-    }
-
-    @Override
-    public ByteWriter tick() {
-      return to;
-    }
-
-    @Override
-    public ByteWriter setAccess(Command.SetAccess change) {
-      change.access().write(to);
-      return to;
-    }
-
-    @Override
-    public ByteWriter authorized(Command.Authorized authorized) {
-      Principal principal = authorized.principal();
-      to.string(principal.user()).varint(principal.credentialRevision());
-      to.bool(authorized.choosesSession());
-      writeCommand(to, authorized.command());
-      return to;
-    }
-
-    @Override
-    public ByteWriter setMemberAttributes(Command.SetMemberAttributes change) {
-      return to.varint(change.from()).bytes(change.attributes());
-    }
-
-    @Override
-    public ByteWriter changeMembers(Command.ChangeMembers change) {
-      return to.varint(change.expectedEpoch()).bytes(change.members());
+    to.oneByte(command.kind().code());
+    switch (command) {
+      case Command.Put put -> {
+        to.bytes(put.key()).bytes(put.value());
+        writeCondition(to, put.condition());
+        to.bool(put.wantPrevious()).varint(put.lease());
+      }
+      case Command.Delete delete -> {
+        to.bytes(delete.key());
+        writeCondition(to, delete.condition());
+        to.bool(delete.wantPrevious());
+      }
+      case Command.Transact transact -> writeTransaction(to, transact.transaction());
+      case Command.OpenSession open -> to.varint(open.ttlMillis()).string(open.client());
+      case Command.Compact compact -> to.varint(compact.revision());
+      case Command.GrantLease grant -> to.varint(grant.id()).varint(grant.ttlMillis());
+      case Command.RenewLeases renewal -> to.list(renewal.ids(), ByteWriter::varint);
+      case Command.RevokeLease revocation -> to.varint(revocation.id());
+      case Command.RaiseVersion raise -> to.varint(raise.version()).varint(raise.epoch());
+      case Command.ReportState report -> to.varint(report.slot()).varint(report.fingerprint());
+      case Command.SetAccess change -> change.access().write(to);
+      case Command.Authorized authorized -> {
+        Principal principal = authorized.principal();
+        to.string(principal.user()).varint(principal.credentialRevision());
+        to.bool(authorized.choosesSession());
+        writeCommand(to, authorized.command());
+      }
+      case Command.SetMemberAttributes change ->
+          to.varint(change.from()).bytes(change.attributes());
+      case Command.ChangeMembers change ->
+          to.varint(change.expectedEpoch()).bytes(change.members());
+      case Command.KeepAlive _, Command.CloseSession _, Command.Tick _ -> {}
     }
   }
 

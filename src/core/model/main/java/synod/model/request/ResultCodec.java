@@ -54,37 +54,46 @@ public final class ResultCodec {
   private ResultCodec() {}
 
   public static void writeResult(ByteWriter to, Result result) {
-    if (result instanceof Result.Applied applied) {
-      to.oneByte(APPLIED).varint(applied.revision()).varint(applied.version());
-      to.optional(applied.previous(), FieldCodec::writeKeyValue);
-    } else if (result instanceof Result.ConditionFailed failed) {
-      to.oneByte(CONDITION_FAILED).varint(failed.modRevision());
-    } else if (result instanceof Result.SessionOpened opened) {
-      to.oneByte(SESSION_OPENED);
-      FieldCodec.writeSessionId(to, opened.session());
-      to.varint(opened.ttlMillis());
-    } else if (result instanceof Result.Compacted compacted) {
-      to.oneByte(COMPACTED).varint(compacted.compacted());
-    } else if (result instanceof Result.FutureRevision future) {
-      to.oneByte(FUTURE_REVISION).varint(future.revision());
-    } else if (result instanceof Result.Transacted done) {
-      to.oneByte(TRANSACTED).varint(done.revision()).varint(done.changes());
-      to.list(done.succeeded(), ByteWriter::bool);
-      to.list(done.deleted(), (writer, keys) -> writer.varint(keys));
-    } else if (result instanceof Result.Unreadable unreadable) {
-      to.oneByte(UNREADABLE_IN_TRANSACTION);
-      to.varint(unreadable.requested()).varint(unreadable.revision());
-    } else if (result instanceof Result.NotPermitted not) {
-      to.oneByte(NOT_PERMITTED).oneByte(not.verdict().ordinal());
-
-    } else if (result instanceof Result.LeaseGranted granted) {
-      to.oneByte(LEASE_GRANTED).varint(granted.id()).varint(granted.ttlMillis());
-    } else if (result instanceof Result.LeasesRenewed renewed) {
-      to.oneByte(LEASES_RENEWED).list(renewed.ttlsMillis(), ByteWriter::varint);
-    } else if (result instanceof Result.LeaseRevoked revoked) {
-      to.oneByte(LEASE_REVOKED).varint(revoked.revision());
-    } else {
-      to.oneByte(Objects.requireNonNull(KINDS.get(result), "the result has no encoding"));
+    switch (result) {
+      case Result.Applied applied -> {
+        to.oneByte(APPLIED).varint(applied.revision()).varint(applied.version());
+        to.optional(applied.previous(), FieldCodec::writeKeyValue);
+      }
+      case Result.ConditionFailed failed ->
+          to.oneByte(CONDITION_FAILED).varint(failed.modRevision());
+      case Result.SessionOpened opened -> {
+        to.oneByte(SESSION_OPENED);
+        FieldCodec.writeSessionId(to, opened.session());
+        to.varint(opened.ttlMillis());
+      }
+      case Result.Compacted compacted -> to.oneByte(COMPACTED).varint(compacted.compacted());
+      case Result.FutureRevision future -> to.oneByte(FUTURE_REVISION).varint(future.revision());
+      case Result.Transacted done -> {
+        to.oneByte(TRANSACTED).varint(done.revision()).varint(done.changes());
+        to.list(done.succeeded(), ByteWriter::bool);
+        to.list(done.deleted(), (writer, keys) -> writer.varint(keys));
+      }
+      case Result.Unreadable unreadable -> {
+        to.oneByte(UNREADABLE_IN_TRANSACTION);
+        to.varint(unreadable.requested()).varint(unreadable.revision());
+      }
+      case Result.NotPermitted not -> to.oneByte(NOT_PERMITTED).oneByte(not.verdict().ordinal());
+      case Result.LeaseGranted granted ->
+          to.oneByte(LEASE_GRANTED).varint(granted.id()).varint(granted.ttlMillis());
+      case Result.LeasesRenewed renewed ->
+          to.oneByte(LEASES_RENEWED).list(renewed.ttlsMillis(), ByteWriter::varint);
+      case Result.LeaseRevoked revoked -> to.oneByte(LEASE_REVOKED).varint(revoked.revision());
+      case Result.NotFound _,
+          Result.LeaseExists _,
+          Result.TooManyLeases _,
+          Result.TooExpensive _,
+          Result.LeaseNotFound _,
+          Result.Done _,
+          Result.SessionExpired _,
+          Result.AlreadyAcknowledged _,
+          Result.TooManySessions _,
+          Result.OutsideWindow _ ->
+          to.oneByte(Objects.requireNonNull(KINDS.get(result), "the result has no encoding"));
     }
   }
 

@@ -28,19 +28,18 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
   /** Makes the records of one write durable. */
   public void write(List<DurableRecord> records) {
     for (DurableRecord record : records) {
-      if (record instanceof DurableRecord.Promised raised) {
-        promised = raised.ballot();
-      } else if (record instanceof DurableRecord.Accepted accepted) {
-        entries.put(accepted.entry().slot(), accepted.entry());
-      } else if (record instanceof DurableRecord.Trimmed trimmed) {
-        trimmedBelow = trimmed.below();
-      } else if (record instanceof DurableRecord.ChosenTrimmed trimmed && trimmed.votesToo()) {
-        discardedBelow = Math.max(discardedBelow, trimmed.below());
-        entries.headMap(discardedBelow).clear();
-      } else if (record instanceof DurableRecord.Learned value) {
-        learned.put(value.slot(), value.value());
-      } else if (record instanceof DurableRecord.Round used) {
-        round = used.round();
+      switch (record) {
+        case DurableRecord.Promised raised -> promised = raised.ballot();
+        case DurableRecord.Accepted accepted ->
+            entries.put(accepted.entry().slot(), accepted.entry());
+        case DurableRecord.Trimmed trimmed -> trimmedBelow = trimmed.below();
+        case DurableRecord.ChosenTrimmed trimmed when trimmed.votesToo() -> {
+          discardedBelow = Math.max(discardedBelow, trimmed.below());
+          entries.headMap(discardedBelow).clear();
+        }
+        case DurableRecord.Learned value -> learned.put(value.slot(), value.value());
+        case DurableRecord.Round used -> round = used.round();
+        case DurableRecord.Chosen _, DurableRecord.ChosenTrimmed _ -> {}
       }
       chosen = chosen.after(record);
     }

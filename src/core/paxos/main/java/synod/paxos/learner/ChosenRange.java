@@ -23,14 +23,17 @@ public record ChosenRange(long from, long upTo) {
 
   /** Returns the range that results from writing the given record to the log. */
   public ChosenRange after(DurableRecord record) {
-    if (record instanceof DurableRecord.Chosen chosen) {
-      return with(chosen.from(), chosen.upTo());
-    } else if (record instanceof DurableRecord.Learned learned) {
-      return with(learned.slot(), learned.slot());
-    } else if (record instanceof DurableRecord.ChosenTrimmed trimmed) {
-      return new ChosenRange(Math.max(from, trimmed.below()), Math.max(upTo, trimmed.below() - 1));
-    }
-    return this;
+    return switch (record) {
+      case DurableRecord.Chosen chosen -> with(chosen.from(), chosen.upTo());
+      case DurableRecord.Learned learned -> with(learned.slot(), learned.slot());
+      case DurableRecord.ChosenTrimmed trimmed ->
+          new ChosenRange(Math.max(from, trimmed.below()), Math.max(upTo, trimmed.below() - 1));
+      case DurableRecord.Promised _,
+          DurableRecord.Accepted _,
+          DurableRecord.Trimmed _,
+          DurableRecord.Round _ ->
+          this;
+    };
   }
 
   /**

@@ -125,14 +125,17 @@ public final class Gateway {
       return List.of(new GatewayEffect.Reply(caller, refusal.get()));
     }
     long deadline = deadline(shortages.timeoutMillis(request, now), now);
-    if (request.operation() instanceof Operation.Write write) {
-      writes.add(caller, deadline, write.command(), request.session());
-    } else if (request.operation() instanceof Operation.LinearizableRead read) {
-      interest.clientWaits(now);
-      reads.addLinearizable(caller, deadline, read.query());
-    } else if (request.operation() instanceof Operation.StaleRead read) {
-      interest.clientWaits(now);
-      reads.addStale(caller, deadline, read.query(), read.minRevision(), now);
+    switch (request.operation()) {
+      case Operation.Write write ->
+          writes.add(caller, deadline, write.command(), request.session());
+      case Operation.LinearizableRead read -> {
+        interest.clientWaits(now);
+        reads.addLinearizable(caller, deadline, read.query());
+      }
+      case Operation.StaleRead read -> {
+        interest.clientWaits(now);
+        reads.addStale(caller, deadline, read.query(), read.minRevision(), now);
+      }
     }
     return context.takeEffects();
   }

@@ -103,14 +103,14 @@ public final class Descriptions {
 
   /** Describes an answer, such as "ok for slot 42". */
   public static String of(Outcome outcome) {
-    if (outcome instanceof Outcome.Written written) {
-      return failure(written.result()).orElse("ok") + " for slot " + written.slot();
-    } else if (outcome instanceof Outcome.Answered answered) {
-      return "the state at slot " + answered.appliedSlot();
-    }
-    return outcome instanceof Outcome.Refused refused
-        ? "a refusal (" + refused.reason().name().toLowerCase(Locale.ROOT) + ")"
-        : "an unknown outcome";
+    return switch (outcome) {
+      case Outcome.Written written ->
+          failure(written.result()).orElse("ok") + " for slot " + written.slot();
+      case Outcome.Answered answered -> "the state at slot " + answered.appliedSlot();
+      case Outcome.Refused refused ->
+          "a refusal (" + refused.reason().name().toLowerCase(Locale.ROOT) + ")";
+      case Outcome.Unknown _, Outcome.Partial _ -> "an unknown outcome";
+    };
   }
 
   /** Says why a write did not do what it asked for, such as "condition failed". */
@@ -150,12 +150,12 @@ public final class Descriptions {
   }
 
   private static String step(Transaction.Step step) {
-    if (step instanceof Transaction.Put put) {
-      return "PUT " + key(put.key());
-    } else if (step instanceof Transaction.Delete delete) {
-      return "DELETE " + keys(delete.range());
-    }
-    return step instanceof Transaction.Read read ? "GET " + keys(read.selection().range()) : "TXN";
+    return switch (step) {
+      case Transaction.Put put -> "PUT " + key(put.key());
+      case Transaction.Delete delete -> "DELETE " + keys(delete.range());
+      case Transaction.Read read -> "GET " + keys(read.selection().range());
+      case Transaction.NestedTransaction _ -> "TXN";
+    };
   }
 
   /** Lists the first few items, and counts the rest. */

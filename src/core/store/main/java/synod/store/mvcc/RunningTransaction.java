@@ -61,10 +61,11 @@ public final class RunningTransaction {
   private Result takeSteps(TransactionPath path) {
     List<Integer> deleted = new ArrayList<>();
     for (Transaction.Step step : path.steps()) {
-      if (step instanceof Transaction.Put put) {
-        keys.put(put.key(), put.keepsValue() ? null : put.value(), lease(put));
-      } else if (step instanceof Transaction.Delete delete) {
-        deleted.add(keys.delete(delete.range()));
+      switch (step) {
+        case Transaction.Put put ->
+            keys.put(put.key(), put.keepsValue() ? null : put.value(), lease(put));
+        case Transaction.Delete delete -> deleted.add(keys.delete(delete.range()));
+        case Transaction.Read _, Transaction.NestedTransaction _ -> {}
       }
     }
     int changes = keys.endRevision();

@@ -63,26 +63,29 @@ final class HistoryCodec {
 
   static ObjectNode completion(long id, long time, Response outcome) {
     ObjectNode fields = event("complete", id, time);
-    if (outcome instanceof Response.Applied applied) {
-      fields.put("result", "applied").put("revision", applied.revision());
-      if (applied.previous() != null) {
-        putSeen(fields, "previous", "previousRevision", applied.previous());
+    switch (outcome) {
+      case Response.Applied applied -> {
+        fields.put("result", "applied").put("revision", applied.revision());
+        if (applied.previous() != null) {
+          putSeen(fields, "previous", "previousRevision", applied.previous());
+        }
       }
-    } else if (outcome instanceof Response.NotFound) {
-      fields.put("result", "not-found");
-    } else if (outcome instanceof Response.ConditionFailed failed) {
-      fields.put("result", "condition-failed");
-      putReported(fields, "modRevision", failed.modRevision());
-    } else if (outcome instanceof Response.Read read) {
-      fields.put("result", read.seen().absent() ? "absent" : "found");
-      if (!read.seen().absent()) {
-        putSeen(fields, "value", "modRevision", read.seen());
+      case Response.NotFound _ -> fields.put("result", "not-found");
+      case Response.ConditionFailed failed -> {
+        fields.put("result", "condition-failed");
+        putReported(fields, "modRevision", failed.modRevision());
       }
-      putReported(fields, "storeRevision", read.storeRevision());
-    } else if (outcome instanceof Response.Refused refused) {
-      fields.put("result", "refused").put("reason", refused.reason());
-    } else if (outcome instanceof Response.Unknown unknown) {
-      fields.put("result", "unknown").put("reason", unknown.reason());
+      case Response.Read read -> {
+        fields.put("result", read.seen().absent() ? "absent" : "found");
+        if (!read.seen().absent()) {
+          putSeen(fields, "value", "modRevision", read.seen());
+        }
+        putReported(fields, "storeRevision", read.storeRevision());
+      }
+      case Response.Refused refused ->
+          fields.put("result", "refused").put("reason", refused.reason());
+      case Response.Unknown unknown ->
+          fields.put("result", "unknown").put("reason", unknown.reason());
     }
     return fields;
   }

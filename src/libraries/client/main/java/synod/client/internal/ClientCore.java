@@ -305,22 +305,28 @@ public final class ClientCore {
           outcome instanceof Outcome.Unknown lost
               ? new Outcome.Refused(Reason.UNAVAILABLE, lost.detail())
               : outcome);
-    } else if (outcome instanceof Outcome.Written written) {
-      targets.answered(attempt.node());
-      finish(call, sessions.onResult(call, written));
-    } else if (outcome instanceof Outcome.Answered) {
-      targets.answered(attempt.node());
-      finish(call, outcome);
-    } else if (outcome instanceof Outcome.Refused refused) {
-      boolean waited = call.refused(attempt);
-      if (ClientErrorMapper.isPermanent(refused)) {
-        // Do not retry, because any other node would refuse the call for the same reason.
-        finish(call, call.abortedOutcome(refused.reason(), refused.detail()));
-      } else {
-        onUnserved(attempt, waited, refused.detail());
+      return;
+    }
+    switch (outcome) {
+      case Outcome.Written written -> {
+        targets.answered(attempt.node());
+        finish(call, sessions.onResult(call, written));
       }
-    } else if (outcome instanceof Outcome.Unknown unknown) {
-      onUnserved(attempt, call.lost(attempt), unknown.detail());
+      case Outcome.Answered _ -> {
+        targets.answered(attempt.node());
+        finish(call, outcome);
+      }
+      case Outcome.Refused refused -> {
+        boolean waited = call.refused(attempt);
+        if (ClientErrorMapper.isPermanent(refused)) {
+          // Do not retry, because any other node would refuse the call for the same reason.
+          finish(call, call.abortedOutcome(refused.reason(), refused.detail()));
+        } else {
+          onUnserved(attempt, waited, refused.detail());
+        }
+      }
+      case Outcome.Unknown unknown -> onUnserved(attempt, call.lost(attempt), unknown.detail());
+      case Outcome.Partial _ -> {}
     }
   }
 

@@ -209,34 +209,43 @@ final class EventMetrics {
 
   void count(NodeEvent event) {
     countPlain(event);
-    if (event instanceof NodeEvent.Protocol step) {
-      count(step);
-    } else if (event instanceof NodeEvent.LogFlushed flush) {
-      flushes.observe(flush.nanos() / 1e9);
-      flushRecords.observe(flush.records());
-    } else if (event instanceof NodeEvent.EventLoopStall stall) {
-      (stall.isClients() ? clientLoopStalls : roleLoopStalls).inc();
-    } else if (event instanceof NodeEvent.MessageDropped drop) {
-      dropped.labelValues(drop.role().label()).inc();
-    } else if (event instanceof NodeEvent.BatchSent batch) {
-      batches.labelValues(batch.writes() ? "write" : "read").observe(batch.requests());
-    } else if (event instanceof NodeEvent.RequestsUnserved unserved) {
-      unserved
-          .refused()
-          .forEach(
-              (reason, number) ->
-                  refused.labelValues(reason.name().toLowerCase(Locale.ROOT)).inc(number));
-      unknown.inc(unserved.unknown());
-    } else if (event instanceof NodeEvent.Repaired repaired) {
-      repairs.labelValues(repaired.kind().label()).inc();
-    } else if (event instanceof NodeEvent.RoleStopped stopped) {
-      stops.labelValues(stopped.role().label()).inc();
-    } else if (event instanceof NodeEvent.RoleFailed failed) {
-      failures.labelValues(failed.role().label()).inc();
-    } else if (event instanceof NodeEvent.RoleFailedPermanently failed) {
-      failures.labelValues(failed.role().label()).inc();
-    } else if (event instanceof NodeEvent.RoleResumed resumed && resumed.generation() > 1) {
-      resumes.labelValues(resumed.role().label()).inc();
+    switch (event) {
+      case NodeEvent.Protocol step -> count(step);
+      case NodeEvent.LogFlushed flush -> {
+        flushes.observe(flush.nanos() / 1e9);
+        flushRecords.observe(flush.records());
+      }
+      case NodeEvent.EventLoopStall stall ->
+          (stall.isClients() ? clientLoopStalls : roleLoopStalls).inc();
+      case NodeEvent.MessageDropped drop -> dropped.labelValues(drop.role().label()).inc();
+      case NodeEvent.BatchSent batch ->
+          batches.labelValues(batch.writes() ? "write" : "read").observe(batch.requests());
+      case NodeEvent.RequestsUnserved unserved -> {
+        unserved
+            .refused()
+            .forEach(
+                (reason, number) ->
+                    refused.labelValues(reason.name().toLowerCase(Locale.ROOT)).inc(number));
+        unknown.inc(unserved.unknown());
+      }
+      case NodeEvent.Repaired repaired -> repairs.labelValues(repaired.kind().label()).inc();
+      case NodeEvent.RoleStopped stopped -> stops.labelValues(stopped.role().label()).inc();
+      case NodeEvent.RoleFailed failed -> failures.labelValues(failed.role().label()).inc();
+      case NodeEvent.RoleFailedPermanently failed ->
+          failures.labelValues(failed.role().label()).inc();
+      case NodeEvent.RoleResumed resumed when resumed.generation() > 1 ->
+          resumes.labelValues(resumed.role().label()).inc();
+      case NodeEvent.EpochBegan _,
+          NodeEvent.MessageRefused _,
+          NodeEvent.RoleResumed _,
+          NodeEvent.Formed _,
+          NodeEvent.MembershipChanged _,
+          NodeEvent.VersionRaised _,
+          NodeEvent.StateDiffers _,
+          NodeEvent.EntriesApplied _,
+          NodeEvent.QuotaExceeded _,
+          NodeEvent.SpaceChanged _,
+          NodeEvent.SnapshotFailed _ -> {}
     }
   }
 

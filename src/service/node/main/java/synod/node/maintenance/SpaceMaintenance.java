@@ -121,16 +121,15 @@ final class SpaceMaintenance {
   /** Records the outcome of a command from {@link #compaction} or {@link #sweep}. */
   void compactionEnded(Outcome outcome) {
     TaskFailures failures = node.storage().failures();
-    if (outcome instanceof Outcome.Written written
-        && (written.result() instanceof Result.Compacted
-            || written.result() instanceof Result.Done)) {
-      failures.succeeded(MaintenanceTask.COMPACTION);
-    } else if (outcome instanceof Outcome.Refused refused) {
-      failures.failed(MaintenanceTask.COMPACTION, refused.detail());
-    } else if (outcome instanceof Outcome.Unknown unknown) {
-      failures.failed(MaintenanceTask.COMPACTION, unknown.detail());
-    } else {
-      failures.failed(MaintenanceTask.COMPACTION, "the store answered " + outcome);
+    switch (outcome) {
+      case Outcome.Written written
+          when (written.result() instanceof Result.Compacted
+              || written.result() instanceof Result.Done) ->
+          failures.succeeded(MaintenanceTask.COMPACTION);
+      case Outcome.Refused refused -> failures.failed(MaintenanceTask.COMPACTION, refused.detail());
+      case Outcome.Unknown unknown -> failures.failed(MaintenanceTask.COMPACTION, unknown.detail());
+      case Outcome.Written _, Outcome.Partial _, Outcome.Answered _ ->
+          failures.failed(MaintenanceTask.COMPACTION, "the store answered " + outcome);
     }
   }
 }

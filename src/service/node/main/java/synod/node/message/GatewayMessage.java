@@ -14,8 +14,7 @@ public sealed interface GatewayMessage extends RoleProtocol
         GatewayMessage.Paxos,
         GatewayMessage.RequestsQueued,
         GatewayMessage.Drain,
-        GatewayMessage.ReadAnswers,
-        GatewayMessage.ReadRefused,
+        GatewayMessage.ReadDone,
         GatewayMessage.ReadFailed,
         GatewayMessage.ViewPublished,
         GatewayMessage.LocalResults,
@@ -36,12 +35,15 @@ public sealed interface GatewayMessage extends RoleProtocol
    */
   record Drain(ActorRef<Done> replyTo) implements GatewayMessage {}
 
+  /** The end of a read of the replica. */
+  sealed interface ReadDone extends GatewayMessage {}
+
   /** The answers to a {@link Gateway.LocalRead}, all from one view. */
   record ReadAnswers(long incarnation, long id, List<Query.Answer> answers, long appliedSlot)
-      implements GatewayMessage {}
+      implements ReadDone {}
 
   /** Reports that no view will ever be able to answer a {@link Gateway.LocalRead}. */
-  record ReadRefused(long incarnation, long id, String reason) implements GatewayMessage {}
+  record ReadRefused(long incarnation, long id, String reason) implements ReadDone {}
 
   /** Reports that a read failed on the view at {@code appliedSlot}. */
   record ReadFailed(Gateway.LocalRead read) implements GatewayMessage {}

@@ -53,7 +53,7 @@ public final class LocalReads {
    *
    * @param now receives the answers that need no reader thread
    */
-  public void answerReached(Consumer<GatewayMessage> now) {
+  public void answerReached(Consumer<GatewayMessage.ReadDone> now) {
     if (!waiting.isEmpty() && !answerFromLatest(now)) {
       roles.awaitView();
       answerFromLatest(now); // a view may have been published before awaitView()
@@ -61,7 +61,7 @@ public final class LocalReads {
   }
 
   /** Returns true if no reads are still waiting. */
-  private boolean answerFromLatest(Consumer<GatewayMessage> now) {
+  private boolean answerFromLatest(Consumer<GatewayMessage.ReadDone> now) {
     long time = node.now();
     ReadViews.Position latest = node.views().position();
     waiting
@@ -72,7 +72,7 @@ public final class LocalReads {
   }
 
   private boolean start(
-      Gateway.LocalRead read, ReadViews.Position latest, Consumer<GatewayMessage> now) {
+      Gateway.LocalRead read, ReadViews.Position latest, Consumer<GatewayMessage.ReadDone> now) {
     if (latest.wasSkippedByRestore(read.minRevision())) {
       now.accept(
           new GatewayMessage.ReadRefused(
@@ -96,7 +96,7 @@ public final class LocalReads {
   }
 
   /** Views never go back, so the latest one is recent enough. Returns false if there is none. */
-  private boolean startInView(Gateway.LocalRead read, Consumer<GatewayMessage> now) {
+  private boolean startInView(Gateway.LocalRead read, Consumer<GatewayMessage.ReadDone> now) {
     try (ReadView view = node.views().pin()) {
       if (view != null && !answerFromMemory(read, view.inMemory(), now)) {
         ReadView pinned = view.pin();
@@ -109,7 +109,7 @@ public final class LocalReads {
 
   /** Tries every query even after a miss, so that the reader thread caches all missing values. */
   private static boolean answerFromMemory(
-      Gateway.LocalRead read, ReadView view, Consumer<GatewayMessage> now) {
+      Gateway.LocalRead read, ReadView view, Consumer<GatewayMessage.ReadDone> now) {
     List<Query.Answer> answers = new ArrayList<>(read.queries().size());
     boolean isComplete = true;
     for (Query query : read.queries()) {

@@ -43,30 +43,35 @@ record WalMetadata(
     ChosenRange nextChosen = chosen;
     for (DurableRecord record : records) {
       nextChosen = nextChosen.after(record);
-      if (record instanceof DurableRecord.Promised promise) {
-        requireNotBelow(promise.ballot(), nextPromised, "promised");
-        nextPromised = promise.ballot();
-      } else if (record instanceof DurableRecord.Accepted accepted) {
-        Entry entry = accepted.entry();
-        requireNotBelow(entry.ballot(), nextPromised, "accepted");
-        highestAccepted =
-            entry.ballot().isAbove(highestAccepted) ? entry.ballot() : highestAccepted;
-        nextLast = Math.max(nextLast, entry.slot());
-        Invariant.check(
-            entry.slot() >= nextTrimmed,
-            "slot %d accepted, below the trim point %d",
-            entry.slot(),
-            nextTrimmed);
-      } else if (record instanceof DurableRecord.Learned learned) {
-        nextLearned = Math.max(nextLearned, learned.slot());
-      } else if (record instanceof DurableRecord.Trimmed trim) {
-        Invariant.check(
-            trim.below() >= nextTrimmed, "trimmed at %d after %d", trim.below(), nextTrimmed);
-        nextTrimmed = trim.below();
-      } else if (record instanceof DurableRecord.Round used) {
-        Invariant.check(
-            used.round() >= nextRound, "round %d written after %d", used.round(), nextRound);
-        nextRound = used.round();
+      switch (record) {
+        case DurableRecord.Promised promise -> {
+          requireNotBelow(promise.ballot(), nextPromised, "promised");
+          nextPromised = promise.ballot();
+        }
+        case DurableRecord.Accepted accepted -> {
+          Entry entry = accepted.entry();
+          requireNotBelow(entry.ballot(), nextPromised, "accepted");
+          highestAccepted =
+              entry.ballot().isAbove(highestAccepted) ? entry.ballot() : highestAccepted;
+          nextLast = Math.max(nextLast, entry.slot());
+          Invariant.check(
+              entry.slot() >= nextTrimmed,
+              "slot %d accepted, below the trim point %d",
+              entry.slot(),
+              nextTrimmed);
+        }
+        case DurableRecord.Learned learned -> nextLearned = Math.max(nextLearned, learned.slot());
+        case DurableRecord.Trimmed trim -> {
+          Invariant.check(
+              trim.below() >= nextTrimmed, "trimmed at %d after %d", trim.below(), nextTrimmed);
+          nextTrimmed = trim.below();
+        }
+        case DurableRecord.Round used -> {
+          Invariant.check(
+              used.round() >= nextRound, "round %d written after %d", used.round(), nextRound);
+          nextRound = used.round();
+        }
+        case DurableRecord.Chosen _, DurableRecord.ChosenTrimmed _ -> {}
       }
     }
     Invariant.check(

@@ -76,12 +76,16 @@ final class WriteQueue {
   @GuardedBy("this")
   private void takeStep() {
     Step step = steps.element();
-    if (step instanceof Write write) {
-      batch.addAll(write.changes());
-      batchBytes += write.bytes();
-    } else if (step instanceof QueuedSnapshot snapshot && snapshot.isWaiting()) {
-      writeBatch();
-      snapshot.take(database.snapshot());
+    switch (step) {
+      case Write write -> {
+        batch.addAll(write.changes());
+        batchBytes += write.bytes();
+      }
+      case QueuedSnapshot snapshot when snapshot.isWaiting() -> {
+        writeBatch();
+        snapshot.take(database.snapshot());
+      }
+      case QueuedSnapshot _ -> {}
     }
     steps.remove();
   }

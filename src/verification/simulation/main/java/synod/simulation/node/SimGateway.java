@@ -103,19 +103,20 @@ final class SimGateway extends SimRole {
   /** Ignores the effects that exist only for metrics. */
   private void dispatch(List<GatewayEffect> effects, List<Effect> outgoing) {
     for (GatewayEffect effect : effects) {
-      if (effect instanceof GatewayEffect.Send send) {
-        outgoing.add(send.message());
-      } else if (effect instanceof GatewayEffect.Read local) {
-        Gateway.LocalRead read = local.read();
-        if (read.minSlot() > 0) {
-          sim.watch()
-              .readConfirmed(
-                  node, new Message.ReadIndexRequest(incarnation, read.id()), read.minSlot());
+      switch (effect) {
+        case GatewayEffect.Send send -> outgoing.add(send.message());
+        case GatewayEffect.Read local -> {
+          Gateway.LocalRead read = local.read();
+          if (read.minSlot() > 0) {
+            sim.watch()
+                .readConfirmed(
+                    node, new Message.ReadIndexRequest(incarnation, read.id()), read.minSlot());
+          }
+          reads.add(read);
+          mayAnswer = true;
         }
-        reads.add(read);
-        mayAnswer = true;
-      } else if (effect instanceof GatewayEffect.Reply reply) {
-        reply.caller().accept(reply.outcome());
+        case GatewayEffect.Reply reply -> reply.caller().accept(reply.outcome());
+        case GatewayEffect.Batched _, GatewayEffect.Retransmitted _ -> {}
       }
     }
   }

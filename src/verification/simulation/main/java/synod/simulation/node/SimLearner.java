@@ -6,6 +6,7 @@ import java.util.List;
 import synod.node.message.LearnerMessage;
 import synod.node.replica.LearnerReplica;
 import synod.node.runtime.Step;
+import synod.paxos.Effect;
 import synod.paxos.Invariant;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -73,12 +74,12 @@ public final class SimLearner extends SimRole {
 
   /** Passes the effects of a step, and of those that follow from it, through {@link #perform}. */
   private Step observed(Step step) {
-    if (step instanceof Step.Call call) {
-      return Step.blockingIf(call.mayBlock(), () -> observed(call.work().get()));
-    } else if (step instanceof Step.InOrder several) {
-      return new Step.InOrder(several.steps().stream().map(this::observed).toList());
-    }
-    return perform(List.copyOf(((Step.Send) step).effects()));
+    return switch (step) {
+      case Step.Call call -> Step.blockingIf(call.mayBlock(), () -> observed(call.work().get()));
+      case Step.InOrder several ->
+          new Step.InOrder(several.steps().stream().map(this::observed).toList());
+      case Step.Send(List<Effect.Deferrable> effects) -> perform(List.copyOf(effects));
+    };
   }
 
   private Step handle(LearnerMessage message) {

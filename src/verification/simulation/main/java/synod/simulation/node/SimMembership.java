@@ -193,30 +193,34 @@ public final class SimMembership implements ReportLinks.Listener {
   }
 
   private void execute(MembershipEffect effect) {
-    if (effect instanceof MembershipEffect.Publish publish) {
-      links.publish(publish.report());
-    } else if (effect instanceof MembershipEffect.Save save) {
-      node.later(
-          sim.diskLatency(),
-          () -> {
-            node.disk().save(save.nodeRecord());
-            node.here(() -> perform(core.saved(local(), node.now())));
-          });
-    } else if (effect instanceof MembershipEffect.Submit submit) {
-      submit(submit);
-    } else if (effect instanceof MembershipEffect.Discard discard) {
-      sim.trace().say("%s  moves its data aside: %s", node, discard.reason());
-      sim.watch().discarding(node);
-      node.crash();
-      node.disk().replace(discard.next());
-    } else if (effect instanceof MembershipEffect.Changed changed) {
-      ChangeResult result = changed.result();
-      String why = result.reason().isPresent() ? ChangeAdvice.of(result) : "";
-      sim.trace().say("%s  answers %s %s", node, result.status(), why);
-      changes.remove(changed.request()).asker().accept(result);
-    } else if (effect instanceof MembershipEffect.Bootstrapped ended) {
-      sim.trace().say("%s  answers %s", node, ChangeAdvice.of(ended.result(), node.name()));
-      bootstraps.remove(ended.request()).accept(ended.result());
+    switch (effect) {
+      case MembershipEffect.Publish publish -> links.publish(publish.report());
+      case MembershipEffect.Save save -> {
+        node.later(
+            sim.diskLatency(),
+            () -> {
+              node.disk().save(save.nodeRecord());
+              node.here(() -> perform(core.saved(local(), node.now())));
+            });
+      }
+      case MembershipEffect.Submit submit -> submit(submit);
+      case MembershipEffect.Discard discard -> {
+        sim.trace().say("%s  moves its data aside: %s", node, discard.reason());
+        sim.watch().discarding(node);
+        node.crash();
+        node.disk().replace(discard.next());
+      }
+      case MembershipEffect.Changed changed -> {
+        ChangeResult result = changed.result();
+        String why = result.reason().isPresent() ? ChangeAdvice.of(result) : "";
+        sim.trace().say("%s  answers %s %s", node, result.status(), why);
+        changes.remove(changed.request()).asker().accept(result);
+      }
+      case MembershipEffect.Bootstrapped ended -> {
+        sim.trace().say("%s  answers %s", node, ChangeAdvice.of(ended.result(), node.name()));
+        bootstraps.remove(ended.request()).accept(ended.result());
+      }
+      case MembershipEffect.Polled _ -> {}
     }
   }
 

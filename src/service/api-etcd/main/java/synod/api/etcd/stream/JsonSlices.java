@@ -87,13 +87,13 @@ final class JsonSlices implements Slices<byte[]> {
     } else if (token.field() != null) {
       beginElement(token.field(), json);
     }
-    if (token.element() instanceof StreamedMessage opened) {
-      json.writeStartObject();
-      writeFixed(opened, true, json);
-    } else if (token.element() instanceof Element.Stored stored) {
-      write(stored, json);
-    } else {
-      json.writeBinary(((Element.Bytes) token.element()).bytes());
+    switch (token.element()) {
+      case StreamedMessage opened -> {
+        json.writeStartObject();
+        writeFixed(opened, true, json);
+      }
+      case Element.Stored stored -> write(stored, json);
+      case Element.Bytes plain -> json.writeBinary(plain.bytes());
     }
   }
 

@@ -131,12 +131,12 @@ final class ProtobufSlices implements Slices<byte[]> {
       out.writeTag(token.field().getNumber(), WireFormat.WIRETYPE_LENGTH_DELIMITED);
       out.writeUInt64NoTag(element.length());
     }
-    if (element instanceof StreamedMessage opened) {
-      opened.fixed.writeTo(out);
-    } else if (element instanceof Element.Stored stored) {
-      return stored.writeTo(out, slice);
-    } else {
-      out.writeRawBytes(((Element.Bytes) element).bytes());
+    switch (element) {
+      case StreamedMessage opened -> opened.fixed.writeTo(out);
+      case Element.Stored stored -> {
+        return stored.writeTo(out, slice);
+      }
+      case Element.Bytes plain -> out.writeRawBytes(plain.bytes());
     }
     return out;
   }
