@@ -40,11 +40,6 @@
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
     </dependency>
-    <!-- Sends the readiness message to systemd. -->
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>

@@ -120,7 +120,7 @@ final class NodeProcess {
     if (node.awaitReady()) {
       // Printing blocks if the output hangs, and this thread must still notice the end of the node.
       runAsDaemon("when-ready", whenReady);
-      Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
+      Systemd.notifyReady();
       runAsDaemon("after-start", NodeProcess::afterStart);
     }
     node.awaitEnd();

@@ -1,14 +1,23 @@
 package synod.cli.node;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Library;
-import com.sun.jna.Native;
-import com.sun.jna.NativeLong;
-import com.sun.jna.Platform;
+import static java.lang.foreign.MemoryLayout.PathElement.groupElement;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.StructLayout;
+import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import synod.platform.concurrent.Causes;
 
@@ -21,33 +30,17 @@ final class Systemd {
   static final short AF_UNIX = 1;
   static final int SOCK_DGRAM = 2;
 
-  /** The functions of the C library that send a datagram. */
-  interface Sockets extends Library {
-    int socket(int domain, int type, int protocol) throws LastErrorException;
-
-    int connect(int socket, byte[] address, int length) throws LastErrorException;
-
-    NativeLong write(int socket, byte[] data, NativeLong length) throws LastErrorException;
-
-    int close(int socket);
-  }
-
   private Systemd() {}
 
-  /**
-   * Sends {@code READY=1} if systemd expects it. A failure is logged.
-   *
-   * @param libraries where to unpack native code, because /tmp may be mounted noexec
-   */
-  static void notifyReady(Path libraries) {
+  /** Sends {@code READY=1} if systemd expects it. A failure is logged. */
+  static void notifyReady() {
     String socket = System.getenv("NOTIFY_SOCKET");
     if (socket == null) {
       return;
     }
-    System.getProperties().putIfAbsent("jna.tmpdir", libraries.toString());
     try {
       send(socket, "READY=1");
-    } catch (LastErrorException | LinkageError e) {
+    } catch (IOException | RuntimeException e) {
       LoggerFactory.getLogger(Systemd.class)
           .warn(
               "could not report to systemd at {} that the node is ready: {}",
@@ -57,17 +50,56 @@ final class Systemd {
   }
 
   /** Sends one datagram from this process. */
-  static void send(String socket, String message) {
-    Sockets c = Native.load(Platform.C_LIBRARY_NAME, Sockets.class);
+  static void send(String socket, String message) throws IOException {
     byte[] address = address(socket);
     byte[] data = message.getBytes(StandardCharsets.UTF_8);
-    int descriptor = c.socket(AF_UNIX, SOCK_DGRAM, 0);
-    try {
-      c.connect(descriptor, address, address.length);
-      c.write(descriptor, data, new NativeLong(data.length));
-    } finally {
-      c.close(descriptor);
+    try (Arena arena = Arena.ofConfined()) {
+      int descriptor = call("socket", (int) AF_UNIX, SOCK_DGRAM, 0);
+      try {
+        call("connect", descriptor, arena.allocateFrom(JAVA_BYTE, address), address.length);
+        call("write", descriptor, arena.allocateFrom(JAVA_BYTE, data), (long) data.length);
+      } finally {
+        call("close", descriptor);
+      }
     }
+  }
+
+  /**
+   * Calls a function of the C library that returns a small number, or -1 for a failure.
+   *
+   * @param arguments each an Integer, a Long or a MemorySegment
+   */
+  @SuppressWarnings("restricted") // The launchers and the jar's manifest enable native access.
+  static int call(String name, Object... arguments) throws IOException {
+    Linker linker = Linker.nativeLinker();
+    MemoryLayout[] types = Stream.of(arguments).map(Systemd::layout).toArray(MemoryLayout[]::new);
+    MethodHandle function =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow(name),
+            FunctionDescriptor.of(JAVA_INT, types),
+            Linker.Option.captureCallState("errno"));
+    StructLayout stateLayout = Linker.Option.captureStateLayout();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = arena.allocate(stateLayout);
+      int result;
+      try {
+        result = (int) function.bindTo(state).invokeWithArguments(arguments);
+      } catch (Throwable e) {
+        throw new IllegalStateException("cannot call " + name, e);
+      }
+      if (result == -1) {
+        int errno = state.get(JAVA_INT, stateLayout.byteOffset(groupElement("errno")));
+        throw new IOException(name + " failed with errno " + errno);
+      }
+      return result;
+    }
+  }
+
+  private static MemoryLayout layout(Object argument) {
+    if (argument instanceof MemorySegment) {
+      return ADDRESS;
+    }
+    return argument instanceof Long ? JAVA_LONG : JAVA_INT;
   }
 
   /** Encodes Linux's {@code sockaddr_un}. A leading {@code @} selects the abstract namespace. */

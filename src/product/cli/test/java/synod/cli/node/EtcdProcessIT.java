@@ -1,15 +1,16 @@
 package synod.cli.node;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Memory;
-import com.sun.jna.Native;
-import com.sun.jna.Platform;
-import com.sun.jna.Pointer;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -37,56 +39,57 @@ class EtcdProcessIT {
   private static final int SOL_SOCKET = 1;
   private static final int SO_PASSCRED = 16;
 
-  /** The functions of the C library that receive a datagram with its sender's process id. */
-  interface Receiver extends Systemd.Sockets {
-    int bind(int socket, byte[] address, int length) throws LastErrorException;
-
-    int setsockopt(int socket, int level, int option, int[] value, int length)
-        throws LastErrorException;
-
-    long recvmsg(int socket, Pointer header, int flags) throws LastErrorException;
-  }
-
   private record Datagram(String text, long sender) {}
 
-  private final Receiver c = Native.load(Platform.C_LIBRARY_NAME, Receiver.class);
-  private final int socket = c.socket(Systemd.AF_UNIX, Systemd.SOCK_DGRAM, 0);
+  private final Arena arena = Arena.ofAuto();
   private final List<Process> processes = new ArrayList<>();
   @TempDir private Path directory;
 
+  private int socket;
+
+  @BeforeEach
+  void open() throws IOException {
+    socket = Systemd.call("socket", (int) Systemd.AF_UNIX, Systemd.SOCK_DGRAM, 0);
+  }
+
   @AfterEach
-  void stop() {
+  void stop() throws IOException {
     processes.forEach(process -> process.destroyForcibly().onExit().join());
-    c.close(socket);
+    Systemd.call("close", socket);
   }
 
-  private void listen(String name) {
+  private void listen(String name) throws IOException {
     byte[] address = Systemd.address(name);
-    c.setsockopt(socket, SOL_SOCKET, SO_PASSCRED, new int[] {1}, Integer.BYTES);
-    c.bind(socket, address, address.length);
+    MemorySegment on = arena.allocateFrom(JAVA_INT, 1);
+    Systemd.call("setsockopt", socket, SOL_SOCKET, SO_PASSCRED, on, Integer.BYTES);
+    Systemd.call("bind", socket, arena.allocateFrom(JAVA_BYTE, address), address.length);
   }
 
-  /** The offsets are those of msghdr, iovec and cmsghdr on 64-bit Linux. */
-  private Datagram receive() {
-    try (Memory header = new Memory(56);
-        Memory vector = new Memory(16);
-        Memory data = new Memory(64);
-        Memory control = new Memory(32)) {
-      vector.setPointer(0, data);
-      vector.setLong(8, data.size());
-      header.clear();
-      header.setPointer(16, vector);
-      header.setLong(24, 1);
-      header.setPointer(32, control);
-      header.setLong(40, control.size());
-      int length = (int) c.recvmsg(socket, header, 0);
-      return new Datagram(new String(data.getByteArray(0, length), US_ASCII), control.getInt(16));
+  /** The layouts are those of iovec, msghdr and cmsghdr on 64-bit Linux. */
+  private Datagram receive() throws IOException {
+    try (Arena call = Arena.ofConfined()) {
+      MemorySegment data = call.allocate(64);
+      MemorySegment control = call.allocate(32, Long.BYTES);
+      MemorySegment vector = call.allocateFrom(JAVA_LONG, data.address(), data.byteSize());
+      MemorySegment header =
+          call.allocateFrom(
+              JAVA_LONG, 0, 0, vector.address(), 1, control.address(), control.byteSize(), 0);
+      int length = Systemd.call("recvmsg", socket, header, 0);
+      String text = new String(data.asSlice(0, length).toArray(JAVA_BYTE), US_ASCII);
+      return new Datagram(text, control.get(JAVA_INT, 16));
     }
+  }
+
+  @Test
+  void aMissingSocketIsAFailure() {
+    assertThatIOException()
+        .isThrownBy(() -> Systemd.send(directory.resolve("missing").toString(), "READY=1"))
+        .withMessage("connect failed with errno 2");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "@"})
-  void socketsMayBeFilesOrAbstract(String prefix) {
+  void socketsMayBeFilesOrAbstract(String prefix) throws IOException {
     String name = prefix + directory.resolve("notify");
     listen(name);
     Systemd.send(name, "READY=1");
