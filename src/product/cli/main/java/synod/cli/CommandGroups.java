@@ -4,7 +4,6 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Help;
-import picocli.CommandLine.IHelpSectionRenderer;
 import synod.cli.admin.ChaosCommand;
 import synod.cli.console.ConsoleCommand;
 import synod.cli.io.AddedCommand;
@@ -13,7 +12,7 @@ import synod.cli.node.NodeCommand;
 import synod.cli.transfer.ImportCommand;
 
 /** Groups the top-level commands by audience. Every command belongs to exactly one group. */
-public final class CommandGroups implements IHelpSectionRenderer {
+public final class CommandGroups {
   /** The groups, in the order in which they are listed. */
   public enum Group {
     DATA("Read and write data"),
@@ -33,8 +32,6 @@ public final class CommandGroups implements IHelpSectionRenderer {
     }
   }
 
-  static final IHelpSectionRenderer LIST = new CommandGroups();
-
   private CommandGroups() {}
 
   /** Returns the visible subcommands by group and name. */
@@ -51,8 +48,7 @@ public final class CommandGroups implements IHelpSectionRenderer {
   }
 
   /** Renders the list of commands for {@code --help}. */
-  @Override
-  public String render(Help root) {
+  static String render(Help root) {
     int names = root.subcommands().keySet().stream().mapToInt(String::length).max().orElse(0) + 4;
     int width = root.commandSpec().usageMessage().width();
     StringBuilder text = new StringBuilder();

@@ -83,7 +83,7 @@ public final class Main {
     ServiceLoader.load(AddedCommand.class).forEach(synod::addSubcommand);
     synod.addSubcommand(new CompletionCommand());
     synod.getCommandSpec().usageMessage().width(WordWrap.helpWidth());
-    synod.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups.LIST);
+    synod.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
     return withHandlers(synod);
   }
 
@@ -127,7 +127,7 @@ public final class Main {
         .forEach(synod::addSubcommand);
     StoreCommands.addOneShot(synod, streams, wanted);
     if (wanted.test(ConsoleCommand.class)) {
-      synod.addSubcommand(new ConsoleCommand(streams, CommandGroups.LIST));
+      synod.addSubcommand(new ConsoleCommand(streams, CommandGroups::render));
     }
     return synod;
   }

@@ -66,7 +66,8 @@ final class KeyCompleter {
     if (lookup == null || (lookup.result().isDone() && !lookup.isUsableFor(prefix))) {
       lookup =
           new Lookup(
-              prefix, CompletableFuture.supplyAsync(() -> read(prefix), KeyCompleter::startDaemon));
+              prefix,
+              CompletableFuture.supplyAsync(() -> read(prefix), Thread::startVirtualThread));
       pending = lookup;
     }
     try {
@@ -116,11 +117,5 @@ final class KeyCompleter {
             Selection.Content.KEYS);
     return CancellableWaits.result(
         InternalClient.readPage(store, new Query.Range(keys, Query.Range.LATEST), READ));
-  }
-
-  private static void startDaemon(Runnable task) {
-    Thread thread = new Thread(task, "key-completion");
-    thread.setDaemon(true);
-    thread.start();
   }
 }

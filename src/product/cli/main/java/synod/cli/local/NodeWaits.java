@@ -87,7 +87,7 @@ final class NodeWaits {
   }
 
   private static <T> List<T> askTogether(List<LocalNode> asked, Function<LocalNode, T> question) {
-    ExecutorService threads = Executors.newFixedThreadPool(asked.size());
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
       List<CompletableFuture<T>> answers =
           asked.stream()

@@ -61,7 +61,7 @@ public final class NodeAnswers {
       String target,
       @Nullable JsonNode body,
       Class<T> type) {
-    ExecutorService threads = Executors.newCachedThreadPool();
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
       List<CompletableFuture<NodeAnswer<T>>> asked = new ArrayList<>();
       for (HttpAddress node : nodes) {

@@ -106,7 +106,7 @@ final class DemoRun {
     this.gateways = nodes.stream().filter(node -> begin.runs(node.name(), "gateway")).toList();
     this.quorums = begin.quorums();
     this.chaos = new DemoChaos(mode, nodes, quorums, http, options.seed());
-    this.threads = Executors.newFixedThreadPool(options.clients());
+    this.threads = Executors.newVirtualThreadPerTaskExecutor();
     Path directory = Files.createTempDirectory("synod-history-");
     this.historyFile = directory.resolve("history.jsonl");
     directory.toFile().deleteOnExit();
