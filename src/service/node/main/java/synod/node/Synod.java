@@ -137,7 +137,7 @@ public final class Synod implements AutoCloseable {
    */
   public static Synod start(String name, Config settings, Supplier<List<Endpoint>> endpoints) {
     Config config = ConfigFiles.embedded(settings);
-    NodeConfig node = ConfigReader.read(config, name, warning -> LOG.warn("{}", warning));
+    NodeConfig node = ConfigReader.read(config, name, warning -> LOG.warn("{}", warning.message()));
     return start(node, ConfigReader.akkaConfig(config, node), endpoints);
   }
 

@@ -2,26 +2,20 @@ package synod.cli.etcd;
 
 import static java.util.Map.entry;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.node.config.ConfigProblem;
 import synod.node.config.ConfigurationException;
 
 /**
- * Replaces the paths of settings in a message with the flags from which they were derived. A
- * setting that the operator has given as a system property instead keeps its path.
+ * Words a problem with the flags from which its settings were derived. A setting that the operator
+ * has given as a system property instead keeps its path.
  */
 public final class FlagNames {
-  /** The path of a setting, which may contain the index of a list's element. */
-  private static final Pattern SETTING =
-      Pattern.compile("(?<![\\w./-])synod(\\.[a-z][a-z-]*(\\[\\d+])?)+");
-
-  /** The origin of a derived setting, even if its flag comes from a variable or a file. */
-  private static final Pattern ORIGIN = Pattern.compile(" \\(command line(: \\d+)?\\)");
-
   /** The flags of each setting. The first flag that is given counts, or else the last. */
   private static final Map<String, String> FLAGS =
       Map.ofEntries(
@@ -62,29 +56,29 @@ public final class FlagNames {
 
   /** Returns the same problems in terms of flags. */
   public ConfigurationException in(ConfigurationException refusal) {
-    return new ConfigurationException(
-        refusal.problems().stream().map(this::in).distinct().toList());
+    return new ConfigurationException(refusal.details().stream().map(this::in).distinct().toList());
   }
 
   /** Returns a problem or a warning in terms of flags. */
-  public String in(String message) {
-    return SETTING
-        .matcher(ORIGIN.matcher(message).replaceAll(""))
-        .replaceAll(
-            path -> Matcher.quoteReplacement(flag(path.group(), message).orElse(path.group())));
+  public String in(ConfigProblem problem) {
+    // A derived setting has this origin even if its flag comes from a variable or a file.
+    return (problem.isFromCommandLine() ? problem.withoutOrigin() : problem)
+        .message(path -> flag(path, problem.file()).orElse(path));
   }
 
-  private Optional<String> flag(String path, String message) {
-    String names = FLAGS.get(path.substring("synod.".length()).replaceAll("\\[\\d+]", ""));
+  /**
+   * @param file chooses among the flags of a group of settings
+   */
+  private Optional<String> flag(String path, @Nullable Path file) {
+    String names = FLAGS.get(path.replaceAll("^synod\\.|\\[\\d+]", ""));
     if (names == null) {
       return Optional.empty();
     }
     List<String> all = List.of(names.split(" "));
     List<String> given = all.stream().filter(name -> flags.text(name).isPresent()).toList();
-    // A problem of a group of settings begins with the file that it concerns.
     Stream<String> ofFile =
         given.stream()
-            .filter(name -> message.startsWith(path + ": " + flags.text(name).orElseThrow() + ":"));
+            .filter(name -> file != null && flags.text(name).orElseThrow().equals(file.toString()));
     return Stream.concat(ofFile, given.stream())
         .findFirst()
         .or(() -> isProperty(path) ? Optional.empty() : Optional.of(all.getLast()))

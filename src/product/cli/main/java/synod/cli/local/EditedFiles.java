@@ -78,7 +78,10 @@ public final class EditedFiles {
             .collect(Collectors.joining());
     if (!changes.isEmpty()) {
       // A mistake must be reported before it is copied, and with the line that the user has edited.
-      ConfigReader.read(edited, ConfigReader.nodes(edited).get(0).name(), say);
+      ConfigReader.read(
+          edited,
+          ConfigReader.nodes(edited).get(0).name(),
+          warning -> say.accept(warning.message()));
       say.accept(
           "the new cluster gets the changed settings of "
               + file

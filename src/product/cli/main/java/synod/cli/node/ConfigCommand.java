@@ -82,7 +82,8 @@ public final class ConfigCommand {
       List<EffectiveSetting> settings = EffectiveSetting.of(config);
       List<String> problems = new ArrayList<>();
       try {
-        NodeConfig read = ConfigReader.read(config, node.name(), problems::add);
+        NodeConfig read =
+            ConfigReader.read(config, node.name(), warning -> problems.add(warning.message()));
         Addresses.requireReachable(read);
       } catch (ConfigurationException e) {
         problems.addAll(e.problems());

@@ -84,7 +84,7 @@ public final class NodeCommand implements Runnable {
       logTo.accept(logFile);
     }
     Log log = Log.of(NodeCommand.class);
-    NodeConfig node = ConfigReader.read(config, name, warning -> log.warn("{}", warning));
+    NodeConfig node = ConfigReader.read(config, name, warning -> log.warn("{}", warning.message()));
     options.files().sources().forEach(source -> log.info("{} has read {}", name, source));
     if (verbose) {
       ((Logger) LoggerFactory.getLogger(Log.VERBOSE)).setLevel(Level.DEBUG);

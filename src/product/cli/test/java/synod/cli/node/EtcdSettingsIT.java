@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigOriginFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -27,6 +29,7 @@ import synod.cli.io.CommandFailedException;
 import synod.model.internal.RequestLimits;
 import synod.net.Http2Options;
 import synod.net.Listener;
+import synod.node.config.ConfigProblem;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
@@ -204,8 +207,15 @@ class EtcdSettingsIT {
 
   @Test
   void aSettingThatNoFlagGivesKeepsItsName() {
-    String problem = "synod.limits.heap: too small (system properties)";
-    assertThat(new FlagNames(flags(Map.of())).in(problem)).isEqualTo(problem);
+    ConfigOrigin origin = ConfigOriginFactory.newSimple("system properties");
+    ConfigProblem problem = new ConfigProblem("synod.limits.heap", _ -> "too small", origin, null);
+    assertThat(new FlagNames(flags(Map.of())).in(problem))
+        .isEqualTo("synod.limits.heap: too small (system properties)");
+  }
+
+  @Test
+  void aValueThatLooksLikeASettingStaysAsItWasGiven() {
+    assertThat(refusal("--tls-min-version", "synod.listen")).contains("\"synod.listen\" must be");
   }
 
   @Test
@@ -220,7 +230,9 @@ class EtcdSettingsIT {
                 "--auto-tls",
                 "--listen-client-urls=https://localhost:2379"));
     List<String> warnings = new ArrayList<>();
-    NodeConfig node = ConfigReader.read(settings.prepareStart(), "default", warnings::add);
+    NodeConfig node =
+        ConfigReader.read(
+            settings.prepareStart(), "default", warning -> warnings.add(warning.message()));
 
     assertThat(node.security().clientTls().orElseThrow().policy().cipherSuites())
         .filteredOn(suite -> suite.contains("_WITH_"))

@@ -7,7 +7,6 @@ import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -151,10 +150,11 @@ public final class Addresses {
 
   private static ConfigurationException unreachable(Member self, Member remote) {
     return new ConfigurationException(
-        List.of(
+        ConfigProblem.of(
+            ClusterReader.NODES,
             String.format(
                 Locale.ROOT,
-                "synod.cluster.nodes: %s would listen only on the loopback address %s, which %s at %s cannot reach. Set its host to the address of this machine in the network",
+                "%s would listen only on the loopback address %s, which %s at %s cannot reach. Set its host to the address of this machine in the network",
                 self.name(),
                 self.host(),
                 remote.name(),

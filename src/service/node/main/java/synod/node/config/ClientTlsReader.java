@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.node.security.ClientTls;
 import synod.node.security.Tls;
-import synod.platform.concurrent.Causes;
 import synod.platform.io.SslContexts;
 
 /**
@@ -61,10 +60,12 @@ final class ClientTlsReader {
       try {
         return Optional.of(new ClientTls(node, files, policy));
       } catch (IOException e) {
-        settings.problem(PATH, Causes.message(e));
+        settings.problem(PATH, e);
       }
     } else if ((checksClients || files.ca() != null) && settings.valid(SecurityReader.TLS)) {
-      settings.problem(PATH, "needs certificate and key, here or in " + SecurityReader.TLS);
+      settings.problem(
+          PATH,
+          names -> "needs certificate and key, here or in " + names.apply(SecurityReader.TLS));
     }
     return Optional.empty();
   }
@@ -73,7 +74,7 @@ final class ClientTlsReader {
     String min = settings.text(MIN, VERSION, TLS_1_2 + " or " + TLS_1_3);
     String max = settings.text(MAX, VERSION, TLS_1_2 + " or " + TLS_1_3);
     if (settings.valid(MIN, MAX) && min.compareTo(max) > 0) {
-      settings.problem(MIN, min + " is above " + MAX + ", " + max);
+      settings.problem(MIN, names -> min + " is above " + names.apply(MAX) + ", " + max);
     }
     Set<String> protocols =
         Stream.of(min, max).map(each -> each.replace("TLS", "TLSv")).collect(Collectors.toSet());

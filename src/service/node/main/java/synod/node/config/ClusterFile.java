@@ -86,9 +86,7 @@ public final class ClusterFile {
     try {
       Settings settings = new Settings(source.loadCluster());
       ClusterReader cluster = new ClusterReader(settings);
-      if (!settings.problems().isEmpty()) {
-        throw new ConfigurationException(settings.problems());
-      }
+      settings.requireNoProblem();
       if (!cluster.name().equals(config.clusterName())) {
         throw new ConfigurationException(
             List.of(

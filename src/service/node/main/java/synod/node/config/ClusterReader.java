@@ -29,7 +29,7 @@ public final class ClusterReader {
   static final int DEFAULT_CLIENT_PORT = 2379;
 
   static final String NAME = "synod.cluster.name";
-  private static final String NODES = "synod.cluster.nodes";
+  static final String NODES = "synod.cluster.nodes";
   private static final String ALLOWED = "synod.cluster.allowed";
   private static final String SEEDS = "synod.cluster.seed-nodes";
 

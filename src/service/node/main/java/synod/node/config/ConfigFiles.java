@@ -3,6 +3,7 @@ package synod.node.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Files;
@@ -162,6 +163,10 @@ public record ConfigFiles(
     } catch (ConfigException e) {
       throw new ConfigurationException(List.of(Settings.oneLine(e)));
     }
+  }
+
+  static boolean isCommandLine(ConfigOrigin origin) {
+    return origin.withLineNumber(-1).description().equals(COMMAND_LINE);
   }
 
   private Config given() {

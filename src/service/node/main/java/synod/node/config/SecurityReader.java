@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.membership.Hosts;
@@ -21,7 +22,6 @@ import synod.node.security.TlsSettings;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
-import synod.platform.concurrent.Causes;
 
 /**
  * Reads and validates {@code synod.security}, the files that it names, and {@code
@@ -163,20 +163,20 @@ final class SecurityReader {
   private void refuseInsecure(
       Member self, Optional<String> reachable, boolean lacksTls, boolean lacksTokens) {
     if (reachable.isPresent() && (lacksTls || lacksTokens)) {
-      List<String> missing =
-          Stream.of(
-                  lacksTls ? "TLS (" + TLS + ")" : "", lacksTokens ? "tokens (" + TOKENS + ")" : "")
-              .filter(word -> !word.isEmpty())
-              .toList();
       settings.problem(
           SECURITY,
-          String.format(
-              Locale.ROOT,
-              "other machines can reach %s at %s, so it needs %s; docs/operate/security.md shows how, or %s = on lets everybody in",
-              self.name(),
-              reachable.get(),
-              String.join(" and ", missing),
-              INSECURE));
+          names ->
+              String.format(
+                  Locale.ROOT,
+                  "other machines can reach %s at %s, so it needs %s; docs/operate/security.md shows how, or %s = on lets everybody in",
+                  self.name(),
+                  reachable.get(),
+                  Stream.of(
+                          lacksTls ? "TLS (" + names.apply(TLS) + ")" : "",
+                          lacksTokens ? "tokens (" + TOKENS + ")" : "")
+                      .filter(word -> !word.isEmpty())
+                      .collect(Collectors.joining(" and ")),
+                  INSECURE));
     }
   }
 
@@ -232,7 +232,7 @@ final class SecurityReader {
                   names,
                   keyMayBeOpen)));
     } catch (IOException e) {
-      settings.problem(TLS, Causes.message(e));
+      settings.problem(TLS, e);
       return Optional.empty();
     }
   }
@@ -244,7 +244,7 @@ final class SecurityReader {
     try {
       return Optional.of(AccessTokens.read(Path.of(file)));
     } catch (IOException e) {
-      settings.problem(setting, Causes.message(e));
+      settings.problem(setting, e);
       return Optional.empty();
     }
   }

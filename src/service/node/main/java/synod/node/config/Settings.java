@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +22,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.membership.Hosts;
 import synod.platform.concurrent.Causes;
+import synod.platform.io.UnusableFileException;
 import synod.platform.text.EditDistance;
 
 /**
@@ -39,8 +42,8 @@ final class Settings {
   /** The prefix of every path in error messages. It is empty or ends with a dot. */
   private final String prefix;
 
-  private final List<String> problems;
-  private final List<String> warnings = new ArrayList<>();
+  private final List<ConfigProblem> problems;
+  private final List<ConfigProblem> warnings = new ArrayList<>();
   private final Set<String> asked = new HashSet<>();
   private final Set<String> bad = new HashSet<>();
 
@@ -48,37 +51,59 @@ final class Settings {
     this(config, "", new ArrayList<>());
   }
 
-  private Settings(Config config, String prefix, List<String> problems) {
+  private Settings(Config config, String prefix, List<ConfigProblem> problems) {
     this.config = config;
     this.prefix = prefix;
     this.problems = problems;
   }
 
   /** Returns all problems in the order in which they were found. */
-  List<String> problems() {
+  List<ConfigProblem> problems() {
     return problems;
   }
 
   /** Returns the likely mistakes that do not prevent a start. */
-  List<String> warnings() {
+  List<ConfigProblem> warnings() {
     return warnings;
   }
 
   /** Reports a problem with a setting, which is then no longer {@link #valid}. */
   void problem(String path, String what) {
+    problem(path, _ -> what);
+  }
+
+  /** Reports a problem whose text names other settings. */
+  void problem(String path, ConfigProblem.Wording what) {
     bad.add(path);
-    problems.add(prefix + path + ": " + what + where(path));
+    problems.add(new ConfigProblem(prefix + path, what, origin(path), null));
+  }
+
+  /** Reports that the files of a setting, or of a group of settings, cannot be used. */
+  void problem(String path, IOException failure) {
+    bad.add(path);
+    String what = Causes.message(failure);
+    Path file = failure instanceof UnusableFileException unusable ? unusable.file() : null;
+    problems.add(new ConfigProblem(prefix + path, _ -> what, origin(path), file));
+  }
+
+  /**
+   * @throws ConfigurationException if any problem has been reported
+   */
+  void requireNoProblem() {
+    if (!problems.isEmpty()) {
+      throw new ConfigurationException(problems.toArray(ConfigProblem[]::new));
+    }
   }
 
   /** Reports a problem with a value that was given for a setting, but is not in effect. */
   void problem(String path, String what, ConfigOrigin origin) {
-    problems.add(prefix + path + ": " + what + " (" + source(origin) + ")");
+    problems.add(new ConfigProblem(prefix + path, _ -> what, origin, null));
   }
 
   /** Warns about a setting, unless it is absent or comes from the defaults in a jar. */
   void warnIfGiven(String path, String what) {
     if (value(path).filter(value -> value.origin().resource() == null).isPresent()) {
-      warnings.add(prefix + path + ": " + what + where(path));
+      warnings.add(new ConfigProblem(prefix + path, _ -> what, origin(path), null));
     }
   }
 
@@ -174,15 +199,15 @@ final class Settings {
     // Only files are checked, because a Duration that a program has passed is a bare number too.
     if (valid(path) && file(path).isPresent() && config.getString(path).matches("[0-9. ]+")) {
       String number = config.getString(path).strip();
-      warnings.add(
+      String advice =
           String.format(
               Locale.ROOT,
-              "%s: %s has no unit, so it means milliseconds%s. Write \"%s ms\" or \"%s s\"",
-              path,
+              "%s has no unit, so it means milliseconds%s. Write \"%s ms\" or \"%s s\"",
               number,
-              where(path),
+              suffix(origin(path)),
               number,
-              number));
+              number);
+      warnings.add(ConfigProblem.of(path, advice));
     }
     return duration;
   }
@@ -299,10 +324,10 @@ final class Settings {
   }
 
   /**
-   * Returns the value's file and line as a suffix for error messages. It is empty if there is no
-   * value, or only Synod's default, whose file the user cannot edit.
+   * Returns where a value was given; null if there is no value, or only Synod's default, whose file
+   * the user cannot edit.
    */
-  private String where(String path) {
+  private @Nullable ConfigOrigin origin(String path) {
     // A default of a list's element is reported with the line of that element.
     return value(path)
         .or(() -> Optional.of(config.root()).filter(element -> !prefix.isEmpty()))
@@ -311,8 +336,12 @@ final class Settings {
         .map(ConfigValue::origin)
         .filter(origin -> !ConfigFiles.DEFAULTS.equals("/" + origin.resource()))
         .min(Comparator.comparingInt(ConfigOrigin::lineNumber))
-        .map(origin -> " (" + source(origin) + ")")
-        .orElse("");
+        .orElse(null);
+  }
+
+  /** Returns a value's file and line as the end of a message. */
+  static String suffix(@Nullable ConfigOrigin origin) {
+    return origin == null ? "" : " (" + source(origin) + ")";
   }
 
   /** The origin of an object is a mixture of all files that contribute to it. */

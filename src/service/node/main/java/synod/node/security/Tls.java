@@ -30,6 +30,7 @@ import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
 import synod.platform.io.OwnCertificate;
 import synod.platform.io.SslContexts;
+import synod.platform.io.UnusableFileException;
 
 /**
  * Mutual TLS between nodes: a certificate, its private key, and the trusted CAs, all in PEM files.
@@ -136,7 +137,7 @@ public final class Tls implements PeerTls {
               .filter(ca -> each.chain().stream().anyMatch(link -> isIssued(link, ca)))
               .toList();
       if (issuers.isEmpty()) {
-        throw new IOException(each + ": was not issued by a CA in " + from.ca());
+        throw new UnusableFileException(each.file(), "was not issued by a CA in " + from.ca());
       }
       expiries.add(Expiry.of(each));
       expiries.add(Expiry.ofCas(from.ca(), issuers));

@@ -115,7 +115,7 @@ class AkkaSettingsTest {
 
   private static List<String> warnings(Config config) {
     List<String> warnings = new ArrayList<>();
-    ConfigReader.read(config, "n1", warnings::add);
+    ConfigReader.read(config, "n1", warning -> warnings.add(warning.message()));
     return warnings;
   }
 

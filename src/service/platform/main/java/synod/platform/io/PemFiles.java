@@ -71,10 +71,10 @@ public final class PemFiles {
     PrivateKey secret = key(key, keyMayBeOpen, shown);
     try {
       if (!isPair(secret, shown)) {
-        throw new IOException(key + ": is not the key of the certificate in " + certificate);
+        throw new UnusableFileException(key, "is not the key of the certificate in " + certificate);
       }
     } catch (GeneralSecurityException e) {
-      throw new IOException(key + ": cannot be used: " + e.getMessage(), e);
+      throw new UnusableFileException(key, "cannot be used: " + e.getMessage(), e);
     }
     return new OwnCertificate(certificate, chain, secret);
   }
@@ -114,7 +114,7 @@ public final class PemFiles {
         parsed.add(parser.parse(factory, new ByteArrayInputStream(block.getBytes(ISO_8859_1))));
       }
     } catch (GeneralSecurityException e) {
-      throw new IOException(file + ": is not a " + what, e);
+      throw new UnusableFileException(file, "is not a " + what, e);
     }
     return List.copyOf(parsed);
   }
@@ -143,7 +143,7 @@ public final class PemFiles {
         return;
       }
     }
-    throw new IOException(file + ": the certificate " + problem);
+    throw new UnusableFileException(file, "the certificate " + problem);
   }
 
   private static PrivateKey key(Path file, boolean mayBeOpen, PublicKey shown) throws IOException {
@@ -161,9 +161,9 @@ public final class PemFiles {
       };
     } catch (GeneralSecurityException | RuntimeException e) {
       // A malformed key causes various unchecked exceptions.
-      throw new IOException(
-          file
-              + ": is not a supported private key;"
+      throw new UnusableFileException(
+          file,
+          "is not a supported private key;"
               + " \"openssl pkcs8 -topk8 -nodes\" converts any RSA or EC key",
           e);
     }

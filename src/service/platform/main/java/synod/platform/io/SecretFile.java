@@ -30,36 +30,41 @@ public final class SecretFile {
 
   static String read(Path file, boolean mayBeOpen) throws IOException {
     requireReadable(file);
-    Optional<String> exposure = mayBeOpen ? Optional.empty() : exposure(file);
-    if (exposure.isPresent()) {
-      throw new IOException(exposure.get());
+    if (!mayBeOpen && isOpen(file)) {
+      throw new UnusableFileException(file, openAdvice(file));
     }
     if (Files.size(file) > LARGEST) {
-      throw new IOException(file + ": is larger than " + (LARGEST >> 10) + " KiB");
+      throw new UnusableFileException(file, "is larger than " + (LARGEST >> 10) + " KiB");
     }
     try {
       return ByteOrderMark.strip(Files.readString(file));
     } catch (CharacterCodingException e) {
-      throw new IOException(file + ": is not a text file", e);
+      throw new UnusableFileException(file, "is not a text file", e);
     }
   }
 
   /** Returns a warning with advice if the file is world-readable or world-writable. */
   public static Optional<String> exposure(Path file) throws IOException {
+    return isOpen(file) ? Optional.of(file + ": " + openAdvice(file)) : Optional.empty();
+  }
+
+  private static boolean isOpen(Path file) throws IOException {
     Set<PosixFilePermission> permissions = permissions(file);
     return permissions.contains(PosixFilePermission.OTHERS_READ)
-            || permissions.contains(PosixFilePermission.OTHERS_WRITE)
-        ? Optional.of(file + ": is open to every user of this machine; close it: chmod 600 " + file)
-        : Optional.empty();
+        || permissions.contains(PosixFilePermission.OTHERS_WRITE);
+  }
+
+  private static String openAdvice(Path file) {
+    return "is open to every user of this machine; close it: chmod 600 " + file;
   }
 
   static void requireReadable(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException(
-          file + (Files.exists(file) ? ": is not a regular file" : ": no such file"));
+      throw new UnusableFileException(
+          file, Files.exists(file) ? "is not a regular file" : "no such file");
     }
     if (!Files.isReadable(file)) {
-      throw new IOException(file + ": cannot be read by this user");
+      throw new UnusableFileException(file, "cannot be read by this user");
     }
   }
 
