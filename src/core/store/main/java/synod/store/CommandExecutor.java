@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Principal;
 import synod.model.internal.Result;
 import synod.model.internal.Transaction;
@@ -345,7 +345,7 @@ final class CommandExecutor {
     if (isEpochOver || raise.epoch() != epoch.number()) {
       return new Result.ConditionFailed(epoch.number());
     }
-    FormatVersion.requireKnown(raise.version(), knownVersion);
+    FeatureLevel.requireKnown(raise.version(), knownVersion);
     version = Math.max(version, raise.version());
     return new Result.Done();
   }

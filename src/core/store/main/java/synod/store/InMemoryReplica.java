@@ -15,7 +15,7 @@ import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -108,7 +108,7 @@ public final class InMemoryReplica {
   }
 
   public void restart() {
-    machine = new KvStateMachine(store, FormatVersion.LATEST, views);
+    machine = new KvStateMachine(store, FeatureLevel.LATEST, views);
   }
 
   /** Loses some unflushed commits, and starts again as a new process, which has no views. */

@@ -2,7 +2,7 @@ package synod.store;
 
 import synod.model.KeyChange;
 import synod.model.internal.AccessControl;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.Scrub;
@@ -39,7 +39,7 @@ public final class StateBuilder {
             0,
             1,
             logTime,
-            FormatVersion.INITIAL,
+            FeatureLevel.INITIAL,
             compactedThrough,
             compactedThrough + 1,
             0,
@@ -102,7 +102,7 @@ public final class StateBuilder {
             0,
             revision,
             logTime,
-            FormatVersion.INITIAL,
+            FeatureLevel.INITIAL,
             history.compactedThrough(),
             history.oldestRevision(),
             history.oldestPosition(),

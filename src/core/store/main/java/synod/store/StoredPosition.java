@@ -1,7 +1,7 @@
 package synod.store;
 
 import synod.model.bytes.CodecException;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StateRecord;
 
@@ -10,7 +10,7 @@ import synod.store.backend.StateRecord;
  *
  * @param applied the last slot applied, 0 before the first
  * @param revision the store's revision, 1 before the first change
- * @param version the cluster's format version: see {@link FormatVersion}
+ * @param version the cluster's feature level: see {@link FeatureLevel}
  */
 public record StoredPosition(long applied, long revision, int version) {
   /**

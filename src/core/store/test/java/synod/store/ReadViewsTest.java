@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.Selection;
@@ -82,7 +82,7 @@ class ReadViewsTest {
 
   private void restart() {
     views.close();
-    replica.machine = new KvStateMachine(store, FormatVersion.LATEST, views);
+    replica.machine = new KvStateMachine(store, FeatureLevel.LATEST, views);
   }
 
   private static Command transaction(List<Transaction.Step> steps) {
@@ -121,7 +121,7 @@ class ReadViewsTest {
     byte[] second = replica.lastEntry;
 
     store.crash(2);
-    KvStateMachine reopened = new KvStateMachine(store, FormatVersion.LATEST, views);
+    KvStateMachine reopened = new KvStateMachine(store, FeatureLevel.LATEST, views);
     assertThat(views.pin()).isNull();
     reopened.apply(reopened.applied() + 1, List.of(first));
     assertThat(views.pin()).isNull();

@@ -13,7 +13,7 @@ import synod.store.backend.StoreKeys;
 
 /**
  * Pins how many compacted changes each kind of entry deletes. Every replica must delete the same
- * records in the same slot, so these numbers can change only with a new format version.
+ * records in the same slot, so these numbers can change only with a new feature level.
  */
 class SweepFormatTest {
   private static final int COMPACTED = 40 * 128;

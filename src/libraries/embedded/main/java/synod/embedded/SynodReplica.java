@@ -98,14 +98,14 @@ public final class SynodReplica implements AutoCloseable {
 
   /**
    * Finalizes an upgrade of the whole cluster, like {@code synod finalize}: raises the cluster's
-   * format to the latest one that its members support. The members then cannot return to a release
-   * that lacks this format, so call this method on an operator's request, and not at startup.
-   * Blocks for up to a few seconds, and is safe to retry.
+   * feature level to the latest one that its members support. The members then cannot return to a
+   * release that lacks this level, so call this method on an operator's request, and not at
+   * startup. Blocks for up to a few seconds, and is safe to retry.
    *
-   * @return the cluster's format version, which is unchanged if no member supports a later one
+   * @return the cluster's feature level, which is unchanged if no member supports a later one
    * @throws RefusedException if a member does not answer or runs an older release, or if this
    *     replica cannot write; the message names each such member
-   * @throws UnknownOutcomeException if the format may or may not have been raised
+   * @throws UnknownOutcomeException if the level may or may not have been raised
    */
   public int finalizeUpgrade() {
     return node.finalizeUpgrade();

@@ -2,7 +2,7 @@ package synod.cli;
 
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.storage.backup.BackupWriter;
 import synod.store.KvStateMachine;
 import synod.store.ReadView;
@@ -31,7 +31,7 @@ public final class EmptyBackup {
 
   private static byte[] of(MemoryStore store) {
     try (ReadViews views = new ReadViews()) {
-      new KvStateMachine(store, FormatVersion.LATEST, views);
+      new KvStateMachine(store, FeatureLevel.LATEST, views);
       try (ReadView view = views.pin()) {
         BackupWriter writer = new BackupWriter(view, CLUSTER, 1 << 20);
         ByteArrayOutputStream file = new ByteArrayOutputStream();

@@ -11,21 +11,21 @@ import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.health.FormatSupport;
+import synod.node.health.FeatureSupport;
 
 /**
  * The outcome of an operator's request to finalize an upgrade, which is the only way to raise the
- * cluster's format version.
+ * cluster's feature level.
  *
  * <p>Invariant: the version is raised only in an epoch all of whose members have reported that they
  * support it. The command names that epoch, so it has no effect if a member has been added since. A
  * member that is restarted with an older release meanwhile stops its learner, and loses no data.
  *
- * @param format the cluster's format version; 0 if the request has failed
+ * @param level the cluster's feature level; 0 if the request has failed
  * @param problem why the request has failed, and what to do; empty if it has not
  */
-public record Finalization(Status status, int format, String problem) {
-  /** What has happened to the format version. */
+public record Finalization(Status status, int level, String problem) {
+  /** What has happened to the feature level. */
   public enum Status {
     RAISED,
     /** No member supports a later version. */
@@ -68,7 +68,7 @@ public record Finalization(Status status, int format, String problem) {
       return CompletableFuture.completedFuture(
           failed(Status.UNAVAILABLE, "this node has not joined a cluster yet"));
     }
-    FormatSupport support = FormatSupport.of(members, seen.reports());
+    FeatureSupport support = FeatureSupport.of(members, seen.reports());
     if (!support.obstacles().isEmpty()) {
       return CompletableFuture.completedFuture(
           refused(
@@ -87,10 +87,10 @@ public record Finalization(Status status, int format, String problem) {
   /**
    * @param outcome null if the write has failed with an exception, so that it may still be applied
    */
-  private static Finalization of(@Nullable Outcome outcome, int format) {
+  private static Finalization of(@Nullable Outcome outcome, int level) {
     if (outcome instanceof Outcome.Written written) {
       return written.result() instanceof Result.Done
-          ? new Finalization(Status.RAISED, format, "")
+          ? new Finalization(Status.RAISED, level, "")
           : refused("the members have just changed. Try again");
     }
     return outcome instanceof Outcome.Refused refusal

@@ -236,14 +236,14 @@ public final class NodeWiring {
       LongSupplier nanoClock,
       LongSupplier wallClock,
       RandomGenerator random,
-      int formatVersion) {
+      int featureLevel) {
     return new NodeContext(
         config,
         storage,
         nanoClock,
         wallClock,
         random,
-        formatVersion,
+        featureLevel,
         membership.view().fact(),
         views,
         events);

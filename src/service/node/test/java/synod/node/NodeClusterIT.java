@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.membership.MemberState;
 import synod.model.Reason;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
@@ -130,7 +130,7 @@ class NodeClusterIT {
   void commandsThatNoReplicaCouldApplyNeverReachTheLog() throws Exception {
     SessionCommand raise =
         new SessionCommand(
-            1, new SessionId(1, 0), 1, 0, new Command.RaiseVersion(FormatVersion.LATEST + 1, 0));
+            1, new SessionId(1, 0), 1, 0, new Command.RaiseVersion(FeatureLevel.LATEST + 1, 0));
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       assertApplied(cluster.put("n1", "a", "before"));
       ActorSelection leader =

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -18,14 +18,12 @@ import synod.node.Finalization.Status;
 import synod.node.admin.NodeAdmin;
 import synod.paxos.Role;
 
-/**
- * Tests raising the format, which {@code scripts/dev/upgrade} cannot do while there is only one.
- */
+/** Tests raising the level, which {@code scripts/dev/upgrade} cannot do while there is only one. */
 class RollingUpgradeIT {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
   /** A version that exists only in tests. */
-  private static final int NEXT = FormatVersion.LATEST + 1;
+  private static final int NEXT = FeatureLevel.LATEST + 1;
 
   @TempDir Path directory;
 
@@ -44,7 +42,8 @@ class RollingUpgradeIT {
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves after the rollback");
       write(cluster, "n3", "b");
       assertThat(finish(cluster).problem())
-          .contains("the voter n3 supports format " + FormatVersion.LATEST + ", but not " + NEXT);
+          .contains(
+              "the voter n3 supports feature level " + FeatureLevel.LATEST + ", but not " + NEXT);
 
       cluster.stop("n3");
       cluster.start("n3", NEXT);
@@ -53,7 +52,7 @@ class RollingUpgradeIT {
       assertThat(finish(cluster)).isEqualTo(new Finalization(Status.RAISED, NEXT, ""));
       TestCluster.await(
           () -> NAMES.stream().allMatch(name -> cluster.replica(name).clusterVersion() == NEXT),
-          "all have the raised format");
+          "all have the raised level");
       assertThat(finish(cluster)).isEqualTo(new Finalization(Status.UNCHANGED, NEXT, ""));
 
       cluster.stop("n3");
@@ -64,10 +63,7 @@ class RollingUpgradeIT {
           "n3 stops its learner, and has a gateway");
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
           .contains(
-              "format version "
-                  + NEXT
-                  + "; this program knows versions up to "
-                  + FormatVersion.LATEST);
+              "feature level " + NEXT + "; this program knows levels up to " + FeatureLevel.LATEST);
       assertThat(cluster.ask("n3", new Operation.StaleRead(new Query.Get(new byte[] {1}), 0)))
           .isInstanceOfSatisfying(
               Outcome.Refused.class,

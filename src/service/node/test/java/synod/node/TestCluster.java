@@ -37,7 +37,7 @@ import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -162,7 +162,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public Node start(String name) {
-    return start(name, FormatVersion.LATEST);
+    return start(name, FeatureLevel.LATEST);
   }
 
   /** Overrides the settings of one node. The overrides take effect at the node's next start. */
@@ -204,21 +204,21 @@ public final class TestCluster implements AutoCloseable {
     return started;
   }
 
-  /** Starts a node that behaves like a release with this format version. */
-  Node start(String name, int formatVersion) {
-    return start(name, formatVersion, event -> {});
+  /** Starts a node that behaves like a release with this feature level. */
+  Node start(String name, int featureLevel) {
+    return start(name, featureLevel, event -> {});
   }
 
   /** Starts a node whose events reach the listener from the first one on. */
   Node start(String name, Consumer<NodeEvent> listener) {
-    return start(name, FormatVersion.LATEST, listener);
+    return start(name, FeatureLevel.LATEST, listener);
   }
 
-  private Node start(String name, int formatVersion, Consumer<NodeEvent> listener) {
+  private Node start(String name, int featureLevel, Consumer<NodeEvent> listener) {
     Config own = configs.getOrDefault(name, config);
     NodeConfig node = ConfigReader.read(own, name);
     Node started =
-        Node.start(node, ConfigReader.akkaConfig(own, node), listener, () -> false, formatVersion);
+        Node.start(node, ConfigReader.akkaConfig(own, node), listener, () -> false, featureLevel);
     running.put(name, started);
     latest.put(name, started::api);
     return started;

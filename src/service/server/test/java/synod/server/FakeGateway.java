@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import synod.model.Reason;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
@@ -51,7 +51,7 @@ public final class FakeGateway {
 
   FakeGateway(TestFacts facts, OrderedStore store) {
     queue = facts.queue;
-    machine = new KvStateMachine(store, FormatVersion.LATEST, facts.views);
+    machine = new KvStateMachine(store, FeatureLevel.LATEST, facts.views);
     Command open = new Command.OpenSession(60_000);
     own = ((Result.SessionOpened) apply(new SessionCommand(++tag, null, 0, 0, open))).session();
   }

@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.paxos.Entry;
 import synod.storage.backup.BackupWriter;
 import synod.storage.file.ClusterId;
@@ -62,7 +62,7 @@ public final class OfflineBackup {
         DataDirectory.requireStateAt(log, data, StoredPosition.read(state).applied());
         Optional<String> cluster = Identity.read(data).clusterId();
         cluster.ifPresent(id -> Renumbering.applyIfPending(state, ClusterId.formedAtMillis(id)));
-        replay(log, new KvStateMachine(state, FormatVersion.LATEST, views));
+        replay(log, new KvStateMachine(state, FeatureLevel.LATEST, views));
         try (ReadView view = requireNonNull(views.pin())) {
           write(view, cluster.orElse(""), file);
         }

@@ -6,7 +6,7 @@ import java.util.List;
 import synod.model.bytes.ByteReader;
 import synod.model.bytes.CodecException;
 import synod.model.internal.AccessControl;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.SessionId;
 import synod.model.request.ClientCodec;
@@ -46,7 +46,7 @@ public final class StoreFuzzTargets {
               0,
               FuzzTarget.SMALL + BYTES_PER_BYTE * MAX_EXPANDED,
               input -> ClientCodec.decodeRequests(expanded(input), RequestLimits.DEFAULT)),
-          binary("commands", batch -> BatchCodec.requireApplicable(batch, FormatVersion.LATEST)),
+          binary("commands", batch -> BatchCodec.requireApplicable(batch, FeatureLevel.LATEST)),
           binary("entries", EntryCodec::decode),
           binary("records", StoreFuzzTargets::record));
 

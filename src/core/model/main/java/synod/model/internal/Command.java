@@ -268,7 +268,7 @@ public sealed interface Command {
   sealed interface Internal extends Keyless {}
 
   /**
-   * Raises the cluster's {@link FormatVersion}. A lower version than the current one has no effect.
+   * Raises the cluster's {@link FeatureLevel}. A lower version than the current one has no effect.
    *
    * @param epoch the epoch whose members are known to support the version. In any other epoch the
    *     command has no effect, and its result is {@link Result.ConditionFailed}

@@ -9,9 +9,9 @@ import java.util.Optional;
  * <p>To add a command:
  *
  * <ol>
- *   <li>Declare its kind here, with the next code, a new {@link FormatVersion} and its effect. An
+ *   <li>Declare its kind here, with the next code, a new {@link FeatureLevel} and its effect. An
  *       older replica would stop at the unknown command, so gateways refuse it until the cluster
- *       has this format. A new cluster starts at format version 1, so run {@code synod finalize}
+ *       has this level. A new cluster starts at feature level 1, so run {@code synod finalize}
  *       before you try the command.
  *   <li>Declare its record in {@link Command}. A command that keeps something other than keys in
  *       memory, as {@code GrantLease} does, must also count it in {@code Admission}. No test checks
@@ -72,12 +72,12 @@ public enum CommandKind {
   private static final CommandKind[] ALL = values();
 
   private final int code;
-  private final int formatVersion;
+  private final int featureLevel;
   private final Effect effect;
 
-  CommandKind(int code, int formatVersion, Effect effect) {
+  CommandKind(int code, int featureLevel, Effect effect) {
     this.code = code;
-    this.formatVersion = formatVersion;
+    this.featureLevel = featureLevel;
     this.effect = effect;
   }
 
@@ -96,9 +96,9 @@ public enum CommandKind {
     return code;
   }
 
-  /** The lowest {@link FormatVersion} of a cluster that accepts the command. */
-  public int formatVersion() {
-    return formatVersion;
+  /** The lowest {@link FeatureLevel} of a cluster that accepts the command. */
+  public int featureLevel() {
+    return featureLevel;
   }
 
   public Effect effect() {

@@ -49,9 +49,9 @@ class EveryCommandTest {
 
   @Test
   void theCommandsOfTheFirstFormatAreFinal() {
-    assertThat(Stream.of(CommandKind.values()).filter(kind -> kind.formatVersion() <= 1))
+    assertThat(Stream.of(CommandKind.values()).filter(kind -> kind.featureLevel() <= 1))
         .map(kind -> kind.code() + "=" + kind)
-        .as("the commands of format 1; a new command needs a later format version")
+        .as("the commands of level 1; a new command needs a later feature level")
         .containsExactlyInAnyOrder(
             ("1=PUT 2=DELETE 3=OPEN_SESSION 4=KEEP_ALIVE 5=CLOSE_SESSION 6=RAISE_VERSION 7=COMPACT"
                     + " 8=REPORT_STATE 10=TRANSACT 11=GRANT_LEASE 12=RENEW_LEASES 13=REVOKE_LEASE"
@@ -62,9 +62,9 @@ class EveryCommandTest {
   @Test
   void thisReleaseSupportsTheFormatOfEveryCommand() {
     for (CommandKind kind : CommandKind.values()) {
-      assertThat(FormatVersion.LATEST)
-          .as("FormatVersion.LATEST, which %s needs", kind)
-          .isGreaterThanOrEqualTo(kind.formatVersion());
+      assertThat(FeatureLevel.LATEST)
+          .as("FeatureLevel.LATEST, which %s needs", kind)
+          .isGreaterThanOrEqualTo(kind.featureLevel());
     }
   }
 

@@ -2,7 +2,7 @@ package synod.store.backend;
 
 import synod.model.bytes.ByteReader;
 import synod.model.bytes.ByteWriter;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 
 /**
  * The record that holds the state machine's log position and counters. Every commit rewrites this
@@ -12,7 +12,7 @@ import synod.model.internal.FormatVersion;
  * @param lastWrite see {@link synod.store.LeaderHistory#lastWrite}
  * @param revision the store's revision; 1 before the first change, as in etcd
  * @param logTime the log time in milliseconds; {@link #NO_TIME} before the first entry
- * @param version the cluster's format version: see {@link FormatVersion}
+ * @param version the cluster's feature level: see {@link FeatureLevel}
  * @param compactedThrough changes up to this revision can no longer be read
  * @param oldestRevision together with {@code oldestPosition}, identifies the oldest change that is
  *     still stored
@@ -38,7 +38,7 @@ public record StateRecord(
 
   /** The state record of an empty store, before any entry is applied. */
   static final StateRecord FRESH =
-      new StateRecord(0, 0, 1, NO_TIME, FormatVersion.INITIAL, 0, 1, 0, 0, 0, 0);
+      new StateRecord(0, 0, 1, NO_TIME, FeatureLevel.INITIAL, 0, 1, 0, 0, 0, 0);
 
   public static StateRecord load(OrderedStore store) {
     byte[] stored = store.get(StoreKeys.state());

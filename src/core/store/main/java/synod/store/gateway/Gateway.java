@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.CommandKind;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -64,7 +64,7 @@ public final class Gateway {
   private final Interest interest;
 
   private Optional<String> outOfSpace = Optional.empty();
-  private int formatVersion = FormatVersion.INITIAL;
+  private int featureLevel = FeatureLevel.INITIAL;
 
   /**
    * @param incarnation a random positive value, new for each incarnation of this role
@@ -95,9 +95,9 @@ public final class Gateway {
     outOfSpace = reason;
   }
 
-  /** Sets the cluster's {@link FormatVersion}. Commands of a later version are refused. */
-  public void formatVersion(int version) {
-    formatVersion = version;
+  /** Sets the cluster's {@link FeatureLevel}. Commands of a later version are refused. */
+  public void featureLevel(int version) {
+    featureLevel = version;
   }
 
   /**
@@ -195,22 +195,22 @@ public final class Gateway {
     if (request.operation() instanceof Operation.Write write) {
       return sessionProblem(write.command().unwrap(), request.session())
           .or(() -> KvLimits.check(write.command()))
-          .or(() -> formatProblem(write.command().unwrap().kind()));
+          .or(() -> levelProblem(write.command().unwrap().kind()));
     }
     Query query = ((Operation.Read) request.operation()).query();
     return KvLimits.check(query);
   }
 
   /** A command must not enter the log while a member may run a release that does not know it. */
-  private Optional<String> formatProblem(CommandKind kind) {
-    return kind.formatVersion() <= formatVersion
+  private Optional<String> levelProblem(CommandKind kind) {
+    return kind.featureLevel() <= featureLevel
         ? Optional.empty()
         : Optional.of(
             kind
-                + " needs format version "
-                + kind.formatVersion()
+                + " needs feature level "
+                + kind.featureLevel()
                 + ", but the cluster uses version "
-                + formatVersion
+                + featureLevel
                 + ": upgrade all members, and run \"synod finalize\"");
   }
 

@@ -7,7 +7,7 @@ import synod.model.bytes.ByteReader;
 import synod.model.bytes.ByteWriter;
 import synod.model.bytes.CodecException;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.SessionId;
 import synod.model.request.FieldCodec;
 import synod.model.request.KvCommandCodec;
@@ -146,7 +146,7 @@ public final class BatchCodec {
   }
 
   /**
-   * Checks that replicas that support format versions up to {@code known} can apply a batch. Call
+   * Checks that replicas that support feature levels up to {@code known} can apply a batch. Call
    * this method before proposing the batch, because a batch that cannot be applied stops all
    * replicas.
    *
@@ -156,7 +156,7 @@ public final class BatchCodec {
     for (SessionCommand sent : read(ByteReader.withoutPayloads(batch)).commands()) {
 
       if (sent.command() instanceof Command.RaiseVersion raise) {
-        FormatVersion.requireKnown(raise.version(), known);
+        FeatureLevel.requireKnown(raise.version(), known);
       }
     }
   }

@@ -98,7 +98,7 @@ public final class TransactionPath {
 
   /**
    * Returns the error result of a transaction in the log for the first step that reads a compacted
-   * or future revision; empty if there is no such step. In format version 1, this includes the
+   * or future revision; empty if there is no such step. In feature level 1, this includes the
    * current revision once it is compacted. Replicas would diverge if a release changed that.
    */
   Optional<Result> unreadable() {

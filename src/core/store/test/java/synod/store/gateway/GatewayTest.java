@@ -312,11 +312,11 @@ class GatewayTest {
   }
 
   @Test
-  void aCommandIsRefusedUntilTheClusterHasItsFormat() {
+  void aCommandIsRefusedUntilTheClusterHasItsFeatureLevel() {
     serving();
-    gateway.formatVersion(CommandKind.PUT.formatVersion() - 1);
+    gateway.featureLevel(CommandKind.PUT.featureLevel() - 1);
     long refused = put("v", 1_000);
-    gateway.formatVersion(CommandKind.PUT.formatVersion());
+    gateway.featureLevel(CommandKind.PUT.featureLevel());
     long taken = put("v", 1_000);
 
     assertThat(output.refusal(refused)).isEqualTo(Reason.INVALID);

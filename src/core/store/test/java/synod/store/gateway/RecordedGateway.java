@@ -63,8 +63,8 @@ record RecordedGateway(Gateway core, Consumer<GatewayEffect> recorder) {
     return core.inFlight();
   }
 
-  void formatVersion(int version) {
-    core.formatVersion(version);
+  void featureLevel(int version) {
+    core.featureLevel(version);
   }
 
   void outOfSpace(Optional<String> reason) {

@@ -119,7 +119,7 @@ final class HostedNode implements NodeHandle {
     Cleanup.await(running);
     Finalization done = running.join();
     return switch (done.status()) {
-      case RAISED, UNCHANGED -> done.format();
+      case RAISED, UNCHANGED -> done.level();
       case REFUSED, UNAVAILABLE -> throw new RefusedException(Reason.UNAVAILABLE, done.problem());
       case UNKNOWN -> throw new UnknownOutcomeException(done.problem());
     };

@@ -43,7 +43,7 @@ public interface NodeHandle {
   /** Returns the time of the last successful scheduled backup. */
   Optional<Instant> lastBackup();
 
-  /** Finalizes an upgrade, and returns the cluster's format version. Blocks. */
+  /** Finalizes an upgrade, and returns the cluster's feature level. Blocks. */
   int finalizeUpgrade();
 
   /** Returns a new client that calls the node directly. */

@@ -5,15 +5,15 @@ import synod.admin.http.FinalizeHandler.Finalized;
 import synod.cli.http.HttpAnswer;
 import synod.cli.remote.StoreCommand;
 
-/** {@code finalize}: raises the cluster's format version after an upgrade. */
+/** {@code finalize}: raises the cluster's feature level after an upgrade. */
 @Command(
     name = "finalize",
     description = {
       "Finalize an upgrade, after which it cannot be rolled back.",
-      "Raises the cluster's format to the one of the new release, which every member must be running. It is safe to retry."
+      "Raises the cluster's feature level to the one of the new release, which every member must be running. It is safe to retry."
     },
     exitCodeList = {
-      "0:the cluster has the latest format that its members support",
+      "0:the cluster has the latest feature level that its members support",
       "1:refused or not confirmed",
       "2:wrong usage"
     })
@@ -25,8 +25,8 @@ public final class FinalizeCommand extends StoreCommand {
     return print(
         answer.json(),
         done.raised()
-            ? "The upgrade is finalized: the cluster now has format " + done.format() + "."
-            : "Nothing to finalize: the cluster has format "
+            ? "The upgrade is finalized: the cluster now has feature level " + done.format() + "."
+            : "Nothing to finalize: the cluster has feature level "
                 + done.format()
                 + ", and no member supports a later one.");
   }

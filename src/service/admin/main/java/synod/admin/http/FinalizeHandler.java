@@ -21,7 +21,8 @@ public final class FinalizeHandler {
   }
 
   /**
-   * @param raised false if the cluster had this format already
+   * @param format the feature level, under the name that the API has for it
+   * @param raised false if the cluster had this level already
    */
   public record Finalized(int format, boolean raised) {}
 
@@ -32,8 +33,8 @@ public final class FinalizeHandler {
 
   private static HttpResponse answer(Finalization done) {
     return switch (done.status()) {
-      case RAISED -> Json.response(200, new Finalized(done.format(), true));
-      case UNCHANGED -> Json.response(200, new Finalized(done.format(), false));
+      case RAISED -> Json.response(200, new Finalized(done.level(), true));
+      case UNCHANGED -> Json.response(200, new Finalized(done.level(), false));
       case REFUSED -> throw new Problem(Problem.Type.CONFLICT, done.problem());
       case UNAVAILABLE -> throw new Problem(Problem.Type.UNAVAILABLE, done.problem());
       case UNKNOWN -> throw new Problem(Problem.Type.OUTCOME_UNKNOWN, done.problem());

@@ -104,7 +104,7 @@ public record StatusJson(
   public record History(long compacted, long bytes) {}
 
   /**
-   * The software's release and the format versions.
+   * The software's release and the feature levels.
    *
    * @param release such as 3.0.0; null if the classes are not in a jar
    * @param program the highest version that this node's software supports
@@ -116,7 +116,7 @@ public record StatusJson(
       @Nullable String release, int program, int cluster, SortedMap<String, Integer> announced) {
     public static Version of(NodeHealth.Software own, Map<String, Integer> announced) {
       String release = own.release().isEmpty() ? null : own.release();
-      return new Version(release, own.format(), own.clusterFormat(), new TreeMap<>(announced));
+      return new Version(release, own.level(), own.clusterLevel(), new TreeMap<>(announced));
     }
   }
 

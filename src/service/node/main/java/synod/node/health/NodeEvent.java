@@ -106,7 +106,7 @@ public sealed interface NodeEvent {
    */
   record LogFlushed(String node, int records, long nanos) implements Tally {}
 
-  /** The cluster's format version was raised. Later entries may contain new kinds of commands. */
+  /** The cluster's feature level was raised. Later entries may contain new kinds of commands. */
   record VersionRaised(String node, int version) implements NodeEvent {}
 
   /**

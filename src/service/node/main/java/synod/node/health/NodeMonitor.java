@@ -168,12 +168,12 @@ public interface NodeMonitor {
     return routes;
   }
 
-  /** The highest format version that each answering member supports, by name. */
+  /** The highest feature level that each answering member supports, by name. */
   default Map<String, Integer> announcedVersions() {
     Map<String, Integer> versions = new TreeMap<>();
     membership()
         .reports()
-        .forEach((name, report) -> versions.put(name, NodeHealth.of(report).software().format()));
+        .forEach((name, report) -> versions.put(name, NodeHealth.of(report).software().level()));
     return versions;
   }
 

@@ -80,7 +80,7 @@ final class LearnerFacts {
         .replica()
         .publishIfChanged(
             new ReplicaStats(
-                node.formatVersion(),
+                node.featureLevel(),
                 machine.version(),
                 machine.compactedThrough(),
                 machine.historyBytes(),

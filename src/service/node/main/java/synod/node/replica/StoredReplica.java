@@ -52,7 +52,7 @@ final class StoredReplica {
     try {
       return new KvStateMachine(
           node.storage().state(),
-          node.formatVersion(),
+          node.featureLevel(),
           node.views(),
           room,
           HeapBudget.RECENT_VALUES.of(heap));

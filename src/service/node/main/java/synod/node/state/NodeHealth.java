@@ -65,10 +65,10 @@ public record NodeHealth(
    * The node's software.
    *
    * @param release such as 3.0.0; empty if the classes are not in a jar
-   * @param format the highest format version that the software supports
-   * @param clusterFormat the cluster's format version, as far as the node has applied the log
+   * @param level the highest feature level that the software supports
+   * @param clusterLevel the cluster's feature level, as far as the node has applied the log
    */
-  public record Software(String release, int format, int clusterFormat) {}
+  public record Software(String release, int level, int clusterLevel) {}
 
   /** Whether users are enabled, as of a revision of the users and roles. */
   public record Users(long revision, boolean areEnabled) {}
@@ -134,8 +134,8 @@ public record NodeHealth(
         .varint(space.quotaBytes);
     to.varint(memory.heap).varint(memory.indexBytes).varint(memory.maxRequestBytes);
     return to.string(software.release)
-        .varint(software.format)
-        .varint(software.clusterFormat)
+        .varint(software.level)
+        .varint(software.clusterLevel)
         .list(differing, ByteWriter::string)
         .optional(users, (out, each) -> out.varint(each.revision).bool(each.areEnabled))
         .optional(certificateSeconds, ByteWriter::varint)

@@ -1,13 +1,13 @@
 package synod.node.state;
 
 import java.util.Set;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 
 /**
  * A consistent view of a node's replica at one moment, excluding its progress through the log.
  *
- * @param programVersion the highest {@link FormatVersion} that this node's software supports
- * @param clusterVersion the cluster's format version, as of the last applied entry
+ * @param programVersion the highest {@link FeatureLevel} that this node's software supports
+ * @param clusterVersion the cluster's feature level, as of the last applied entry
  * @param compacted the last compacted revision
  * @param historyBytes the size of the history, including compacted changes that aren't deleted yet
  * @param dataBytes the size of the keys, values and history, which the quota limits
@@ -30,7 +30,7 @@ public record ReplicaStats(
   /** The view until the replica has been opened. */
   public static final ReplicaStats INITIAL =
       new ReplicaStats(
-          FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, 0, false, Set.of());
+          FeatureLevel.LATEST, FeatureLevel.INITIAL, 0, 0, 0, false, 0, false, Set.of());
 
   /** Whether records remain that only further log entries delete. */
   public boolean needsCleanup() {

@@ -54,8 +54,8 @@ class ClusterHealthTest {
     Space space = new Space(false, false, 1L << 40, 0, 0);
     NodeHealth.Memory memory = new NodeHealth.Memory(0, 0, 0);
     String release = "1.0.0";
-    int format = 1;
-    int clusterFormat = 1;
+    int level = 1;
+    int clusterLevel = 1;
     List<String> differing = List.of();
     Long certificateSeconds;
     Backup backup;
@@ -71,7 +71,7 @@ class ClusterHealthTest {
               notReadyReason,
               space,
               memory,
-              new Software(release, format, clusterFormat),
+              new Software(release, level, clusterLevel),
               differing,
               null,
               certificateSeconds,
@@ -188,9 +188,9 @@ class ClusterHealthTest {
   }
 
   @Test
-  void finalizingIsDueOnceEveryMemberSupportsALaterFormatAndLeavesTheClusterHealthy() {
+  void finalizingIsDueOnceEveryMemberSupportsALaterLevelAndLeavesTheClusterHealthy() {
     assertThat(health().notices()).isEmpty();
-    answering.values().forEach(node -> node.format = 2);
+    answering.values().forEach(node -> node.level = 2);
 
     assertThat(health().notices())
         .extracting(ClusterHealth.Finding::check)
@@ -199,20 +199,20 @@ class ClusterHealthTest {
     assertThat(health().verdict()).isEqualTo(Verdict.HEALTHY);
     assertThat(stoppable()).hasSize(5);
 
-    node("n1").clusterFormat = 2;
+    node("n1").clusterLevel = 2;
     assertThat(health().notices()).isEmpty();
   }
 
   @Test
   void everyMemberThatPreventsFinalizingIsNamed() {
-    node("n1").format = 2;
-    node("n2").format = 2;
+    node("n1").level = 2;
+    node("n2").level = 2;
     node("n4").state = Kind.FENCED;
     answering.remove("n5");
 
-    assertThat(FormatSupport.of(members, reports()).obstacles())
+    assertThat(FeatureSupport.of(members, reports()).obstacles())
         .containsExactly(
-            "the voter n3 supports format 1, but not 2",
+            "the voter n3 supports feature level 1, but not 2",
             "the voter n4 does not take part in the cluster",
             "the voter n5 does not answer");
     assertThat(health().notices()).isEmpty();
@@ -336,10 +336,10 @@ class ClusterHealthTest {
 
   @Test
   void aRollbackIsAdvisedOnlyBeforeFinalization() {
-    node("n1").format = 2;
+    node("n1").level = 2;
     assertThat(health().findings().get(0).action()).contains("or roll it back");
 
-    node("n1").clusterFormat = 2;
+    node("n1").clusterLevel = 2;
     assertThat(health().findings().get(0).action()).contains("do not roll it back");
   }
 

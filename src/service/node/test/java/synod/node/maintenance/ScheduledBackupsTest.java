@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.node.TestFacts;
 import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
@@ -78,7 +78,7 @@ class ScheduledBackupsTest {
         Members.initialMembers(cluster, origin, config.nodes(), config.quorums(), votes);
     facts = new TestFacts(config);
     monitor = facts.monitor;
-    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, facts.views);
+    new KvStateMachine(new MemoryStore(), FeatureLevel.LATEST, facts.views);
     TestMembers.publish(
         facts, MemberState.VOTING, TestRecords.formed(NodeRecord.empty(TestMembers.DISK), members));
     facts.role(Role.LEARNER, role -> role.in(RoleState.UP));

@@ -62,7 +62,7 @@ class SweepPaceTest {
     startSweeping();
     failRepeatedly();
 
-    int version = node.context.formatVersion();
+    int version = node.context.featureLevel();
     node.facts
         .learner
         .replica()
@@ -83,7 +83,7 @@ class SweepPaceTest {
 
   private void startSweeping() {
     queue.open(() -> node.roles.gateway().send(new GatewayMessage.RequestsQueued()));
-    int version = node.context.formatVersion();
+    int version = node.context.featureLevel();
     node.facts.update(view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
     node.facts.confirmByRead(true);
     node.facts

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.node.NoTransport;
 import synod.node.TestFacts;
 import synod.node.TestMembers;
@@ -47,7 +47,7 @@ class LeaderTransferActorTest {
   private final TestFacts facts = new TestFacts(RoleActorTest.config());
   private final NodeContext node =
       facts.wiring.context(
-          new FakeStorage(), nanos::get, () -> 0, new Random(1), FormatVersion.LATEST);
+          new FakeStorage(), nanos::get, () -> 0, new Random(1), FeatureLevel.LATEST);
   private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
   private final TestProbe<LeaderTransfer> asker = kit.createTestProbe("asker");
   private ActorRef<LeaderTransferMessage> actor;

@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.SessionId;
 import synod.node.TestCluster;
 import synod.node.health.NodeEvent;
@@ -89,7 +89,7 @@ class AcceptorActorTest {
   void logsTheSlotsThatWereChosenWhileItWasStopped() {
     acceptor.tell(new Paxos("n1", new Message.Accept(LOW, 1, Entry.NO_OP)));
     next(proposer, Message.Accepted.class);
-    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views())
+    new KvStateMachine(new MemoryStore(), FeatureLevel.LATEST, node.context.views())
         .apply(1, Collections.nCopies(3, Entry.NO_OP));
 
     List<String> lines =

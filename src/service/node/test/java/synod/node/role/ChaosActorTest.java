@@ -16,7 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.node.TestFacts;
 import synod.node.admin.ChaosResult;
 import synod.node.config.ConfigFiles;
@@ -49,8 +49,7 @@ class ChaosActorTest {
   private final TestProbe<ChaosResult> answers = kit.createTestProbe();
   private final TestFacts facts = new TestFacts(RoleActorTest.config());
   private final NodeContext node =
-      facts.wiring.context(
-          new FakeStorage(), () -> 0, () -> 0, new Random(1), FormatVersion.LATEST);
+      facts.wiring.context(new FakeStorage(), () -> 0, () -> 0, new Random(1), FeatureLevel.LATEST);
   private final LocalRoles roles = facts.wiring.localRoles(node);
 
   @AfterEach

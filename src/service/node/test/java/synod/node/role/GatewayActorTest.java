@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.model.Reason;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -107,7 +107,7 @@ class GatewayActorTest {
           }
         };
     new InMemoryReplica(store).client().put("k", "v");
-    new KvStateMachine(store, FormatVersion.LATEST, node.context.views());
+    new KvStateMachine(store, FeatureLevel.LATEST, node.context.views());
     failsOnce.set(true);
 
     CompletableFuture<Outcome> read =
@@ -126,7 +126,7 @@ class GatewayActorTest {
   @Test
   void asksTheAcceptorsAndReadsTheFirstViewThatHasTheirVotes() {
     KvStateMachine replica =
-        new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
+        new KvStateMachine(new MemoryStore(), FeatureLevel.LATEST, node.context.views());
     CompletableFuture<Outcome> read = offer(GET);
 
     answer(next(acceptor, Message.VotesQuery.class), 1);
@@ -144,7 +144,7 @@ class GatewayActorTest {
 
   @Test
   void aReadDoesNotShareABarrierThatStartedBeforeItArrived() {
-    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
+    new KvStateMachine(new MemoryStore(), FeatureLevel.LATEST, node.context.views());
     CompletableFuture<Outcome> early = offer(GET);
     Message.VotesQuery first = next(acceptor, Message.VotesQuery.class);
     CompletableFuture<Outcome> late = offer(GET);
@@ -160,7 +160,7 @@ class GatewayActorTest {
 
   @Test
   void readsThatArriveWhileTheGatewayIsBusyShareOneBarrier() {
-    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
+    new KvStateMachine(new MemoryStore(), FeatureLevel.LATEST, node.context.views());
     List<CompletableFuture<Outcome>> reads = new CopyOnWriteArrayList<>();
     // A caller is answered on the gateway's thread, so the gateway cannot take these reads yet.
     Request stale = new Request(0, new Operation.StaleRead(new Query.Revisions(), 0), null, 5_000);

@@ -19,7 +19,7 @@ import synod.membership.StateReason;
 import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -62,7 +62,7 @@ class GatewayAvailabilityTest {
   private final TestFacts facts = new TestFacts(RoleActorTest.config());
   private final NodeContext node =
       facts.wiring.context(
-          new FakeStorage(), () -> NOW, () -> 1, new Random(1), FormatVersion.LATEST);
+          new FakeStorage(), () -> NOW, () -> 1, new Random(1), FeatureLevel.LATEST);
   private final LocalRoles roles = facts.wiring.localRoles(node);
   private final Queue<Runnable> readers = new ArrayDeque<>();
   private final TestInbox<GatewayMessage> self = TestInbox.create();
@@ -74,7 +74,7 @@ class GatewayAvailabilityTest {
   @BeforeEach
   void start() {
     roles.gateway().bind(self.getRef());
-    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
+    machine = new KvStateMachine(new MemoryStore(), FeatureLevel.LATEST, node.views());
     ReaderThreads threads = new ReaderThreads(readers::add, readers::add);
     TestMembers.vote(facts);
     RoleEnvironment env =

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.node.NoTransport;
 import synod.node.TestCluster;
 import synod.node.TestFacts;
@@ -47,7 +47,7 @@ public final class SingleNode implements AfterEachCallback {
   public final FakeStorage disk = new FakeStorage();
   public final TestFacts facts = new TestFacts(RoleActorTest.config());
   public final NodeContext context =
-      facts.wiring.context(disk, nanos::get, () -> 1, new Random(1), FormatVersion.LATEST);
+      facts.wiring.context(disk, nanos::get, () -> 1, new Random(1), FeatureLevel.LATEST);
   public final LocalRoles roles = facts.wiring.localRoles(context);
 
   public final Peers peers = new Peers(context, roles, new NoTransport());

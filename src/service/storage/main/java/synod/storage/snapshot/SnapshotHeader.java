@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.paxos.Snapshot;
 import synod.storage.file.Identity;
 import synod.storage.file.Sha256;
@@ -32,7 +32,7 @@ import synod.storage.file.Sha256;
  * @param cluster the name of the snapshot's cluster
  * @param clusterId the id of that cluster
  * @param stateFormat the layout of the files' content: {@link Identity#FORMAT}
- * @param logVersion the cluster's {@link FormatVersion}
+ * @param logVersion the cluster's {@link FeatureLevel}
  * @param slot the last slot applied
  * @param revision the store's revision
  * @param files the files of a closed state database; all are nonempty and have unique, plain names
@@ -165,12 +165,12 @@ record SnapshotHeader(
           "the snapshot's state has " + Identity.describeUnsupported(stateFormat));
     }
     long logVersion = from.number("log-version=");
-    if (logVersion > FormatVersion.LATEST) {
+    if (logVersion > FeatureLevel.LATEST) {
       throw new SnapshotException(
-          "the snapshot is of a cluster at version "
+          "the snapshot is of a cluster at feature level "
               + logVersion
-              + "; this program knows versions up to "
-              + FormatVersion.LATEST);
+              + "; this program knows levels up to "
+              + FeatureLevel.LATEST);
     }
     return new SnapshotHeader(
         cluster,

@@ -1,7 +1,7 @@
 package synod.storage.backup;
 
 import java.io.ByteArrayOutputStream;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.store.KvStateMachine;
 import synod.store.ReadView;
 import synod.store.ReadViews;
@@ -21,7 +21,7 @@ public final class TestBackups {
 
   public static byte[] of(OrderedStore store) {
     try (ReadViews views = new ReadViews()) {
-      new KvStateMachine(store, FormatVersion.LATEST, views);
+      new KvStateMachine(store, FeatureLevel.LATEST, views);
       try (ReadView view = views.pin()) {
         return of(view);
       }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.paxos.Snapshot;
 import synod.storage.DataDirectory;
 import synod.storage.TestRecords;
@@ -79,7 +79,7 @@ public final class StateNode implements AutoCloseable {
     }
     state.commit(changes);
     try (ReadViews views = new ReadViews()) {
-      new KvStateMachine(state, FormatVersion.LATEST, views)
+      new KvStateMachine(state, FeatureLevel.LATEST, views)
           .apply(applied() + 1, List.of(new byte[0]));
     }
   }

@@ -17,7 +17,7 @@ import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.Membership;
 import synod.membership.MembershipEffect;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.NodeGuardian;
@@ -75,7 +75,7 @@ public final class VirtualNode {
       String damage,
       Config akka) {
     wiring = new NodeWiring(config);
-    node = wiring.context(storage, nanoTime, wallMillis, random, FormatVersion.LATEST);
+    node = wiring.context(storage, nanoTime, wallMillis, random, FeatureLevel.LATEST);
     roles = wiring.localRoles(node);
     node.events().listen(listener);
     wiring.publishStorage(storage);

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import synod.model.KeyRange;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Query;
 import synod.model.internal.Transaction;
 import synod.model.internal.Transaction.Comparison;
@@ -70,7 +70,7 @@ public final class Workload {
     } else if (choice < 95) {
       return write(transaction(client));
     } else if (choice == 99 && raisesVersion) {
-      return write(new Command.RaiseVersion(FormatVersion.LATEST, 0));
+      return write(new Command.RaiseVersion(FeatureLevel.LATEST, 0));
     }
     long atLeast = random.nextBoolean() ? client.highestRevision() : 0;
     return Optional.of(new Operation.StaleRead(new Query.Get(key), atLeast));

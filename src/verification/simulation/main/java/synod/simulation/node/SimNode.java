@@ -12,7 +12,7 @@ import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.MemberState;
 import synod.membership.MembershipView;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.health.NodeEvents;
@@ -386,7 +386,7 @@ public final class SimNode extends Computer {
             this::now,
             this::wallMillis,
             sim.random(),
-            FormatVersion.LATEST,
+            FeatureLevel.LATEST,
             membership.published.fact(),
             new ReadViews(),
             new NodeEvents(),

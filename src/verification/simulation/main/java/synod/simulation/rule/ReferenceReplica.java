@@ -2,7 +2,7 @@ package synod.simulation.rule;
 
 import java.util.List;
 import java.util.TreeMap;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.paxos.Ballot;
 import synod.simulation.node.Watcher;
 import synod.store.InMemoryReplica;
@@ -19,7 +19,7 @@ public final class ReferenceReplica implements Watcher {
   private final ExactlyOnceChecker exactlyOnce;
   private final MemoryStore store = new MemoryStore();
   private final ReadViews views = new ReadViews();
-  private final KvStateMachine machine = new KvStateMachine(store, FormatVersion.LATEST, views);
+  private final KvStateMachine machine = new KvStateMachine(store, FeatureLevel.LATEST, views);
 
   /** Chosen values that cannot be applied yet because an earlier slot is not chosen. */
   private final TreeMap<Long, byte[]> waiting = new TreeMap<>();

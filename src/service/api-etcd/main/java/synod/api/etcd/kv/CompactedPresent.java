@@ -6,7 +6,7 @@ import synod.model.internal.Transaction;
 
 /**
  * The refusal of a writing transaction that reads the current revision after its compaction. etcd
- * allows that read. The log's rule cannot change within a format version, so the transaction is
+ * allows that read. The log's rule cannot change within a feature level, so the transaction is
  * submitted once more without the revision. That changes no write, because a read's keys come from
  * a view afterwards, for which the original transaction still names the revision.
  */

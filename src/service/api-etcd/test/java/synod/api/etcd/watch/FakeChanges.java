@@ -18,7 +18,7 @@ import synod.access.read.SliceSink;
 import synod.access.read.Slices;
 import synod.api.etcd.rpc.EtcdError;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
@@ -36,7 +36,7 @@ import synod.testsupport.Allocation;
 final class FakeChanges implements ChangeSource {
   private final ReadViews views = new ReadViews();
   private final KvStateMachine machine =
-      new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
+      new KvStateMachine(new MemoryStore(), FeatureLevel.LATEST, views);
   private final SessionId session;
   private final Deque<Runnable> pending = new ArrayDeque<>();
   private final Map<CompletableFuture<Void>, Long> awaited = new HashMap<>();

@@ -6,20 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 import synod.model.bytes.CodecException;
 import synod.model.internal.Command;
-import synod.model.internal.FormatVersion;
+import synod.model.internal.FeatureLevel;
 import synod.model.internal.Result;
 import synod.store.log.SessionCommand;
 
-class FormatVersionTest {
-  /** A format version that exists only in tests. */
-  private static final int NEXT = FormatVersion.LATEST + 1;
+class FeatureLevelTest {
+  /** A feature level that exists only in tests. */
+  private static final int NEXT = FeatureLevel.LATEST + 1;
 
   private final InMemoryReplica replica = new InMemoryReplica();
   private final InMemoryReplica.Client client = replica.client();
 
   @Test
   void aNewStoreHasEveryFeature() {
-    assertThat(replica.machine.version()).isEqualTo(FormatVersion.INITIAL);
+    assertThat(replica.machine.version()).isEqualTo(FeatureLevel.INITIAL);
     assertThat(client.apply(new Command.GrantLease(7, 5_000)))
         .isInstanceOf(Result.LeaseGranted.class);
     assertThat(client.put("a", "1")).isEqualTo(new Result.Applied(2, 1, null));
@@ -37,14 +37,14 @@ class FormatVersionTest {
 
     assertThat(replica.apply(change, raise)).endsWith(new Result.ConditionFailed(0));
     assertThat(replica.apply(later)).containsExactly(new Result.ConditionFailed(1));
-    assertThat(replica.machine.version()).isEqualTo(FormatVersion.INITIAL);
+    assertThat(replica.machine.version()).isEqualTo(FeatureLevel.INITIAL);
   }
 
   @Test
   void aRaisedVersionIsStoredAndNeverGoesBack() {
     upgrade();
     assertThat(client.apply(new Command.RaiseVersion(NEXT, 0))).isEqualTo(new Result.Done());
-    client.apply(new Command.RaiseVersion(FormatVersion.INITIAL, 0));
+    client.apply(new Command.RaiseVersion(FeatureLevel.INITIAL, 0));
     upgrade();
     assertThat(replica.machine.version()).isEqualTo(NEXT);
   }
@@ -57,9 +57,9 @@ class FormatVersionTest {
     assertThatThrownBy(() -> replica.apply(entry))
         .isInstanceOf(CodecException.class)
         .hasMessage(
-            "the log needs format version %d; this program knows versions up to %d: run a newer one"
+            "the log needs feature level %d; this program knows levels up to %d: run a newer one"
                 + " on this node",
-            NEXT, FormatVersion.LATEST);
+            NEXT, FeatureLevel.LATEST);
     assertThatThrownBy(() -> replica.apply(entry)).isInstanceOf(IllegalStateException.class);
 
     upgrade();
@@ -73,7 +73,7 @@ class FormatVersionTest {
     client.apply(new Command.RaiseVersion(NEXT, 0));
     assertThatThrownBy(replica::restart)
         .isInstanceOf(CodecException.class)
-        .hasMessageContaining("this program knows versions up to " + FormatVersion.LATEST);
+        .hasMessageContaining("this program knows levels up to " + FeatureLevel.LATEST);
   }
 
   private void upgrade() {
