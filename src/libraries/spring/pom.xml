@@ -13,17 +13,16 @@
 
   <artifactId>synod-spring-boot-starter</artifactId>
   <name>Synod: Spring Boot starter</name>
-  <description>Locks and leader election for Spring Boot 3.5 and 4, with a client or an embedded replica.</description>
+  <description>Locks and leader election for Spring Boot 4, with a client or an embedded replica.</description>
 
-  <!-- The module is compiled against the oldest supported versions. It imports no BOM, because Maven would download that BOM even in
-       builds that exclude this module. -->
+  <!-- The module imports no BOM, because Maven would download that BOM even in builds that exclude this module. -->
   <properties>
     <module.name>synod.spring</module.name>
-    <spring.boot.version>3.5.16</spring.boot.version>
-    <spring.boot.health.version>4.0.10</spring.boot.health.version>
-    <spring.integration.version>6.5.10</spring.integration.version>
+    <spring.boot.version>4.2.1</spring.boot.version>
+    <spring.integration.version>7.2.1</spring.integration.version>
+    <shedlock.version>7.13.0</shedlock.version>
     <!-- The only release whose test kit is published. -->
-    <shedlock.version>6.6.1</shedlock.version>
+    <shedlock.kit.version>6.6.1</shedlock.kit.version>
   </properties>
 
   <dependencies>
@@ -69,22 +68,9 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+      <artifactId>spring-boot-health</artifactId>
       <version>${spring.boot.version}</version>
       <optional>true</optional>
-    </dependency>
-    <!-- Boot 4 moved the health API to this artifact and to other packages, so both versions can be on one class path. -->
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-health</artifactId>
-      <version>${spring.boot.health.version}</version>
-      <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <!-- The compiler reads these annotations on Boot's health classes. -->
     <dependency>
@@ -102,7 +88,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-test-support</artifactId>
-      <version>${shedlock.version}</version>
+      <version>${shedlock.kit.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Before synod-embedded is packaged, it loads the node from the class path. -->

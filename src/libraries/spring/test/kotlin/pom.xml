@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A Kotlin application with coroutines that is processed ahead of time. SpringExampleIT builds it for Boot 3 and Boot 4. -->
+<!-- A Kotlin application with coroutines that is processed ahead of time. SpringExampleIT builds it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
     xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -17,7 +17,6 @@
   <version>1</version>
 
   <properties>
-    <!-- The compiler that Boot 3 chooses does not run on Java 25. -->
     <kotlin.version>2.5.0</kotlin.version>
     <!-- The compiler's daemon would outlive the test. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>

@@ -20,7 +20,7 @@ import synod.model.recipe.RecipeKind;
  * <p>If a lock was lost, its last {@code unlock} releases it and then throws {@link
  * synod.client.exception.LockLostException}. Thread-safe.
  */
-public final class SynodLockRegistry implements LockRegistry {
+public final class SynodLockRegistry implements LockRegistry<Lock> {
   private final SynodClient client;
   private final String prefix;
   private final Duration ttl;

@@ -3,10 +3,10 @@ package synod.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.springframework.aot.generate.ClassNameGenerator;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GeneratedFiles;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.generate.NameGenerator;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
@@ -18,7 +18,7 @@ class AotTest {
   @Test
   void anApplicationWithALeaderOnlyMethodCanBeProcessed() {
     var files = new InMemoryGeneratedFiles();
-    var names = new ClassNameGenerator(ClassName.get("example", "Application"));
+    var names = new NameGenerator(ClassName.get("example", "Application"));
     var generation = new DefaultGenerationContext(names, files);
     try (var context = new AnnotationConfigApplicationContext()) {
       TestPropertyValues.of("synod.election.name=billing").applyTo(context);

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.Ownership;
 import synod.client.SynodClient;
@@ -32,8 +31,6 @@ class SpringExampleIT {
   private static final Path CODE = EXAMPLE.resolve("src/main/java/example/Billing.java");
   private static final Path PROPERTIES =
       EXAMPLE.resolve("src/main/resources/application.properties");
-  private static final String BOOT_3 = "3.5.16";
-  private static final String BOOT_4 = "4.2.1";
 
   @Test
   void theGuideShowsTheWholeExample() throws Exception {
@@ -47,12 +44,12 @@ class SpringExampleIT {
   @Tag("alone")
   @Tag("nightly")
   void theJobRunsOnExactlyOneInstanceThroughFaults() throws Exception {
-    runThroughFaults(buildExample(BOOT_4));
+    runThroughFaults(buildExample());
   }
 
   @Test
   void theExampleIsSmallAndExplainsWhyItCannotStart() throws Exception {
-    Path project = buildExample(BOOT_4);
+    Path project = buildExample();
     assertSmallAndPortable(project);
     assertThat(
             failedStart(project, "-Dspring.config.name=missing", "-Dsynod.election.name=billing"))
@@ -148,7 +145,7 @@ class SpringExampleIT {
   @Tag("nightly")
   @Timeout(1200)
   void podsWithoutDisksSurviveRollingUpdatesAndGrowWhileALockIsHeld() throws Exception {
-    try (ExamplePods pods = new ExamplePods(buildExample(BOOT_4));
+    try (ExamplePods pods = new ExamplePods(buildExample());
         SynodClient client = SynodClient.connect(pods.clientSettings())) {
       for (int pod = 0; pod < 3; pod++) {
         pods.start(pod, 3);
@@ -173,25 +170,12 @@ class SpringExampleIT {
     }
   }
 
-  @Test
-  @Tag("nightly")
-  void theExampleAlsoWorksOnBoot3() throws Exception {
-    runThroughFaults(buildExample(BOOT_3));
-  }
-
   @ParameterizedTest
-  @CsvSource({BOOT_3 + ", 6.10.0", BOOT_4 + ", 7.10.1"})
+  @ValueSource(strings = {"6.10.0", "7.12.0"})
   @Tag("nightly")
-  void everyIntegrationWorksInAWebApplication(String boot, String shedLock) throws Exception {
+  void everyIntegrationWorksInAWebApplication(String shedLock) throws Exception {
     DownstreamBuild build = DownstreamBuild.in(BUILDS);
-    Path project = copy(build, Repository.path("src/libraries/spring/test/integrations"), boot);
-    if (boot.equals(BOOT_4)) {
-      // Spring Integration 7 added a type parameter to the interface.
-      replace(
-          project.resolve("src/main/java/example/Integrations.java"),
-          "LockRegistry locks",
-          "LockRegistry<java.util.concurrent.locks.Lock> locks");
-    }
+    Path project = build.copy(Repository.path("src/libraries/spring/test/integrations"));
     build.maven(project, "-Dshedlock.version=" + shedLock, "package");
 
     assertThat(
@@ -203,12 +187,11 @@ class SpringExampleIT {
         .doesNotContain("ERROR");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {BOOT_3, BOOT_4})
+  @Test
   @Tag("nightly")
-  void aKotlinApplicationWithCoroutinesRunsAfterAnAheadOfTimeBuild(String boot) throws Exception {
+  void aKotlinApplicationWithCoroutinesRunsAfterAnAheadOfTimeBuild() throws Exception {
     DownstreamBuild build = DownstreamBuild.in(BUILDS);
-    Path project = copy(build, Repository.path("src/libraries/spring/test/kotlin"), boot);
+    Path project = build.copy(Repository.path("src/libraries/spring/test/kotlin"));
     build.maven(project, "-Dmaven.test.skip=true", "package");
 
     assertThat(
@@ -220,7 +203,6 @@ class SpringExampleIT {
                 "-jar",
                 "target/coroutines-1.jar"))
         .contains(
-            "(v" + boot + ")",
             "Starting AOT-processed",
             "the job ran with token",
             "the impatient waiter got null",
@@ -228,23 +210,11 @@ class SpringExampleIT {
         .doesNotContain("ERROR");
   }
 
-  private static Path buildExample(String boot) throws Exception {
+  private static Path buildExample() throws Exception {
     DownstreamBuild build = DownstreamBuild.in(BUILDS);
-    Path project = copy(build, EXAMPLE, boot);
+    Path project = build.copy(EXAMPLE);
     build.maven(project, "-Dmaven.test.skip=true", "package");
     return project;
-  }
-
-  private static Path copy(DownstreamBuild build, Path source, String boot) throws Exception {
-    Path project = build.copy(source);
-    replace(project.resolve("pom.xml"), BOOT_4, boot);
-    return project;
-  }
-
-  private static void replace(Path file, String original, String replacement) throws Exception {
-    String text = Files.readString(file);
-    assertThat(text).contains(original);
-    Files.writeString(file, text.replace(original, replacement));
   }
 
   private static void runThroughFaults(Path project) throws Exception {

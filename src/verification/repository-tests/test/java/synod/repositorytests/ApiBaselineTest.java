@@ -7,6 +7,7 @@ import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ModifiersTree;
+import com.sun.source.tree.ParameterizedTypeTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
@@ -77,6 +78,12 @@ class ApiBaselineTest {
   private void add(String name, ClassTree type) {
     declarations.add(name);
     Stream.concat(Stream.ofNullable(type.getExtendsClause()), type.getImplementsClause().stream())
+        // A type that gains type arguments is still its raw type.
+        .flatMap(
+            each ->
+                each instanceof ParameterizedTypeTree generic
+                    ? Stream.of(each, generic.getType())
+                    : Stream.of(each))
         .forEach(supertype -> declarations.add(name + " is a " + supertype));
     boolean isInterface = type.getKind() == Tree.Kind.INTERFACE;
     if ((isInterface || type.getKind() == Tree.Kind.CLASS)

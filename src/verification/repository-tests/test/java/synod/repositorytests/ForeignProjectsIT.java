@@ -48,10 +48,9 @@ class ForeignProjectsIT {
   }
 
   /** Its tests run on the newest JDK only, because the other projects' tests cover this one. */
-  @ParameterizedTest
-  @ValueSource(strings = {"3.5.16", "4.2.1"})
-  void aReplicaAndATestClusterRunInSpringBoot(String version) throws Exception {
-    Path project = copy("boot", version);
+  @Test
+  void aReplicaAndATestClusterRunInSpringBoot() throws Exception {
+    Path project = copy("boot", "4.2.1");
     List<String> javas = javas();
     maven(project, "package", "-Djvm=" + javas.get(javas.size() - 1));
     assertPassed(project, "shop.FirstTest");

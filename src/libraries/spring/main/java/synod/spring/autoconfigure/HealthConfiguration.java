@@ -10,9 +10,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import synod.client.SynodClient;
 
-/**
- * Provides the Actuator health indicator. Boot 3 and Boot 4 define its API in different packages.
- */
+/** Provides the health check, and Actuator's indicator if the application has Actuator. */
 @Configuration(proxyBeanMethods = false)
 class HealthConfiguration {
   private static final String INDICATOR = "synodHealthIndicator";
@@ -23,31 +21,10 @@ class HealthConfiguration {
     return new StoreHealth(client, properties.healthKey(), details.stream().toList());
   }
 
-  /** The indicator for Boot 3. */
-  @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(
-      org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator
-          .class)
-  @org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator(
-      "synod")
-  static class Boot3 {
-    @Bean(INDICATOR)
-    @ConditionalOnMissingBean(name = INDICATOR)
-    org.springframework.boot.actuate.health.HealthIndicator indicator(StoreHealth health) {
-      return () -> {
-        StoreHealth.Report report = health.check();
-        return org.springframework.boot.actuate.health.Health.status(report.status())
-            .withDetails(report.details())
-            .build();
-      };
-    }
-  }
-
-  /** The indicator for Boot 4. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
   @ConditionalOnEnabledHealthIndicator("synod")
-  static class Boot4 {
+  static class Actuator {
     @Bean(INDICATOR)
     @ConditionalOnMissingBean(name = INDICATOR)
     HealthIndicator indicator(StoreHealth health) {

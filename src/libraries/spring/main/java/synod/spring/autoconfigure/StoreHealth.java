@@ -8,9 +8,8 @@ import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 
 /**
- * The health check that the indicators of Boot 3 and Boot 4 share. The store is healthy if a
- * linearizable read succeeds, which requires a quorum of acceptors, and if no contributor reports
- * an error. Thread-safe.
+ * The health check of the indicator. The store is healthy if a linearizable read succeeds, which
+ * requires a quorum of acceptors, and if no contributor reports an error. Thread-safe.
  */
 final class StoreHealth {
   /** Shorter than the default timeout of a Kubernetes probe, which is one second. */

@@ -69,7 +69,7 @@ public final class LeaderOnlySupport implements BeanFactoryPostProcessor {
         });
   }
 
-  /** Finds the processor by its type, because its name differs between Spring 6 and 7. */
+  /** Finds the processor by its type, because its name is internal to Spring. */
   private static void replaceSpringsProcessor(ConfigurableListableBeanFactory beans) {
     for (String name :
         beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false)) {

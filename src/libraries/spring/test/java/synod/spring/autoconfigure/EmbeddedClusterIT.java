@@ -28,9 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
-import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import synod.client.RangeQuery;
@@ -202,7 +201,6 @@ class EmbeddedClusterIT {
               .formatted(member, ports.get(at), ports.get(at + 1)));
     }
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-    context.setClassLoader(new FilteredClassLoader(SynodAutoConfigurationIT.BOOT_4_HEALTH));
     TestPropertyValues.of(properties).applyTo(context);
     context.register(SynodAutoConfiguration.class);
     context.refresh();

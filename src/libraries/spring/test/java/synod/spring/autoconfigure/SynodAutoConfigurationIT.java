@@ -30,11 +30,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -59,15 +59,11 @@ import synod.testsupport.Background;
 import synod.testsupport.Certificates;
 import synod.testsupport.Repository;
 
-/** Starts application contexts of Boot 3. SpringExampleIT covers Boot 4 and packaged jars. */
+/** Starts application contexts in this JVM. SpringExampleIT covers packaged jars. */
 @Timeout(120)
 class SynodAutoConfigurationIT {
-  static final String BOOT_4_HEALTH =
-      "org.springframework.boot.health.autoconfigure.contributor.ConditionalOn";
-
   private final ApplicationContextRunner application =
       new ApplicationContextRunner()
-          .withClassLoader(new FilteredClassLoader(BOOT_4_HEALTH))
           .withConfiguration(AutoConfigurations.of(SynodAutoConfiguration.class));
 
   /** Records Spring Integration's leader events. */
@@ -139,7 +135,6 @@ class SynodAutoConfigurationIT {
             Background.run(
                 () -> {
                   try (var context = new AnnotationConfigApplicationContext()) {
-                    context.setClassLoader(new FilteredClassLoader(BOOT_4_HEALTH));
                     TestPropertyValues.of(property).applyTo(context);
                     context.register(SynodAutoConfiguration.class);
                     context.refresh();
@@ -368,8 +363,7 @@ class SynodAutoConfigurationIT {
   private ApplicationContextRunner withoutOptionalLibraries() {
     return application.withClassLoader(
         new FilteredClassLoader(
-            BOOT_4_HEALTH,
-            "org.springframework.boot.actuate.autoconfigure.health.ConditionalOn",
+            "org.springframework.boot.health.autoconfigure.contributor.ConditionalOn",
             "org.springframework.integration",
             "net.javacrumbs",
             "io.micrometer.core",

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.LockAssert;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
@@ -26,7 +27,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 public class Integrations {
   private static final CountDownLatch DONE = new CountDownLatch(2);
 
-  @Autowired LockRegistry locks;
+  @Autowired LockRegistry<Lock> locks;
 
   @EventListener
   public void granted(OnGrantedEvent event) {
