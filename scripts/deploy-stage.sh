@@ -54,7 +54,7 @@ is_for_another_host() {
   [[ "$(openssl x509 -in "$1" -noout "$kind" "$2" 2>/dev/null)" == *'does NOT match'* ]]
 }
 
-# copy_options_of MEMBER: completes the options with what a member has, because an earlier release remembered none of them.
+# copy_options_of MEMBER: completes the options with what a member has, in case the file of remembered options is missing.
 copy_options_of() {
   local etc="$work/member"
   rsync_on "$1" -r --include=/{node.conf,tokens,chaos,random-failures,verbose,certs/,certs/ca.crt} --exclude='*' "$(remote_dir "$1")/etc/" "$etc/" ||

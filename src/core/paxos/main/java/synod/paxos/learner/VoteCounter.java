@@ -47,11 +47,7 @@ final class VoteCounter {
 
   private boolean isChosen(Ballot ballot, long from, long upTo, Configuration members) {
     Quorums quorums = members.knownQuorums().orElse(null);
-    // The read index of a leader of release 3.0 assumes that no follower counts votes unasked. That
-    // leader's acceptor reports none.
-    if (quorums == null
-        || ballot.epoch() != members.epoch()
-        || !runOf(ballot.proposer()).ballot().equals(ballot)) {
+    if (quorums == null || ballot.epoch() != members.epoch()) {
       return false;
     }
     int votes = 0;

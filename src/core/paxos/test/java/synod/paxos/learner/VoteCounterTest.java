@@ -67,15 +67,14 @@ class VoteCounterTest {
     assertThat(chosenAfter(1)).contains(new Message.Chosen(HIGH, 2, 2));
   }
 
-  /** A leader of release 3.0 reports no votes, and its read index would miss counted slots. */
   @Test
-  void nothingIsCountedUntilTheLeadersAcceptorHasReportedItsBallot() {
-    voted(HIGH, 2, 2, "b", "c", "d");
+  void aQuorumNeedNotContainTheLeadersAcceptor() {
     voted(LOW, 1, 1, "a");
+    voted(HIGH, 2, 2, "b", "c");
     assertThat(chosenAfter(1)).isEmpty();
 
-    voted(HIGH, 1, 1, "a");
-    assertThat(chosenAfter(1)).isPresent();
+    voted(HIGH, 2, 2, "d");
+    assertThat(chosenAfter(1)).contains(new Message.Chosen(HIGH, 2, 2));
   }
 
   @Test

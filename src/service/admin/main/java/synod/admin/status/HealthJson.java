@@ -10,7 +10,7 @@ import synod.node.health.ClusterHealth;
  * A {@link ClusterHealth} in JSON.
  *
  * @param node the node that polled the members
- * @param clusterId null if that node has no cluster yet, or runs release 3.0.0
+ * @param clusterId null if that node has no cluster yet
  */
 public record HealthJson(
     String verdict,
