@@ -85,9 +85,10 @@ public final class TortureClient {
     StoreClient.Done done = client.write(write, nodes.get());
     know(register, 0);
     if (done.outcome() instanceof Response.Applied applied) {
-      availability.acknowledged(done.endNanos());
       lastRevision = Math.max(lastRevision, applied.revision());
       if (write instanceof Invocation.Put) {
+        // A delete also succeeds while full disks make the cluster refuse puts.
+        availability.acknowledged(done.endNanos());
         know(register, applied.revision());
       }
     } else if (done.outcome() instanceof Response.Unknown) {

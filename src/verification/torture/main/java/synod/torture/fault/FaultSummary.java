@@ -16,8 +16,8 @@ import synod.teaching.workload.Availability;
  * @param effective the number of faults that had an effect
  * @param elections the number of successful elections during these faults and the recovery from
  *     them
- * @param unavailable the longest time without an acknowledged write between the start of a fault
- *     and the next fault
+ * @param unavailable the longest time without an acknowledged put between the start of a fault and
+ *     the next fault
  * @param back the time until all nodes were available again
  */
 record FaultSummary(

@@ -94,9 +94,14 @@ public final class Nemesis {
           narration.accept("  PROBLEM: " + what);
           problems.add(fault.label() + ": " + what);
         };
-    Effect effect = fault.action().apply(new Injection(lab, diskIds, draws, announce, problem));
+    Injection injection = new Injection(lab, diskIds, draws, announce, problem);
+    Effect effect = fault.action().apply(injection);
     long healed = System.nanoTime();
     awaitHealthy(fault.label());
+    if (fault.kind() == FaultKind.DISK_FULL) {
+      // The nodes' probe is a delete, which succeeds while puts are still refused.
+      lab.nodes().forEach(node -> injection.requireWrite(List.of(node), Lab.RECOVERY_TIMEOUT));
+    }
     long back = System.nanoTime();
     long backMillis = (back - healed) / 1_000_000;
     int won = elections.readNew(lab.logs()).size();
