@@ -67,6 +67,11 @@ public final class BenchCommand extends BenchmarkCommand<BenchReport> implements
       description = "Size of each value (${DEFAULT-VALUE}).")
   private int valueBytes;
 
+  @Option(
+      names = "--follower",
+      description = "Send gRPC's requests to a follower, and not to the leader.")
+  private boolean usesFollower;
+
   @Mixin private WarmRoundOptions rounds;
 
   public BenchCommand() {
@@ -82,7 +87,7 @@ public final class BenchCommand extends BenchmarkCommand<BenchReport> implements
     atLeast("--keys", keys, 1);
     inRange("--value-bytes", valueBytes, 0, RequestLimits.DEFAULT_BYTES);
     rounds.check();
-    checkNodes(1);
+    checkNodes(usesFollower ? 3 : 1);
     stores.check(false);
   }
 
@@ -96,7 +101,7 @@ public final class BenchCommand extends BenchmarkCommand<BenchReport> implements
         .play(rounds.rounds(), rounds.passes);
   }
 
-  /** Prepares the targets. The Java client may use any node, and a gRPC client uses the leader. */
+  /** Prepares the targets. The Java client may use any node, and a gRPC client uses one. */
   private List<Target> targets() {
     int most = outstanding.stream().mapToInt(count -> count).max().orElseThrow();
     Map<String, Servers> clusters = new HashMap<>();
@@ -109,9 +114,13 @@ public final class BenchCommand extends BenchmarkCommand<BenchReport> implements
           clusters.computeIfAbsent(store, key -> stores.servers(key, nodes(), directory));
       targets.add(
           client.usesGrpc()
-              ? Target.atLeader(name, servers)
+              ? atOneNode(name, servers)
               : new Target(name, servers, () -> client.connect(servers.members(), most)));
     }
     return targets;
+  }
+
+  private Target atOneNode(String name, Servers servers) {
+    return usesFollower ? Target.atFollower(name, servers) : Target.atLeader(name, servers);
   }
 }

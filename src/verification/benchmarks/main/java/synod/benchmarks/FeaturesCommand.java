@@ -30,7 +30,7 @@ import synod.embedded.SynodReplica;
     name = "features",
     description = {
       "Time each feature through each interface, at a usual size and at ten times that size.",
-      "All clients use one follower, and every result is checked. Each feature has a warm-up and five rounds. etcd is measured with the closest client: JSON for v1, jetcd for java and embedded, and the etcdctl beside etcd for commands. For embedded, the follower finally moves into the benchmark's JVM, where it uses the transport direct.",
+      "All clients use one follower, and every result is checked. Each feature has a warm-up and three rounds. etcd is measured with the closest client: JSON for v1, jetcd for java and embedded, and the etcdctl beside etcd for commands. For embedded, the follower finally moves into the benchmark's JVM, where it uses the transport direct.",
       ""
     })
 final class FeaturesCommand extends BenchmarkCommand<FeatureReport> {

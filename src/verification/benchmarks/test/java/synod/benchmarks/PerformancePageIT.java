@@ -25,6 +25,11 @@ class PerformancePageIT {
           {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 4000, "p99Micros": 20000},
           {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 3000, "p99Micros": 1000, "failed": 7},
           {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000, "p99Micros": 2000}]},
+       "follower": {"build": "a", "shortfalls": [], "rounds": [
+         {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 5000},
+         {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 4000},
+         {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 2000},
+         {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000}]},
        "direct": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 7200, "p99Micros": 40000, "compilerPercent": 20},
          {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 8000, "p99Micros": 30000}]},
@@ -39,7 +44,7 @@ class PerformancePageIT {
        "network": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "akka", "operation": "20ms put at follower", "p50Micros": 35000, "compilerPercent": 30},
          {"target": "etcd", "operation": "20ms put at follower", "p50Micros": 22000},
-         {"target": "etcd", "operation": "2ms, sync 5ms put at leader", "p50Micros": 43000}]},
+         {"target": "etcd", "operation": "20ms put at leader", "p50Micros": 43000}]},
        "features": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "akka", "feature": "list", "interface": "json", "size": 1500, "unit": "keys", "millis": 2, "tenfoldMillis": 40},
          {"target": "etcd", "feature": "list", "interface": "json", "size": 1500, "unit": "keys", "millis": 3, "tenfoldMillis": 20},
@@ -78,7 +83,7 @@ class PerformancePageIT {
 
     assertThat(exitCode).isEqualTo(1);
     assertThat(read("log"))
-        .contains("the arguments: start failover fleet-large 100kb kubernetes three");
+        .contains("the arguments: start failover fleet-large 100kb kubernetes optimizing");
     assertThat(read("performance.md").replaceAll("\n *", " "))
         .contains(
             "| PUT 100 B ×64 | 8,000 (4,000) | 2.00 (2.00–2.00) | **30.0** (20.0) |",
@@ -93,17 +98,19 @@ class PerformancePageIT {
             "**The part `fleet-large` is incomplete:** it was not run",
             "The results are of Synod 1 and etcd 3.5, with one build",
             "| PUT ×1 at a follower | - (-) | **35.0**† (22.0) |",
-            "| PUT ×1 | - (-) | - (-) | - (43.0) |",
-            "| list, 1,500 keys |  | 1.50, **0.50**‡ |  |  |  |  |",
-            "| put, 30 calls | 2.00, 20.0 ms |  |  |  |  | **0.05** |",
-            "2 features. Of all 3 ratios, **2** are losses, and the median is 0.50.",
+            "| PUT ×1 | - (-) | - (43.0) |",
+            "| PUT 100 B ×64, follower | 5,000 (4,000) | 1.25 (",
+            "Of these 2 ratios, **2** are losses, and the median is 0.28.",
             "## Tuning");
     assertThat(read("README.md"))
         .contains(
-            "| PUTs per second, 64 at a time | 8,000 | 4,000 |",
-            "| GETs per second, 64 at a time | **3,000** | 6,000 |",
-            "between nodes, ms | **35.0** | 22.0 |",
-            "| Their lost leases | **100** | 0 |");
+            "| PUTs per second, 64 at a time | 5,000 | 4,000 |",
+            "| GETs per second, 64 at a time | **2,000** | 6,000 |",
+            "| Pause when the leader freezes, ms | 700 | - |",
+            "slower in 2 of 2 combinations");
+    assertThat(read("features.svg"))
+        .contains(">list<", ">0.50<", ">0.05<")
+        .doesNotContain(">1.50<");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
 
@@ -116,7 +123,11 @@ class PerformancePageIT {
 
     assertThat(exitCode).as(read("log")).isZero();
     for (String document :
-        List.of("README.md", "docs/reference/performance.md", "docs/reference/performance.svg")) {
+        List.of(
+            "README.md",
+            "docs/reference/performance.md",
+            "docs/reference/performance.svg",
+            "docs/reference/features.svg")) {
       Path published = Repository.path(document);
       assertThat(read(published.getFileName().toString()))
           .as(document)

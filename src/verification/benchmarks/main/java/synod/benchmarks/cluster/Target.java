@@ -26,6 +26,14 @@ public final class Target implements AutoCloseable {
     return new Target(name, servers, () -> TargetName.of(name).connect(List.of(servers.leader())));
   }
 
+  /** Like {@link #atLeader}, for a node that does not lead. */
+  public static Target atFollower(String name, Servers servers) {
+    return new Target(
+        name,
+        servers,
+        () -> TargetName.of(name).connect(List.of(servers.without(servers.leader()).getFirst())));
+  }
+
   public String name() {
     return name;
   }

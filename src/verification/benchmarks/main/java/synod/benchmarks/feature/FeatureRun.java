@@ -32,7 +32,7 @@ public record FeatureRun(
   /** Rounds at a multiple of the usual size. A warm-up is not reported. */
   public record Pass(double scale, int rounds, boolean isWarmUp) {
     public static final List<Pass> FULL =
-        List.of(new Pass(10, 3, true), new Pass(10, 5, false), new Pass(1, 5, false));
+        List.of(new Pass(10, 1, true), new Pass(10, 3, false), new Pass(1, 3, false));
 
     public static final List<Pass> SHORT =
         List.of(new Pass(1, 1, true), new Pass(10, 1, false), new Pass(1, 1, false));
