@@ -19,7 +19,7 @@
       <dependency>
         <groupId>synod</groupId>
         <artifactId>synod-bom</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

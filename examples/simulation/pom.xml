@@ -18,7 +18,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-actor-testkit</artifactId>
-      <version>3.1.0</version>
+      <version>3.2.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -18,7 +18,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-client-akka</artifactId>
-      <version>3.1.0</version>
+      <version>3.2.0</version>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>

@@ -20,7 +20,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-spring-boot-starter</artifactId>
-      <version>3.1.0</version>
+      <version>3.2.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -15,7 +15,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-client-akka</artifactId>
-      <version>3.1.0</version>
+      <version>3.2.0</version>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -25,7 +25,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-junit</artifactId>
-      <version>3.1.0</version>
+      <version>3.2.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
