@@ -32,8 +32,8 @@ import synod.spring.autoconfigure.SynodAutoConfiguration;
 import synod.testsupport.Background;
 
 /**
- * Instances of one election that have different jobs. A plain candidate stands for an instance of
- * 3.0.0, which joins without a value and runs its jobs as soon as it leads.
+ * Instances of one election that have different jobs. A plain candidate joins without a value, and
+ * may run any job as soon as it leads.
  */
 @Timeout(120)
 class UnequalInstancesIT {

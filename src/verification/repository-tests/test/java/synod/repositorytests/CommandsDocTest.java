@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,6 +52,10 @@ class CommandsDocTest {
   private static final Set<String> DEVELOPER_TOOLS = Set.of("bench", "torture");
 
   private final CommandLine synod = Main.commandLine();
+
+  /** The first command that has each option, by the text of the option. */
+  private final Map<String, String> firstCommands = new HashMap<>();
+
   private final StringBuilder text = new StringBuilder(INTRODUCTION);
 
   /** The groups of options that are printed only once, by name. */
@@ -139,7 +144,7 @@ class CommandsDocTest {
     if (command.subcommands().isEmpty()) {
       synopsis(command, own);
     }
-    list(own);
+    listOnce(name, own);
     command.commandLine().getHelp().subcommands().values().forEach(h -> describe(h.commandSpec()));
   }
 
@@ -168,6 +173,25 @@ class CommandsDocTest {
       text.append("\nThis command does not accept ").append(String.join(" or ", missing));
       text.append(".\n");
     }
+  }
+
+  /** For an option that an earlier command has too, only names that command. */
+  private void listOnce(String command, List<ArgSpec> arguments) {
+    Map<String, List<String>> repeated = new LinkedHashMap<>();
+    List<ArgSpec> described = new ArrayList<>();
+    for (ArgSpec each : arguments) {
+      String first = each.isOption() ? firstCommands.putIfAbsent(item(each), command) : null;
+      if (first == null) {
+        described.add(each);
+      } else {
+        repeated.computeIfAbsent(first, _ -> new ArrayList<>()).add("`" + label(each) + "`");
+      }
+    }
+    text.append(arguments.isEmpty() ? "" : "\n");
+    described.forEach(each -> text.append(item(each)));
+    repeated.forEach(
+        (first, labels) ->
+            text.append("- %s: See `%s`.\n".formatted(String.join(", ", labels), first)));
   }
 
   private void list(List<ArgSpec> arguments) {

@@ -24,8 +24,9 @@ import synod.spring.key.KeyNames;
 
 /**
  * Follows the queue of an election, in which each candidate's value lists its jobs. A job belongs
- * to the first candidate that has it. A candidate without such a list, such as an instance of
- * 3.0.0, runs its jobs when it leads, so it counts as having every job. Thread-safe.
+ * to the first candidate that has it. A candidate without such a list, such as one that an
+ * application has started with the client, may do anything when it leads, so it counts as having
+ * every job. Thread-safe.
  *
  * <p>Invariant: no key can enter the queue before an existing key, and a key's list never changes.
  * A job therefore stays with a candidate until its key is gone, an outdated view can only delay a

@@ -23,7 +23,7 @@ class FlagTableTest {
     String expected =
         text.substring(0, text.indexOf("\n## Supported"))
             + table(Support.SUPPORTED, "Supported", "Meaning")
-            + table(Support.IGNORED, "Ignored with a warning", "Reason")
+            + ignored()
             + table(Support.REFUSED, "Refused", "Alternative");
     if (System.getenv("UPDATE_DOCS") != null) {
       Files.writeString(DOCUMENT, expected);
@@ -38,6 +38,15 @@ class FlagTableTest {
         .collect(
             Collectors.joining(
                 "", "\n## " + heading + "\n\n| Flags | " + column + " |\n| --- | --- |\n", ""));
+  }
+
+  private static String ignored() {
+    return FlagTable.ROWS.stream()
+        .filter(row -> row.get(0).support() == Support.IGNORED)
+        .map(row -> "- " + names(row) + "\n")
+        .collect(
+            Collectors.joining(
+                "", "\n## Ignored with a warning\n\nThe warning gives the reason.\n\n", ""));
   }
 
   private static String names(List<Flag> row) {

@@ -3,9 +3,9 @@ package synod.server.admin;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Generates docs/reference/metrics.md from the names, types, labels and descriptions in a scrape.
@@ -40,30 +40,31 @@ final class MetricsReference {
               types.put(family.group(1), family.group(3));
               rows.put(
                   family.group(1),
-                  "| `%s` | %s | %s | %s. |\n"
+                  "| `%s%s` | %s | %s. |\n"
                       .formatted(
                           family.group(1),
-                          family.group(3),
                           labels(family.group(4)),
+                          family.group(3),
                           family.group(2).replaceFirst("\\.$", "")));
             });
   }
 
   private static String labels(String series) {
-    return LABEL
+    StringJoiner labels = new StringJoiner(",", "{", "}").setEmptyValue("");
+    LABEL
         .matcher(series)
         .results()
         .map(label -> label.group(1))
         .filter(label -> !label.equals("le"))
-        .map(label -> "`" + label + "`")
-        .collect(Collectors.joining(", "));
+        .forEach(labels::add);
+    return labels.toString();
   }
 
   String markdown() {
     StringBuilder text = new StringBuilder(INTRODUCTION);
     for (boolean isOwn : List.of(false, true)) {
       text.append(isOwn ? "\n## Synod's own metrics\n" : "\n## Metrics with etcd's names\n");
-      text.append("\n| Metric | Type | Labels | Meaning |\n|---|---|---|---|\n");
+      text.append("\n| Metric | Type | Meaning |\n|---|---|---|\n");
       for (Map.Entry<String, String> row : rows.entrySet()) {
         String name = row.getKey();
         if (name.startsWith("synod_") == isOwn && !name.startsWith("jvm_")) {
