@@ -78,21 +78,25 @@ final class Systemd {
             linker.defaultLookup().findOrThrow(name),
             FunctionDescriptor.of(JAVA_INT, types),
             Linker.Option.captureCallState("errno"));
+    MethodHandle strerror =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("strerror"),
+            FunctionDescriptor.of(ADDRESS, JAVA_INT));
     StructLayout stateLayout = Linker.Option.captureStateLayout();
+    String reason;
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(stateLayout);
-      int result;
-      try {
-        result = (int) function.bindTo(state).invokeWithArguments(arguments);
-      } catch (Throwable e) {
-        throw new IllegalStateException("cannot call " + name, e);
+      int result = (int) function.bindTo(state).invokeWithArguments(arguments);
+      if (result != -1) {
+        return result;
       }
-      if (result == -1) {
-        int errno = state.get(JAVA_INT, stateLayout.byteOffset(groupElement("errno")));
-        throw new IOException(name + " failed with errno " + errno);
-      }
-      return result;
+      int errno = state.get(JAVA_INT, stateLayout.byteOffset(groupElement("errno")));
+      reason =
+          ((MemorySegment) strerror.invokeExact(errno)).reinterpret(Long.MAX_VALUE).getString(0);
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call " + name, e);
     }
+    throw new IOException(reason);
   }
 
   private static MemoryLayout layout(Object argument) {

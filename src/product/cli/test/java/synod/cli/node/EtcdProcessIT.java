@@ -84,7 +84,7 @@ class EtcdProcessIT {
   void aMissingSocketIsAFailure() {
     assertThatIOException()
         .isThrownBy(() -> Systemd.send(directory.resolve("missing").toString(), "READY=1"))
-        .withMessage("connect failed with errno 2");
+        .withMessage("No such file or directory");
   }
 
   @ParameterizedTest
