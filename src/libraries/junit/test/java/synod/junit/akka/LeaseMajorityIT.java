@@ -14,7 +14,6 @@ import akka.cluster.typed.ClusterSingleton;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.SingletonActor;
 import akka.remote.RARP;
-
 import akka.remote.testkit.Blackhole$;
 import akka.remote.testkit.Direction;
 import akka.remote.testkit.SetThrottle;
@@ -32,8 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import synod.platform.concurrent.Poll;
 import synod.junit.SynodExtension;
+import synod.platform.concurrent.Poll;
 
 /** An Akka cluster whose split brain resolver and singleton both use Synod leases. */
 @Tag("alone")
