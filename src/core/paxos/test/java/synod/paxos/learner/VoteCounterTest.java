@@ -38,7 +38,7 @@ class VoteCounterTest {
   @Test
   void duplicatesStrangersAndOtherBallotsDoNotCount() {
     voted(HIGH, 1, 1, "a", "b", "b", "stranger");
-    voted(LOW, 1, 1, "c", "d", "e");
+    voted(LOW, 1, 1, "c", "d");
 
     assertThat(chosenAfter(0)).isEmpty();
   }

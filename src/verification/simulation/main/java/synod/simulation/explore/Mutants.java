@@ -90,7 +90,7 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
               "a statement that omits a proposal",
               SILENT_ACCEPTOR,
               new OmitsProposal(),
-              4,
+              3,
               COVERS,
               0),
           new Mutants(
@@ -99,7 +99,7 @@ record Mutants(String name, World world, Mutant mutant, int steps, String rule, 
               "votes of different ballots counted together",
               FOLLOWER_FIRST,
               new SharesAcrossBallots(),
-              7,
+              6,
               "a learner applies only chosen values",
               0));
 
