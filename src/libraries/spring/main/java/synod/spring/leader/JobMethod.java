@@ -1,6 +1,8 @@
 package synod.spring.leader;
 
+import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
@@ -34,8 +36,10 @@ final class JobMethod implements Consumer<Ownership> {
             .toArray();
     var context = new ScheduledTaskObservationContext(target, method);
     var convention = new DefaultScheduledTaskObservationConvention();
+    ObservationRegistry registry =
+        Objects.requireNonNullElse(registrar.getObservationRegistry(), ObservationRegistry.NOOP);
     ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
-        .observation(null, convention, () -> context, registrar.getObservationRegistry())
+        .observation(null, convention, () -> context, registry)
         .observe(
             () -> {
               ReflectionUtils.invokeMethod(method, target, arguments);
