@@ -4,58 +4,17 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import synod.cli.local.LocalCluster;
-import synod.cli.local.LocalNode;
-import synod.cli.local.NodeLauncher;
-import synod.node.config.Ports;
-import synod.testsupport.PackagedNodes;
 
-/** A real browser, and a cluster of real processes that serves the live page. */
-@Timeout(120)
-@TestMethodOrder(MethodOrderer.Random.class)
-@Tag("browser")
+/** The browser and the cluster that {@link LivePageIT} starts, and ways to use them. */
 abstract class LivePageFixture {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  @TempDir static Path directory;
   static LocalCluster cluster;
   static Browser browser;
-
-  @BeforeAll
-  static void start() throws Exception {
-    if (!Browser.isInstalled()) {
-      System.err.println(
-          "\n*** THE LIVE PAGE IS NOT TESTED: there is no Chromium (apt install chromium chromium-driver) ***\n");
-    }
-    Assumptions.assumeTrue(Browser.isInstalled(), "no Chromium");
-    PackagedNodes.use();
-    cluster =
-        LocalCluster.create(directory.resolve("c"), Ports.free(3), "", NodeLauncher.BESIDE_OTHERS);
-    cluster.start(Duration.ofSeconds(100), System.out::println);
-    browser = new Browser(directory.resolve("profile"), 1280, 900);
-  }
-
-  @AfterAll
-  static void stop() {
-    if (browser != null) {
-      browser.close();
-    }
-    if (cluster != null) {
-      cluster.nodes().forEach(LocalNode::kill);
-    }
-  }
 
   /** Makes the page's requests for a path wait for a promise, as on a slow network. */
   static void delay(String path, String promise) {

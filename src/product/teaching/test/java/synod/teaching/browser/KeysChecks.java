@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 
 /** Tests how the page shows and writes keys and leases. */
-class LivePageKeysIT extends LivePageFixture {
+abstract class KeysChecks extends LivePageFixture {
 
   @Test
   void theEmptyTableOffersToKeepWritingUntilThePageIsClosed() {

@@ -14,7 +14,7 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
 /** Tests the page's start, its connection, its layout and its accessibility. */
-class LivePageLayoutIT extends LivePageFixture {
+abstract class LayoutChecks extends LivePageFixture {
 
   private static final String RUN_AXE =
       """
@@ -172,7 +172,7 @@ class LivePageLayoutIT extends LivePageFixture {
   }
 
   private static String axe() throws IOException {
-    try (InputStream script = LivePageLayoutIT.class.getResourceAsStream("/axe.min.js")) {
+    try (InputStream script = LayoutChecks.class.getResourceAsStream("/axe.min.js")) {
       return new String(script.readAllBytes(), StandardCharsets.UTF_8);
     }
   }

@@ -12,7 +12,7 @@ import org.openqa.selenium.Keys;
 import synod.cli.local.LocalNode;
 
 /** Tests the picture and its replay of writes and elections. */
-class LivePageReplayIT extends LivePageFixture {
+abstract class ReplayChecks extends LivePageFixture {
 
   /** An expression for the share of each visible election timer that remains. */
   private static final String TIMERS =
@@ -24,8 +24,9 @@ class LivePageReplayIT extends LivePageFixture {
     browser.driver().executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of()));
     open("n1");
     browser.await("document.querySelector('.heartbeat')", TIMEOUT);
+    sampleFrames("all('.message.accepted').length > 0");
     browser.id("write").click();
-    browser.await("document.querySelector('.message.accepted')", TIMEOUT);
+    browser.await("samples.includes(true)", TIMEOUT);
     browser.await("!document.querySelector('.message')", TIMEOUT);
   }
 

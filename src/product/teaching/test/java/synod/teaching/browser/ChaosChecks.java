@@ -11,7 +11,7 @@ import org.openqa.selenium.Keys;
 import synod.cli.local.LocalNode;
 
 /** Tests the controls that stop roles, and the page while nodes fail. */
-class LivePageChaosIT extends LivePageFixture {
+abstract class ChaosChecks extends LivePageFixture {
 
   @Test
   void itShowsAStoppedAcceptorWithinASecondAndItsReturn() throws Exception {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the page's model concludes from given events. */
-class LivePageModelIT extends LivePageFixture {
+abstract class ModelChecks extends LivePageFixture {
 
   @Test
   void aLeaderAndAnOutageKeepTheirBarsThroughAnyNumberOfEvents() {
