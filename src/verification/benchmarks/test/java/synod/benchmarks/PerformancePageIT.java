@@ -33,7 +33,7 @@ class PerformancePageIT {
        "direct": {"build": "a", "shortfalls": [], "rounds": [
          {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 7200, "p99Micros": 40000, "compilerPercent": 20},
          {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 8000, "p99Micros": 30000}]},
-       "tls": {"build": "a", "shortfalls": [], "rounds": [
+       "tls": {"build": "a", "shortfalls": [], "versions": ["synod 0", "etcd 3.5"], "rounds": [
          {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 6000},
          {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 2000}]},
        "fleet": {"build": "a", "shortfalls": [], "rounds": [
@@ -89,6 +89,7 @@ class PerformancePageIT {
             "| PUT 100 B ×64 | 8,000 (4,000) | 2.00 (2.00–2.00) | **30.0** (20.0) |",
             "| GET 100 B ×64 | 3,000 (6,000) | **0.50** (0.50–0.50) | 1.00 (2.00) |",
             "| PUT 100 KB ×4 | - (-) | - (-) | - (-) |",
+            "Measured with Synod 0 and etcd 3.5: `tls`.",
             "Failed operations of Synod in the part `small`: **7**.",
             "**The part `failover` is incomplete:** etcd has no leader",
             "| Frozen | 700 (-) | 800 (-) |",
