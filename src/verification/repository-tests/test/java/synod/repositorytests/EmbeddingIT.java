@@ -32,6 +32,7 @@ import synod.testsupport.Repository;
  * and use the artifacts that a release would contain.
  */
 @Tag("projects")
+@Tag("alone") // The examples start cold nodes, and use the default timeouts.
 @Timeout(300)
 class EmbeddingIT {
   /**
