@@ -17,14 +17,13 @@ import synod.cli.io.CommandFailedException;
  * @param label names the build in messages, such as "old"
  */
 record Build(String label, Path root) {
-  /** Prepares one of the tree's scripts, which neither builds nor creates an AOT cache. */
+  /** Prepares one of the tree's scripts, which does not build. The AOT cache should exist. */
   ProcessBuilder script(String name, String... arguments) {
     List<String> command =
         new ArrayList<>(List.of(root.resolve("scripts").resolve(name).toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("SYNOD_BUILD", "never");
-    builder.environment().put("SYNOD_CACHE", "/dev/null");
     return builder;
   }
 
