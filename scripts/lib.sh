@@ -31,7 +31,7 @@ NODE_JVM_FLAGS=("@$SYNOD_ROOT/scripts/node.jvmopts")
 if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then NODE_JVM_FLAGS+=(-XX:+UseTransparentHugePages); fi
 # On one or two processors, the optimizing compiler takes the time that a restarted node needs to save the leases of its clients.
 if [[ "$(OMP_NUM_THREADS='' OMP_THREAD_LIMIT='' nproc 2>/dev/null)" == [12] ]]; then NODE_JVM_FLAGS+=(-XX:TieredStopAtLevel=1); fi
-# The flags that depend on this machine, for commands that start nodes.
+# The flags that depend on this machine, for commands that start nodes, and for the build.
 export SYNOD_MACHINE_FLAGS="${NODE_JVM_FLAGS[*]:1}"
 LOCAL_JVM_FLAGS=("${NODE_JVM_FLAGS[@]}" "@$SYNOD_ROOT/scripts/local.jvmopts")
 read -r -d '' -a USER_JVM_FLAGS <<<"${SYNOD_JAVA_OPTS:-}" || true

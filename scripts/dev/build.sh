@@ -72,7 +72,8 @@ run_maven() {
   local JVM_FLAGS
   discard_broken_classes
   choose_flags "${MAVEN_OPTS:-}" "$SHORT_LIVED_FLAGS" -XX:+UseSerialGC
-  MAVEN_OPTS="${JAVA_COMMAND[*]:1} ${JVM_FLAGS[*]} ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
+  MAVEN_OPTS="${JAVA_COMMAND[*]:1} $SYNOD_MACHINE_FLAGS ${JVM_FLAGS[*]} ${MAVEN_OPTS:-}" \
+    "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" -Dtest.machine.flags="$SYNOD_MACHINE_FLAGS" "$@" 9<&-
 }
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
