@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.node.config.Addresses;
@@ -191,6 +192,7 @@ class AkkaTransportIT {
   }
 
   @Test
+  @Tag("nightly")
   void aRestartedNodeRejoinsAtItsAddressWhileTheSeedStaysDown() throws Exception {
     // Without this phase, a node stops as if it had crashed.
     String crashes = "akka.coordinated-shutdown.phases.cluster-leave.enabled = off";

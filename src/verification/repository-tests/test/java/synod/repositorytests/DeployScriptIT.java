@@ -404,6 +404,7 @@ class DeployScriptIT {
   }
 
   @Test
+  @Tag("nightly")
   void whatIsNotGivenAgainIsKept() throws IOException {
     Path one = Files.writeString(directory.resolve("one.txt"), Files.readAllLines(hosts).get(1));
     Path etc = directory.resolve("m-n1/etc");
@@ -494,6 +495,7 @@ class DeployScriptIT {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeWithOnlyAnAcceptorDoesNotStart() throws IOException {
     String line = Files.readAllLines(hosts).get(1) + " roles=acceptor";
     Path one = Files.writeString(directory.resolve("one.txt"), line);

@@ -206,6 +206,7 @@ class LabIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("hiddenMistakes")
+  @Tag("nightly")
   void randomCallsShowAMistakeInAFewLines(String rule, String type, String[] edits)
       throws Exception {
     edit(type, edits);
@@ -217,6 +218,7 @@ class LabIT {
   }
 
   @Test
+  @Tag("nightly")
   void correctCodeOfAnotherShapePasses() throws Exception {
     edit(
         "Acceptor",
@@ -257,6 +259,7 @@ class LabIT {
   }
 
   @Test
+  @Tag("nightly")
   void theNetworkNamesTheSlotAndTheBallotsOfADisagreement() throws Exception {
     edit("Phase2", "vote == null ? Entry.NO_OP : vote.value()", "Entry.NO_OP");
 
@@ -283,6 +286,7 @@ class LabIT {
   }
 
   @Test
+  @Tag("nightly")
   void anEndlessLoopIsLocated() throws Exception {
     edit("Phase1", "return quorums.isPhase1(promisedBy);", "while (true) {}");
 

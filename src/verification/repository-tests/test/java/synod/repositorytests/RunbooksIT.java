@@ -25,6 +25,7 @@ import synod.torture.machine.Shell;
  * results. They run in namespaces of their own, whose end stops every process that they started.
  */
 @Tag("packaging")
+@Tag("nightly")
 class RunbooksIT {
   private static final List<String> GUIDES =
       List.of("deployment.md", "operations.md", "recovery.md", "security.md");
@@ -87,13 +88,11 @@ class RunbooksIT {
   }
 
   @Test
-  @Tag("nightly")
   void everyRunbookWorksForADeployedCluster() throws Exception {
     run("deploy.sh");
   }
 
   @Test
-  @Tag("nightly")
   void everyRunbookWorksForALocalCluster() throws Exception {
     run("local.sh all");
   }

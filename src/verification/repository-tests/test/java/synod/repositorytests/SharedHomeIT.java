@@ -110,6 +110,7 @@ class SharedHomeIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " dir=together"})
+  @Tag("nightly")
   void eachNodeIsRunAndPurgedOnItsOwn(String option) throws IOException {
     hosts("n1 lab1" + option, "n2 lab2" + option, "n3 lab3" + option);
     install();
@@ -326,6 +327,7 @@ class SharedHomeIT {
   }
 
   @Test
+  @Tag("nightly")
   void chaosIsAllowedFromTheOptionUntilItsOpposite() throws IOException {
     Path settings = home.resolve("synod-n1/etc/node.conf");
     hosts("n1 lab1");

@@ -33,6 +33,7 @@ class ShellSessionIT {
   }
 
   @Test
+  @Tag("nightly")
   void commandsNoticeWhatBecomesOfTheirOutput() throws Exception {
     shell("scripts/cluster start --nodes 1 --free-ports");
 
@@ -46,6 +47,7 @@ class ShellSessionIT {
   }
 
   @Test
+  @Tag("nightly")
   void aNewcomerInterruptsAStartAndGoesOnInASubdirectory() throws Exception {
     // A background job of a script would ignore SIGINT. The frozen node keeps the start waiting.
     String interrupted =
@@ -90,6 +92,7 @@ class ShellSessionIT {
   }
 
   @Test
+  @Tag("nightly")
   void theClientFindsANodeInATerminalAfterALocalClusterHasStopped() throws Exception {
     shell(
         "scripts/cluster start --nodes 1 --free-ports --chaos && scripts/cluster stop && cp .synod-cluster/cluster.conf .");

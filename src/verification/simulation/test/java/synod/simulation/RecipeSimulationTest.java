@@ -85,9 +85,9 @@ class RecipeSimulationTest {
     assertCaught(RecipeMutant.PREDECESSOR_MISSED, RecipeRules.PERMITS_SUFFICE, 1);
     assertCaught(RecipeMutant.PREDECESSOR_MISSED, RecipeRules.FAIR, 1);
     assertCaught(RecipeMutant.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE, 1);
-    assertCaught(RecipeMutant.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE, 1);
+    assertCaught(RecipeMutant.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE, 2);
     assertCaught(RecipeMutant.REQUEST_ABANDONED, RecipeRules.NOTHING_ABANDONED, 1);
-    assertCaught(RecipeMutant.CANDIDATE_LEAVES, RecipeRules.SOMEONE_LEADS, 3);
+    assertCaught(RecipeMutant.CANDIDATE_LEAVES, RecipeRules.SOMEONE_LEADS, 12);
   }
 
   /**

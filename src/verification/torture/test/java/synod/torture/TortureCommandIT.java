@@ -76,6 +76,7 @@ class TortureCommandIT {
 
   @Tag("alone")
   @Test
+  @Tag("nightly")
   void clientsOfEtcdSeeACorrectHistoryThroughPowerLossAndHostileRequests() throws Exception {
     PackagedNodes.use();
     Path result = directory.resolve("result.json");

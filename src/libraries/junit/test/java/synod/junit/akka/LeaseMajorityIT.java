@@ -36,6 +36,7 @@ import synod.platform.concurrent.Poll;
 
 /** An Akka cluster whose split brain resolver and singleton both use Synod leases. */
 @Tag("alone")
+@Tag("nightly")
 class LeaseMajorityIT {
   private static final Config SETTINGS =
       ConfigFactory.parseString(

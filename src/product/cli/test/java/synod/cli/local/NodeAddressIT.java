@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,7 @@ class NodeAddressIT {
 
   /** Simulates a machine that boots before its DNS server, in a locale with non-ASCII digits. */
   @Test
+  @Tag("nightly")
   void nodesWaitForNamesThatAreNotKnownYet() throws Exception {
     PackagedNodes.use();
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 a.lab\n");

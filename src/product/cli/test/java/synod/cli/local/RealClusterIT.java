@@ -322,6 +322,7 @@ class RealClusterIT {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeStopsWithoutASignalOnRequestOrWhenItsPidFileIsGone() throws Exception {
     cluster = create(2);
     cluster.start(cluster.startTimeout(), progress -> {});

@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import synod.testsupport.PackagedNodes;
  * Checks that {@code synod cluster} uses the TLS and token settings from its nodes' configuration.
  */
 @Timeout(120)
+@Tag("nightly")
 class SecureLocalClusterIT {
   @TempDir private Path directory;
   private final StringWriter out = new StringWriter();

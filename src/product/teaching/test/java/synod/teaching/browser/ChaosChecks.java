@@ -26,6 +26,7 @@ abstract class ChaosChecks extends LivePageFixture {
   }
 
   @Test
+  @Tag("nightly")
   void aLaptopShowsChaosTheStoppedAcceptorAndTheReplayAtOnce() throws Exception {
     open("n1");
     show("Paxos");
@@ -91,6 +92,7 @@ abstract class ChaosChecks extends LivePageFixture {
   }
 
   @Test
+  @Tag("nightly")
   void theChaosDialogKeepsABadOrderOpenAndEscapeGivesNone() throws Exception {
     open("n1");
     browser.id("chaos-open").click();
@@ -121,6 +123,7 @@ abstract class ChaosChecks extends LivePageFixture {
   }
 
   @Test
+  @Tag("nightly")
   void theChaosDialogKeepsWhatIsTypedWhileItLoadsAndShowsItsProgress() {
     open("n1");
     delay("/v1/chaos", "gate.promise");
@@ -190,6 +193,7 @@ abstract class ChaosChecks extends LivePageFixture {
   }
 
   @Test
+  @Tag("nightly")
   void aRequestToAFrozenNodeEndsAtItsDeadline() {
     open("n1");
     LocalNode frozen = cluster.node("n3");

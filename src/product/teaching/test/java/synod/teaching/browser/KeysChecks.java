@@ -2,6 +2,7 @@ package synod.teaching.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 
@@ -9,6 +10,7 @@ import org.openqa.selenium.By;
 abstract class KeysChecks extends LivePageFixture {
 
   @Test
+  @Tag("nightly")
   void theEmptyTableOffersToKeepWritingUntilThePageIsClosed() {
     open("n1");
     browser.leave();

@@ -109,6 +109,7 @@ abstract class LayoutChecks extends LivePageFixture {
   }
 
   @Test
+  @Tag("nightly")
   void theDiagramNeedsNoScrollingAndAPhoneShowsThePictureFirst() {
     open("n1");
     show("Paxos");
@@ -127,6 +128,7 @@ abstract class LayoutChecks extends LivePageFixture {
   }
 
   @Test
+  @Tag("nightly")
   void aHiddenTabClosesItsStreamAndResumesWhereItWas() throws Exception {
     open("n1");
     browser.setVisible(false);

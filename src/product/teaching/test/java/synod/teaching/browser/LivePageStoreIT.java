@@ -92,6 +92,7 @@ class LivePageStoreIT {
   }
 
   @Test
+  @Tag("nightly")
   void locksAgreesWithEveryRecipeAndWithEtcdctlBesideTenThousandLeases() throws Exception {
     List<Process> programs = new ArrayList<>();
     try (SynodClient user = SynodClient.connect(node.url())) {
@@ -268,6 +269,7 @@ class LivePageStoreIT {
   }
 
   @Test
+  @Tag("nightly")
   void thePanelFollowsItsKeyWhateverHasTheFocusAndWhateverTheTableShows() {
     put("watched/a", "one");
     open("#/keys?prefix=watched/");
@@ -389,6 +391,7 @@ class LivePageStoreIT {
   }
 
   @Test
+  @Tag("nightly")
   void aNewClusterAtTheSameAddressBeginsWithAnEmptyTableThatKeepsWritingUnderThePointer() {
     open("#/");
     browser.leave();
@@ -415,6 +418,7 @@ class LivePageStoreIT {
   }
 
   @Test
+  @Tag("nightly")
   void escapeDoesNotHideTheFailureOfASlowSave() {
     open("#/keys");
     fillNewKey("slowly", "one");
@@ -456,6 +460,7 @@ class LivePageStoreIT {
   }
 
   @Test
+  @Tag("nightly")
   void electionWithoutAnElectionStaysInThePresent() {
     open("#/");
     browser.await("summary", "n1 leads", TIMEOUT);
@@ -477,6 +482,7 @@ class LivePageStoreIT {
   }
 
   @Test
+  @Tag("nightly")
   void aLongListIsTurnedBothWaysWithTheKeyboardAndShowsTheClickedKey() {
     IntStream.range(100, 220)
         .mapToObj(i -> client.put(bytes("many/" + i), bytes("value " + i)).toCompletableFuture())

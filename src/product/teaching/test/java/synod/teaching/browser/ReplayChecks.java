@@ -131,6 +131,7 @@ abstract class ReplayChecks extends LivePageFixture {
   }
 
   @Test
+  @Tag("nightly")
   void theArrowKeysStepAfterAClickOnPause() {
     open("n1");
     browser.id("write").click();
@@ -154,6 +155,7 @@ abstract class ReplayChecks extends LivePageFixture {
   }
 
   @Test
+  @Tag("nightly")
   void theLogResumesAfterASlotIsSelectedAndThePointerLeaves() throws Exception {
     open("n1");
     show("Paxos");

@@ -158,7 +158,6 @@ abstract class SignInChecks {
   }
 
   @Test
-  @Tag("nightly")
   void aDraftSurvivesTheExpiryOfAHiddenTab() throws Exception {
     signInAt("n2", "root");
     beginDraft("app/hidden");

@@ -84,6 +84,7 @@ class FeaturesIT {
   }
 
   @Test
+  @Tag("nightly")
   void anEmbeddedReplicaRunsAllFeaturesExceptScriptsAndBackups() throws Exception {
     List<String> measured = run(Site.embedded("akka", node, replica), Via.EMBEDDED);
 
