@@ -40,9 +40,9 @@ final class AkkaStory {
 
     /**
      * Describes the messages since an earlier count. A route lapses whenever a busy machine delays
-     * it, so some messages may take the channel.
+     * it, so the share of the channel depends on the machine.
      *
-     * @throws CommandFailedException unless most of them have travelled through Akka
+     * @throws CommandFailedException if none of them has travelled through Akka
      */
     String since(Sent before) {
       long throughAkka = akka - before.akka;
@@ -50,11 +50,11 @@ final class AkkaStory {
       String text =
           "%,d of the %,d Paxos messages since step 1 travelled through Akka"
               .formatted(throughAkka, all);
-      if (2 * throughAkka <= all) {
-        throw new CommandFailedException("only " + text + CancellableWaits.overloadRemark());
+      if (throughAkka == 0) {
+        throw new CommandFailedException(text + CancellableWaits.overloadRemark());
       }
       return text
-          + (throughAkka < all ? ", and the rest over plain TCP." : ".")
+          + (throughAkka < all ? ", and the rest over plain TCP, while Akka was too slow." : ".")
           + " Heartbeats and progress reports always use plain TCP, and are not counted.";
     }
   }

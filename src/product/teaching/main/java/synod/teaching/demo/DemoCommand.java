@@ -39,7 +39,7 @@ import synod.teaching.demo.Screen.Tone;
     description = {
       "Show in seven steps how Paxos survives failures, and check that nothing is lost.",
       "The options for the workload and for chaos apply to step 6, the random failures.",
-      "The exit code is 0 only if every step happened, every acknowledged write is present, the history is linearizable, the replicas agree and most Paxos messages travelled through Akka."
+      "The exit code is 0 only if every step happened, every acknowledged write is present, the history is linearizable, the replicas agree and Akka carried Paxos messages."
     })
 public final class DemoCommand implements AddedCommand {
   private static final String SETTINGS =

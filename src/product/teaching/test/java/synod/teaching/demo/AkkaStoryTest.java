@@ -9,7 +9,7 @@ import synod.teaching.demo.AkkaStory.Sent;
 
 class AkkaStoryTest {
   @Test
-  void theDemoFailsUnlessMostMessagesTravelThroughAkka() {
+  void theDemoReportsTheShareOfAkkaAndFailsWithoutAny() {
     Sent sent =
         Sent.in(
             """
@@ -19,8 +19,9 @@ class AkkaStoryTest {
             """);
 
     assertThat(sent.since(new Sent(0, 90))).startsWith("90 of the 100 Paxos messages");
-    assertThatThrownBy(() -> sent.since(new Sent(0, 0)))
+    assertThat(sent.since(new Sent(0, 0))).startsWith("90 of the 190").contains("too slow");
+    assertThatThrownBy(() -> sent.since(new Sent(90, 0)))
         .isInstanceOf(CommandFailedException.class)
-        .hasMessageStartingWith("only 90 of the 190");
+        .hasMessageStartingWith("0 of the 100");
   }
 }

@@ -11,6 +11,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +58,13 @@ class DemoCommandIT {
     assertThat(json.path("stops").path("n3 acceptor").asInt()).isPositive();
     assertThat(json.path("replicas")).hasSize(3);
     assertThat(shown.toString(UTF_8)).containsPattern("The verdict.*\\s+OK: nothing was lost");
+    Matcher sent =
+        Pattern.compile("(\\d+) of the (\\d+) Paxos messages")
+            .matcher(shown.toString(UTF_8).replace(",", ""));
+    assertThat(sent.find()).isTrue();
+    assertThat(2 * Long.parseLong(sent.group(1)))
+        .as("most messages travel through Akka")
+        .isGreaterThan(Long.parseLong(sent.group(2)));
     String step = shown.toString(UTF_8).split("(?m)^[23]\\. ", -1)[1];
     assertThat(step)
         .containsSubsequence("The client actor pre-populates 16 capitals", "PUT", "GET", "DELETE");
