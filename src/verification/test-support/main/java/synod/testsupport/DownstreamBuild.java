@@ -49,21 +49,15 @@ public final class DownstreamBuild {
   private void linkLocalRepository(Path except) throws IOException {
     String fallback = System.getProperty("user.home") + "/.m2/repository";
     Path local = Path.of(System.getProperty("localRepository", fallback)).toRealPath();
-    for (Path file : libraries(local).toList()) {
-      Path link = repository.resolve(local.relativize(file));
-      if (!file.startsWith(local.resolve(except)) && !Files.exists(link, NOFOLLOW_LINKS)) {
-        Files.createDirectories(link.getParent());
-        Files.createSymbolicLink(link, file);
+    try (Stream<Path> files = Files.walk(local)) {
+      for (Path file : files.filter(path -> path.toString().matches(".*\\.(jar|pom)")).toList()) {
+        Path link = repository.resolve(local.relativize(file));
+        if (!file.startsWith(local.resolve(except)) && !Files.exists(link, NOFOLLOW_LINKS)) {
+          Files.createDirectories(link.getParent());
+          Files.createSymbolicLink(link, file);
+        }
       }
     }
-  }
-
-  /** Unlike {@code Files.walk}, tolerates the temporary files of another module's downloads. */
-  private static Stream<Path> libraries(Path path) {
-    String[] names = path.toFile().list();
-    return names == null
-        ? Stream.of(path).filter(file -> file.toString().matches(".*\\.(jar|pom)"))
-        : Stream.of(names).map(path::resolve).flatMap(DownstreamBuild::libraries);
   }
 
   private void install(Path group, Path module) throws IOException {
