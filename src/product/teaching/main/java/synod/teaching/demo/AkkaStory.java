@@ -54,7 +54,7 @@ final class AkkaStory {
         throw new CommandFailedException(text + CancellableWaits.overloadRemark());
       }
       return text
-          + (throughAkka < all ? ", and the rest over plain TCP, while Akka was too slow." : ".")
+          + (throughAkka < all ? ", and the rest over plain TCP, for lack of a route." : ".")
           + " Heartbeats and progress reports always use plain TCP, and are not counted.";
     }
   }

@@ -19,7 +19,7 @@ class AkkaStoryTest {
             """);
 
     assertThat(sent.since(new Sent(0, 90))).startsWith("90 of the 100 Paxos messages");
-    assertThat(sent.since(new Sent(0, 0))).startsWith("90 of the 190").contains("too slow");
+    assertThat(sent.since(new Sent(0, 0))).startsWith("90 of the 190").contains("lack of a route");
     assertThatThrownBy(() -> sent.since(new Sent(90, 0)))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageStartingWith("0 of the 100");
